@@ -2,11 +2,13 @@ package io.barnabas.bench;
 
 import io.barnabas.conformance.ClassPaths;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -33,6 +35,12 @@ public final class Bench implements Runnable {
       defaultValue = "KAFKA,KAFKA_FSYNC,KAFKA_SHORT_SESSION,BARNABAS,BARNABAS_NO_FSYNC",
       description = "Who takes part, in turn: ${COMPLETION-CANDIDATES}.")
   private List<Contender> contenders = List.of();
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "LAUNCHER",
+      description = "The ./barnabas of another build, for the contender BASELINE.")
+  private Optional<Path> baseline = Optional.empty();
 
   @Option(
       names = "--measures",
@@ -88,6 +96,7 @@ public final class Bench implements Runnable {
     try {
       Results results = new Results(contenders);
       List<Measure> chosen = chosen();
+      prepareBaseline();
       int turns = repetitions > 0 ? repetitions : quick ? 1 : 3;
       for (Measure measure : chosen) {
         for (int turn = 1; turn <= turns; turn++) {
@@ -122,6 +131,25 @@ public final class Bench implements Runnable {
         .toList();
   }
 
+  /** Has the other launcher build its code and prepare its quick starts before the clock runs. */
+  private void prepareBaseline() throws IOException, InterruptedException {
+    if (contenders.contains(Contender.BASELINE) != baseline.isPresent()) {
+      throw new IllegalArgumentException("--baseline and the contender BASELINE need each other");
+    }
+    if (baseline.isEmpty()) {
+      return;
+    }
+    String other = baseline.orElseThrow().toString();
+    for (List<String> command :
+        List.of(List.of(other, "--version"), List.of(other, "dev", "--nodes", "3", "--help"))) {
+      ProcessBuilder process =
+          new ProcessBuilder(command).inheritIO().redirectOutput(Redirect.DISCARD);
+      if (process.start().waitFor() != 0) {
+        throw new IOException(String.join(" ", command) + " has failed");
+      }
+    }
+  }
+
   private Sizes sizes() {
     Sizes usual = quick ? Sizes.QUICK : Sizes.FULL;
     return new Sizes(
@@ -140,9 +168,10 @@ public final class Bench implements Runnable {
   }
 
   private void takeTurn(Measure measure, Contender contender, Results results) throws Exception {
+    Path program = contender == Contender.BASELINE ? baseline.orElseThrow() : launcher;
     Turn turn =
         new Turn(
-            contender, sizes(), faults, results, ClassPaths.readFrom(classPaths), launcher, output);
+            contender, sizes(), faults, results, ClassPaths.readFrom(classPaths), program, output);
     delete(turn.directory());
     measure.take(turn);
     delete(turn.directory());

@@ -13,7 +13,9 @@ enum Contender {
   /** Barnabas as it comes: it flushes before every acknowledgement. */
   BARNABAS(false),
   /** Barnabas, its topics set to Kafka's weaker promise. */
-  BARNABAS_NO_FSYNC(false);
+  BARNABAS_NO_FSYNC(false),
+  /** Another build of Barnabas as it comes, such as the one before a change. */
+  BASELINE(false);
 
   private final boolean kafka;
 
@@ -41,7 +43,7 @@ enum Contender {
     return switch (this) {
       case KAFKA_FSYNC -> Map.of("flush.messages", "1");
       case BARNABAS_NO_FSYNC -> Map.of("flush.messages", Long.toString(Long.MAX_VALUE));
-      case KAFKA, KAFKA_SHORT_SESSION, BARNABAS -> Map.of();
+      case KAFKA, KAFKA_SHORT_SESSION, BARNABAS, BASELINE -> Map.of();
     };
   }
 

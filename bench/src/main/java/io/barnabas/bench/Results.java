@@ -24,7 +24,8 @@ final class Results {
           new Ratio(Contender.BARNABAS, Contender.KAFKA_SHORT_SESSION),
           new Ratio(Contender.BARNABAS_NO_FSYNC, Contender.KAFKA),
           new Ratio(Contender.BARNABAS, Contender.KAFKA_FSYNC),
-          new Ratio(Contender.BARNABAS, Contender.BARNABAS_NO_FSYNC));
+          new Ratio(Contender.BARNABAS, Contender.BARNABAS_NO_FSYNC),
+          new Ratio(Contender.BARNABAS, Contender.BASELINE));
 
   private final List<Contender> all;
   private final Map<String, Map<Contender, List<Double>>> figures = new LinkedHashMap<>();
