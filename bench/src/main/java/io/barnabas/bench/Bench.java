@@ -33,7 +33,7 @@ public final class Bench implements Runnable {
       names = "--contenders",
       split = ",",
       defaultValue = "KAFKA,KAFKA_FSYNC,KAFKA_SHORT_SESSION,BARNABAS,BARNABAS_NO_FSYNC",
-      description = "Who takes part, in turn: ${COMPLETION-CANDIDATES}.")
+      description = "The contenders, in turn: ${COMPLETION-CANDIDATES}.")
   private List<Contender> contenders = List.of();
 
   @Option(

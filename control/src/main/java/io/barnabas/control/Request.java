@@ -36,7 +36,10 @@ final class Request<A> {
     return command.isMembers() ? Kind.MEMBER : Kind.CLIENT;
   }
 
-  /** Whether a partition's leader says who is in sync, which elects no leader without records. */
+  /**
+   * Whether a partition's leader proposes its replicas in sync. That elects no leader without
+   * records.
+   */
   boolean isOfLeader() {
     return command instanceof AlterPartition;
   }

@@ -142,7 +142,12 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return path;
   }
 
-  /** Whether the last who used it closed it in good order. */
+  /** Whether the directory was marked as restored from a backup when it was opened. */
+  public boolean isRestoredCopy() {
+    return epochs.isRestoredCopy();
+  }
+
+  /** Whether the last process that used the directory closed it cleanly. */
   public boolean wasCleanlyClosed() {
     return epochs.isLeft();
   }

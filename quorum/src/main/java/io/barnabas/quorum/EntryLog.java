@@ -175,7 +175,10 @@ final class EntryLog implements Closeable {
     try {
       file.append(new EntryFrame(lastIndex + 1, List.of()).encode());
     } catch (IOException e) {
-      LOG.warn("If the last entry in {} is damaged, nobody will know: {}", path, e.getMessage());
+      LOG.warn(
+          "If the last entry in {} is damaged, the next start cannot notice that: {}",
+          path,
+          e.getMessage());
     }
   }
 

@@ -3,7 +3,7 @@ package io.barnabas.quorum;
 import java.util.OptionalInt;
 
 /**
- * Who leads the quorum, as this node knows it.
+ * The quorum's leader, as this node knows it.
  *
  * @param leaderId the leading node, if one is known
  * @param epoch the Raft term; only grows, and has one leader at most
@@ -11,6 +11,6 @@ import java.util.OptionalInt;
  *     that it may propose
  */
 public record Leadership(OptionalInt leaderId, int epoch, boolean active) {
-  /** Nobody is known to lead, and nobody ever did. */
+  /** The state before the first election. */
   public static final Leadership NONE = new Leadership(OptionalInt.empty(), 0, false);
 }

@@ -23,7 +23,7 @@ public final class Origin {
    * A state.
    *
    * @param index that of the last entry in it; the next one is this and one
-   * @param epoch the last one that anybody may have led in
+   * @param epoch the last epoch that may have had a leader
    * @param state what {@link CommitListener#loadSnapshot} takes
    */
   public Origin(long index, int epoch, byte[] state) {
@@ -37,7 +37,7 @@ public final class Origin {
     return index;
   }
 
-  /** The last epoch that anybody may have led in. */
+  /** The last epoch that may have had a leader. */
   public int epoch() {
     return epoch;
   }

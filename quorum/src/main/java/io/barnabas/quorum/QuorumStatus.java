@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * How far the members of the quorum have come, as the leader sees it.
  *
- * @param leadership who leads
+ * @param leadership the leader and its epoch
  * @param committedIndex the last entry known to be on a majority
  * @param voters those whose promises count, this node included
  * @param listeners those that only follow

@@ -6,7 +6,7 @@ import java.io.IOException;
 @FunctionalInterface
 public interface StoredEntries {
   /**
-   * Tells all of them to the listener, in order. Who leads is not told.
+   * Tells all entries to the listener, in order, and no leadership.
    *
    * @throws IOException if they cannot be read; the message is for the operator
    */

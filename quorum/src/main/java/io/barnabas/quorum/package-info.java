@@ -1,7 +1,7 @@
 /**
- * Entries made durable and ordered on a majority, and who leads. Knows nothing of what they mean.
- * Start at {@link io.barnabas.quorum.Quorum}: {@link io.barnabas.quorum.SingleNodeQuorum} keeps
- * them on this node alone.
+ * Makes entries durable on a majority, in one order, and elects a leader. Does not read the
+ * entries. Start at {@link io.barnabas.quorum.Quorum}: {@link io.barnabas.quorum.SingleNodeQuorum}
+ * keeps them on this node alone.
  */
 @NullMarked
 package io.barnabas.quorum;

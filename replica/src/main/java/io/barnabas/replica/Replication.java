@@ -124,7 +124,7 @@ final class Replication {
         });
   }
 
-  /** Called after some appends as the leader that nobody brings to the disk yet. */
+  /** Has the leader's last appends brought to the disk; they have not asked for that themselves. */
   void makeSafe() {
     log.makeSafeSoon();
     appended();

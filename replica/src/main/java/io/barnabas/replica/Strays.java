@@ -4,6 +4,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import java.io.IOException;
 import java.util.List;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 final class Strays {
   private static final Logger LOG = LoggerFactory.getLogger(Strays.class);
+
+  private static final String MOVED_DURING_BACKUP =
+      " since this copy was made. If all nodes were restored, the copies of those brokers may lack its records: see docs/recovery.md";
 
   private final int nodeId;
   private final LogDirectories directories;
@@ -128,6 +132,15 @@ final class Strays {
       } else {
         setAside(directory, stored, "is in another data directory, too");
       }
+      return;
+    }
+    Optional<PartitionImage> moved =
+        topic != null && topic.name().equals(stored.id().topic())
+            ? wanted.partition(topic.id(), stored.id().partition())
+            : Optional.empty();
+    if (moved.isPresent()) {
+      String why = "has moved to the brokers " + moved.get().replicas();
+      setAside(directory, stored, directory.isRestoredCopy() ? why + MOVED_DURING_BACKUP : why);
       return;
     }
     // A misspelt folder is corrected when its partition is opened.

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -24,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The data directories of a starting node. Locks them against other processes and checks that they
- * belong to this node. The directory with the cluster metadata need not hold partitions. For one
- * thread.
+ * belong to this node. The directory with the cluster metadata need not hold partitions. If that
+ * one is new and others have partitions, the others stay untouched until the node has reached their
+ * cluster. For one thread.
  */
 final class DataDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
@@ -37,35 +39,69 @@ final class DataDirectories {
   private final Map<Path, DirectoryIdentity> identities = new LinkedHashMap<>();
   private final List<Path> missing = new ArrayList<>();
   private final OwnDirectories.Found found;
+  private final Stopping stopping;
+  private final Consumer<String> onFatalFailure;
 
   /**
    * Locks and checks the directories. Leaves out an unusable one if others are usable.
    *
    * @param stopping closes the directories when the node stops
    * @param hasMetadataOnDisk as in {@link OwnDirectories#check}
+   * @param onFatalFailure gets a sentence for the operator after a failure without which the node
+   *     cannot go on
    * @throws StartupException if no directory is usable, or if one is in use or cannot belong to
    *     this node
    * @throws SettingsException if a directory belongs to another node or cluster
    */
-  DataDirectories(World world, NodeSettings settings, Stopping stopping, boolean hasMetadataOnDisk)
+  DataDirectories(
+      World world,
+      NodeSettings settings,
+      Stopping stopping,
+      boolean hasMetadataOnDisk,
+      Consumer<String> onFatalFailure)
       throws SettingsException, StartupException {
     this.world = world;
     this.settings = settings;
+    this.stopping = stopping;
+    this.onFatalFailure = onFatalFailure;
     found = OwnDirectories.check(world.disk(), settings, hasMetadataOnDisk);
     metadata = settings.metadataLogDir();
-    for (Path path : settings.logDirs()) {
-      open(path, stopping);
-    }
-    if (!settings.logDirs().contains(metadata)) {
+    if (settings.logDirs().contains(metadata)) {
+      open(metadata);
+    } else {
       stopping.add("The directory of the metadata", hold(metadata));
+    }
+    identities.put(metadata, identify(metadata));
+    if (found.orphans().isEmpty()) {
+      openOthers();
+    }
+  }
+
+  private void openOthers() throws SettingsException, StartupException {
+    for (Path path : settings.logDirs()) {
+      if (!path.equals(metadata) && open(path)) {
+        identities.put(path, identify(path));
+      }
     }
     if (opened.isEmpty()) {
       throw new StartupException("None of the data directories can be used.");
     }
-    identify();
+    List<LogDirectory> all = List.copyOf(opened.values());
+    opened.forEach((path, directory) -> directory.onFailure(cause -> failed(path, cause, all)));
   }
 
-  private void open(Path path, Stopping stopping) throws StartupException {
+  private void failed(Path path, IOException cause, List<LogDirectory> all) {
+    String sentence =
+        "The data directory %s has failed: %s".formatted(path, DiskErrors.reason(cause));
+    if (path.equals(metadata) || all.stream().allMatch(each -> each.failure().isPresent())) {
+      onFatalFailure.accept(sentence);
+    } else {
+      LOG.error("{}. Its partitions are offline, the others are served", sentence);
+    }
+  }
+
+  /** Returns whether the directory can be used. */
+  private boolean open(Path path) throws StartupException {
     try {
       IOException unreadable = found.unreadable().get(path);
       if (unreadable != null) {
@@ -75,6 +111,7 @@ final class DataDirectories {
           LogDirectory.open(
               world, path, settings.logDirectoryOptions(), new DirectoryFormat(world.disk(), path));
       opened.put(path, stopping.add("The data directory " + path, directory));
+      return true;
     } catch (DirectoryInUseException _) {
       throw inUse(path);
     } catch (IOException e) {
@@ -87,6 +124,7 @@ final class DataDirectories {
           path,
           DiskErrors.reason(e));
       missing.add(path);
+      return false;
     }
   }
 
@@ -112,15 +150,6 @@ final class DataDirectories {
         cause);
   }
 
-  private void identify() throws SettingsException, StartupException {
-    identities.put(metadata, identify(metadata));
-    for (Path path : opened.keySet()) {
-      if (!path.equals(metadata)) {
-        identities.put(path, identify(path));
-      }
-    }
-  }
-
   private DirectoryIdentity identify(Path path) throws SettingsException, StartupException {
     try {
       // Only the directory with the metadata may define the cluster id.
@@ -139,12 +168,20 @@ final class DataDirectories {
     return Objects.requireNonNull(identities.get(metadata), "the first that is identified");
   }
 
+  /** The partitions whose metadata the node must get from other nodes, if there are any. */
+  Optional<OrphanedPartitions> orphans() {
+    return found.orphans();
+  }
+
   /**
-   * Notes the cluster in all directories that lack it.
+   * Opens the directories that have waited for their cluster, and notes it in all that lack it.
    *
    * @throws SettingsException if a directory belongs to another cluster
    */
-  void belongTo(String cluster) throws IOException, SettingsException {
+  void belongTo(String cluster) throws IOException, SettingsException, StartupException {
+    if (found.orphans().isPresent()) {
+      openOthers();
+    }
     for (Map.Entry<Path, DirectoryIdentity> each : identities.entrySet()) {
       try {
         each.setValue(each.getValue().in(world.disk(), each.getKey(), cluster));
@@ -154,13 +191,17 @@ final class DataDirectories {
     }
   }
 
-  /** The directories that hold partitions. */
+  /**
+   * The directories that hold partitions, in the order of the setting. Follows {@link #belongTo}.
+   */
   LogDirectories logs() {
     Map<Uuid, LogDirectory> byId = new LinkedHashMap<>();
-    opened.forEach(
-        (path, directory) ->
-            byId.put(
-                Objects.requireNonNull(identities.get(path), "all are").directoryId(), directory));
+    for (Path path : settings.logDirs()) {
+      LogDirectory directory = opened.get(path);
+      if (directory != null) {
+        byId.put(Objects.requireNonNull(identities.get(path), "all are").directoryId(), directory);
+      }
+    }
     return new LogDirectories(byId, missing);
   }
 
@@ -176,26 +217,5 @@ final class DataDirectories {
                     : directory.wasCleanlyClosed()
                         ? "was closed cleanly"
                         : "was not closed cleanly, so its partitions are checked"));
-  }
-
-  /**
-   * Sets the callback for a failure without which the node cannot go on. The callback gets a
-   * sentence for the operator.
-   */
-  void onFatalFailure(Consumer<String> listener) {
-    opened.forEach(
-        (path, directory) ->
-            directory.onFailure(
-                cause -> {
-                  String sentence =
-                      "The data directory %s has failed: %s"
-                          .formatted(path, DiskErrors.reason(cause));
-                  if (path.equals(metadata)
-                      || opened.values().stream().allMatch(each -> each.failure().isPresent())) {
-                    listener.accept(sentence);
-                  } else {
-                    LOG.error("{}. Its partitions are offline, the others are served", sentence);
-                  }
-                }));
   }
 }

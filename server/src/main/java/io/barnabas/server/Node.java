@@ -99,12 +99,11 @@ public final class Node implements AutoCloseable {
     StartProgress progress = new StartProgress(world, settings, watch);
     ClientServer server = stopping.add("The early server", progress.serve(listeners, admission));
     stopping.add("The keys of tokens", networks.issuers().start());
-    DataDirectories data = new DataDirectories(world, settings, stopping, quorums.isOnDisk());
-    // Set early, because a failed disk can make the steps below wait for ever.
-    data.onFatalFailure(this::fail);
-    LogDirectories directories = data.logs();
-    progress.hasDirectories(data.metadata().clusterId().isPresent());
+    DataDirectories data =
+        new DataDirectories(world, settings, stopping, quorums.isOnDisk(), this::fail);
+    progress.hasDirectories(data);
     QuorumFactory.Opened opened = openQuorum(world, data, quorums);
+    LogDirectories directories = data.logs();
     progress.reached(Stage.WAITS_FOR_CONTROLLER);
     clusterId = opened.clusterId();
     CodecLibraries.place(world.disk(), directories.all().stream().map(LogDirectory::path).toList());
@@ -170,7 +169,10 @@ public final class Node implements AutoCloseable {
       throws IOException, SettingsException, StartupException {
     QuorumFactory.Opened opened;
     try {
-      opened = quorums.open(world, settings, data.metadata());
+      opened =
+          data.orphans().isPresent()
+              ? quorums.join(world, settings, data.metadata(), data.orphans().orElseThrow())
+              : quorums.open(world, settings, data.metadata());
     } catch (IOException e) {
       throw ofQuorum(e);
     }

@@ -28,7 +28,7 @@ import org.apache.kafka.common.Uuid;
  * this node and its cluster in {@code meta.properties}, and its last user must not be an Apache
  * Kafka broker. The cluster metadata must be in the node's metadata directory, in {@code quorum/}
  * or {@code raft/}. Only a node of a cluster may lack it, and only if its metadata directory is
- * empty: it then learns from the other nodes.
+ * empty: it then learns from the other nodes, and does not touch its partitions before that.
  */
 final class OwnDirectories {
   private final Disk disk;
@@ -43,8 +43,12 @@ final class OwnDirectories {
    *
    * @param usedBefore the directories that a node has used before
    * @param unreadable the directories whose disks cannot be read, so that their owner is unknown
+   * @param orphans partitions whose metadata the node must get from other nodes
    */
-  record Found(Set<Path> usedBefore, Map<Path, IOException> unreadable) {}
+  record Found(
+      Set<Path> usedBefore,
+      Map<Path, IOException> unreadable,
+      Optional<OrphanedPartitions> orphans) {}
 
   private OwnDirectories(Disk disk, NodeSettings settings) {
     this.disk = disk;
@@ -68,11 +72,13 @@ final class OwnDirectories {
       directories.look(path);
     }
     directories.compare();
+    Optional<OrphanedPartitions> orphans = Optional.empty();
     if (hasMetadataOnDisk) {
       directories.checkMetadataIsThere();
+      orphans = directories.orphans();
     }
     return new Found(
-        Set.copyOf(directories.identities.keySet()), Map.copyOf(directories.unreadable));
+        Set.copyOf(directories.identities.keySet()), Map.copyOf(directories.unreadable), orphans);
   }
 
   private void look(Path path) throws SettingsException, StartupException {
@@ -120,8 +126,9 @@ final class OwnDirectories {
 
   private void compare() throws SettingsException, StartupException {
     Map<Uuid, Path> byId = new HashMap<>();
-    Optional<String> cluster =
-        Optional.ofNullable(identities.get(metadata)).flatMap(DirectoryIdentity::clusterId);
+    Optional<Path> first =
+        identities.keySet().stream().filter(path -> clusterOf(path).isPresent()).findFirst();
+    Optional<String> cluster = first.flatMap(this::clusterOf);
     for (Map.Entry<Path, DirectoryIdentity> each : identities.entrySet()) {
       Uuid id = each.getValue().directoryId();
       Path same = id.equals(Uuid.ZERO_UUID) ? null : byId.put(id, each.getKey());
@@ -135,9 +142,36 @@ final class OwnDirectories {
       if (cluster.isPresent() && its.isPresent() && !its.equals(cluster)) {
         throw new SettingsException(
             "The data in %s is of cluster %s, and that in %s of cluster %s."
-                .formatted(each.getKey(), its.get(), metadata, cluster.get()));
+                .formatted(each.getKey(), its.get(), first.orElseThrow(), cluster.get()));
       }
     }
+  }
+
+  private Optional<String> clusterOf(Path path) {
+    return Optional.ofNullable(identities.get(path)).flatMap(DirectoryIdentity::clusterId);
+  }
+
+  /** The metadata directory names its cluster as soon as the node has reached that. */
+  private Optional<OrphanedPartitions> orphans() throws StartupException {
+    if (!settings.cluster().hasQuorum() || clusterOf(metadata).isPresent()) {
+      return Optional.empty();
+    }
+    Optional<OrphanedPartitions> orphans =
+        contents.entrySet().stream()
+            .filter(each -> !each.getValue().folders().isEmpty())
+            .map(Map.Entry::getKey)
+            .flatMap(path -> clusterOf(path).map(id -> new OrphanedPartitions(path, id)).stream())
+            .findFirst();
+    boolean isOnlyVoter =
+        settings.cluster().voters().stream().allMatch(each -> each.nodeId() == settings.nodeId());
+    if (orphans.isPresent() && isOnlyVoter) {
+      throw new StartupException(
+          ("%s is empty, but %s has partitions of a cluster whose metadata was there, and no other"
+                  + " controller has it: mount its disk, or restore it from a backup. Nothing was"
+                  + " changed.")
+              .formatted(metadata, orphans.get().directory()));
+    }
+    return orphans;
   }
 
   /**
@@ -174,6 +208,9 @@ final class OwnDirectories {
       if (!folders.isEmpty()) {
         throw new StartupException(isGone(path, folders, false));
       }
+    }
+    if (isAmongOthers && clusterOf(metadata).isPresent()) {
+      throw Quorums.forgotten(metadata, clusterOf(metadata).orElseThrow());
     }
   }
 

@@ -20,6 +20,13 @@ public interface QuorumFactory {
   Opened open(World world, NodeSettings settings, DirectoryIdentity identity)
       throws IOException, StartupException;
 
+  /** As {@link #open}, but only joins the cluster of these partitions, and founds none. */
+  default Opened join(
+      World world, NodeSettings settings, DirectoryIdentity identity, OrphanedPartitions orphans)
+      throws IOException, StartupException {
+    return open(world, settings, identity);
+  }
+
   /** Whether the node's part of the quorum is entirely in the metadata directory. */
   default boolean isOnDisk() {
     return false;

@@ -4,6 +4,8 @@ import io.barnabas.control.DirectoryIdentity;
 import io.barnabas.control.NewIds;
 import io.barnabas.control.StoredMetadata;
 import io.barnabas.control.membership.RestoreMark;
+import io.barnabas.log.StrayFolders;
+import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.quorum.Origin;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
@@ -56,14 +58,50 @@ final class Quorums implements QuorumFactory {
       }
       return alone(world, settings, identity);
     }
-    if (!wasAlone) {
-      refuseIfForgotten(path, identity);
+    if (wasAlone) {
+      refuseIfStrays(world, settings);
+    } else if (identity.clusterId().isPresent() && !RatisQuorum.isKnownIn(raft)) {
+      throw forgotten(path, identity.clusterId().get());
     }
     return several(
         world,
         options(world, settings, identity)
             .with(heritage(world, settings, identity, wasAlone, Set.of())),
         alone);
+  }
+
+  @Override
+  public Opened join(
+      World world, NodeSettings settings, DirectoryIdentity identity, OrphanedPartitions orphans)
+      throws IOException, StartupException {
+    DirectoryIdentity expected =
+        new DirectoryIdentity(
+            Optional.of(orphans.clusterId()), identity.nodeId(), identity.directoryId());
+    Heritage heritage = heritage(world, settings, expected, false, Set.of());
+    return several(
+        world,
+        options(world, settings, expected).with(heritage.withOrphansIn(orphans.directory())),
+        settings.metadataLogDir().resolve(ALONE_FOLDER));
+  }
+
+  /** Topics that the metadata lacks can only be brought back while the node is alone. */
+  private static void refuseIfStrays(World world, NodeSettings settings)
+      throws IOException, StartupException {
+    for (Path directory : settings.logDirs()) {
+      if (!DirectoryIdentity.isIn(world.disk(), directory)) {
+        continue;
+      }
+      StrayFolders folders = new StrayFolders(world.disk(), directory);
+      for (StoredPartition stray : folders.setAside()) {
+        if (folders.hasRecords(stray)) {
+          throw new StartupException(
+              ("%s has records that this node does not serve, and a cluster of several nodes could"
+                      + " not bring them back: see 'barnabas strays --help', or move the folders"
+                      + " that end in -stray elsewhere. Then start the node again.")
+                  .formatted(stray.folder()));
+        }
+      }
+    }
   }
 
   /**
@@ -112,19 +150,16 @@ final class Quorums implements QuorumFactory {
   }
 
   /**
-   * Refuses a directory that names its cluster but lacks the quorum's files. The cluster id is
-   * noted only after those files exist, so they were lost. A node without its votes must not vote
-   * again as the same member: it could contradict them.
+   * The error for a directory that names its cluster but lacks the quorum's files. The cluster id
+   * is noted only after those files exist, so they were lost. A node without its votes must not
+   * vote again as the same member: it could contradict them.
    */
-  private static void refuseIfForgotten(Path path, DirectoryIdentity identity)
-      throws StartupException {
-    if (identity.clusterId().isPresent() && !RatisQuorum.isKnownIn(path.resolve(FOLDER))) {
-      throw new StartupException(
-          ("The data in %s is of cluster %s, but %s is gone, in which this node kept what it"
-                  + " promised to the other voters: restore %s as it was last, or empty the whole"
-                  + " data directory, not only a part of it, so that the node joins as a new one.")
-              .formatted(path, identity.clusterId().get(), path.resolve(FOLDER), FOLDER));
-    }
+  static StartupException forgotten(Path path, String clusterId) {
+    return new StartupException(
+        ("The data in %s is of cluster %s, but %s is gone, in which this node kept what it"
+                + " promised to the other voters: restore %s as it was last, or empty the whole"
+                + " data directory, not only a part of it, so that the node joins as a new one.")
+            .formatted(path, clusterId, path.resolve(FOLDER), FOLDER));
   }
 
   /**

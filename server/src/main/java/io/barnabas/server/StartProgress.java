@@ -31,6 +31,10 @@ final class StartProgress {
     /** The metadata directory is new or was emptied. */
     HAS_NO_CLUSTER(
         -1, "Node %s belongs to no cluster yet: a new one begins once all of its controllers run."),
+    /** The metadata directory is new, and another one has partitions. */
+    HAS_NO_METADATA(
+        0,
+        "Node %s has partitions but not their metadata, and waits for a controller that has it."),
     /** The directory names its cluster. */
     WAITS_FOR_CONTROLLER(0, "Node %s is starting, and waits for an active controller."),
     /** The node has the cluster metadata. */
@@ -66,9 +70,15 @@ final class StartProgress {
     watch.starts(sentence(next));
   }
 
-  /** Notes that the data directories are open, and whether they belong to a cluster. */
-  void hasDirectories(boolean ofCluster) {
-    reached(ofCluster ? Stage.WAITS_FOR_CONTROLLER : Stage.HAS_NO_CLUSTER);
+  /** Notes that the data directories are checked, and whether they belong to a cluster. */
+  void hasDirectories(DataDirectories data) {
+    if (data.orphans().isPresent()) {
+      reached(Stage.HAS_NO_METADATA);
+    } else if (data.metadata().clusterId().isPresent()) {
+      reached(Stage.WAITS_FOR_CONTROLLER);
+    } else {
+      reached(Stage.HAS_NO_CLUSTER);
+    }
   }
 
   /**

@@ -7,6 +7,7 @@ import io.barnabas.log.StrayFolders;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.FoundTopic;
+import io.barnabas.metadata.PartitionImage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -80,6 +81,32 @@ final class StrayPlan {
           }
         });
     return plan;
+  }
+
+  /** Plans for a node of a cluster, which had this metadata last. */
+  static StrayPlan forMember(ClusterImage image, int nodeId, List<Folder> all) {
+    StrayPlan plan = new StrayPlan(image, all);
+    plan.folders.forEach((id, its) -> plan.decideReplica(id, its, nodeId));
+    return plan;
+  }
+
+  private void decideReplica(TopicIdPartition id, List<Folder> its, int nodeId) {
+    if (its.stream().noneMatch(Folder::isSetAside)) {
+      return;
+    }
+    List<Integer> replicas =
+        image
+            .partition(id.topicId(), id.partition())
+            .map(PartitionImage::replicas)
+            .orElse(List.of());
+    if (!replicas.contains(nodeId)) {
+      count(id, StrayRecovery.Outcome.IS_NO_REPLICA);
+    } else if (replicas.size() > 1 && !its.stream().allMatch(Folder::isSetAside)) {
+      // The node would cut the folder's records off as soon as it follows another replica.
+      count(id, StrayRecovery.Outcome.HAS_GONE_ON);
+    } else {
+      decideKnown(id, its);
+    }
   }
 
   /** The names that belong to more than one topic. */

@@ -8,6 +8,8 @@ import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.quorum.StoredCopy;
+import io.barnabas.quorum.StoredEntries;
+import io.barnabas.quorum.ratis.RatisQuorum;
 import io.barnabas.world.Disk;
 import io.barnabas.world.World;
 import java.io.Closeable;
@@ -23,10 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores partitions that a stopped lone node does not know although it has their folders. The
- * first release renamed such folders in three cases: {@code quorum/} was missing at a start; its
- * files were not found, because their names had the digits of another language; or the directories
- * were an Apache Kafka broker's. Locks the data directories until it is closed. For one thread.
+ * Restores partitions that a stopped node does not know although it has their folders. The first
+ * release renamed such folders in three cases: {@code quorum/} was missing at a start; its files
+ * were not found, because their names had the digits of another language; or the directories were
+ * an Apache Kafka broker's. A node of a cluster gets back only the replicas that its metadata
+ * assigns to it, because only the running cluster may change that metadata. Locks the data
+ * directories until it is closed. For one thread.
  */
 public final class StrayRecovery implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StrayRecovery.class);
@@ -54,7 +58,11 @@ public final class StrayRecovery implements AutoCloseable {
     /** The folder stays as it is, because another topic has the name. */
     NAME_IS_TAKEN,
     /** The folders stay as they are, because several of them have records of the partition. */
-    IS_THERE_TWICE
+    IS_THERE_TWICE,
+    /** The folder stays as it is, because the cluster has no such replica on this node. */
+    IS_NO_REPLICA,
+    /** The folder stays as it is, because the partition has gone on with other replicas. */
+    HAS_GONE_ON
   }
 
   /** The partitions of a topic with the same outcome. */
@@ -110,9 +118,31 @@ public final class StrayRecovery implements AutoCloseable {
             .filter(disk::isDirectory)
             .findFirst()
             .orElse(directories.getFirst().resolve(METADATA));
-    copies = StoredCopy.find(disk, metadata);
+    Optional<ClusterImage> cluster = imageOfCluster();
+    copies = cluster.isPresent() ? List.of() : StoredCopy.find(disk, metadata);
     best = best(folders);
-    plan = isKafkas ? planForKafka(folders) : StrayPlan.forNode(best.image(), folders);
+    if (cluster.isPresent()) {
+      plan = StrayPlan.forMember(cluster.get(), node.nodeId(), folders);
+    } else {
+      plan = isKafkas ? planForKafka(folders) : StrayPlan.forNode(best.image(), folders);
+    }
+  }
+
+  /** The metadata that the node had last, if it is a member of a cluster of several. */
+  private Optional<ClusterImage> imageOfCluster() throws IOException, StartupException {
+    for (Path directory : directories) {
+      Path raft = directory.resolve(METADATA_OF_SEVERAL);
+      if (RatisQuorum.isKnownIn(raft)) {
+        Optional<StoredEntries> stored = RatisQuorum.storedIn(raft);
+        if (stored.isEmpty() || node.clusterId().isEmpty() || isKafkas) {
+          throw new StartupException(
+              "%s has no metadata that knows its partitions: put the right %s in its place first."
+                  .formatted(raft, METADATA_OF_SEVERAL));
+        }
+        return Optional.of(StoredMetadata.read(world, node.clusterId().get(), stored.get()));
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -141,12 +171,6 @@ public final class StrayRecovery implements AutoCloseable {
       throws IOException, StartupException {
     if (!DirectoryIdentity.isIn(disk, directory)) {
       throw new StartupException("There is no data of a node in %s.".formatted(directory));
-    }
-    if (disk.exists(directory.resolve(METADATA_OF_SEVERAL))) {
-      throw new StartupException(
-          ("%s is of a cluster of several nodes, of whose metadata only the running cluster knows"
-                  + " the newest: nothing can be brought back there.")
-              .formatted(directory));
     }
     // Every node that runs creates the lock file, so without it there is no such node.
     Path lock = directory.resolve(".lock");

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.control.DirectoryIdentity;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.RunEnd;
@@ -119,13 +120,7 @@ class OwnDirectoriesTest {
     isRefused("Put /data/quorum back as it was last, or from a backup", Map.of());
     isRefused(
         "Put /data/raft back as it was last, or empty the whole data directory",
-        Map.of(
-            "listeners",
-            "PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
-            "controller.listener.names",
-            "CONTROLLER",
-            "controller.quorum.voters",
-            "1@127.0.0.1:9093"));
+        voters("1@127.0.0.1:9093"));
   }
 
   @Test
@@ -140,6 +135,50 @@ class OwnDirectoriesTest {
         new String(disk.content(SECOND.resolve(META)), StandardCharsets.UTF_8)
             .replaceFirst("directory.id=.*", "directory.id=aKxjjaLtSgyKieJUXnpxJQ"));
     isRefused("/second has partitions (2 folders", Map.of());
+  }
+
+  /** With {@code cluster.id}, a new cluster would pass for the old one. */
+  @Test
+  void itsOwnWhereTheMetadataOfTheOnlyControllerIsNotMounted() throws IOException {
+    String clusterId = DirectoryIdentity.read(disk, SECOND).orElseThrow().clusterId().orElseThrow();
+    remove(DATA);
+    Map<String, String> settings = new TreeMap<>(voters("1@127.0.0.1:9093"));
+    isRefused("/data is empty, but /second has partitions", settings);
+    settings.put("cluster.id", clusterId);
+    isRefused("/data is empty, but /second has partitions", settings);
+  }
+
+  @Test
+  void itsOwnWhereTheMetadataOfAVoterIsGoneFromADiskOfItsOwn() throws IOException {
+    DirectoryCopy.clear(disk, DATA);
+    write(
+        DATA.resolve(META),
+        new String(disk.content(SECOND.resolve(META)), StandardCharsets.UTF_8)
+            .replaceFirst("directory.id=.*", "directory.id=aKxjjaLtSgyKieJUXnpxJQ"));
+    isRefused("/data/raft is gone", voters("1@127.0.0.1:9093,2@127.0.0.1:9094"));
+  }
+
+  @Test
+  void twoOfDifferentClustersBesideANewOneForTheMetadata() throws IOException {
+    remove(DATA.resolve("quorum"));
+    write(
+        SECOND.resolve(META),
+        new String(disk.content(SECOND.resolve(META)), StandardCharsets.UTF_8)
+            .replaceFirst("cluster.id=.*", "cluster.id=aKxjjaLtSgyKieJUXnpxJQ"));
+    Map<String, String> settings = new TreeMap<>(voters("1@127.0.0.1:9093,2@127.0.0.1:9094"));
+    settings.put("metadata.log.dir", "/new");
+    isRefused(
+        "The data in /second is of cluster aKxjjaLtSgyKieJUXnpxJQ, and that in /data", settings);
+  }
+
+  private static Map<String, String> voters(String voters) {
+    return Map.of(
+        "listeners",
+        "PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
+        "controller.listener.names",
+        "CONTROLLER",
+        "controller.quorum.voters",
+        voters);
   }
 
   @ParameterizedTest

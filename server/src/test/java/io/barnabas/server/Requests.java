@@ -13,6 +13,10 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -90,6 +94,30 @@ final class Requests {
   static Uuid createTopicOn(TestClient client, String name, List<Integer> replicas)
       throws IOException {
     return createTopic(client, topicOn(name, replicas, Map.of()));
+  }
+
+  /** Begins to move the first partition of a topic to other brokers. */
+  static void move(TestClient client, String topic, List<Integer> to) throws IOException {
+    AlterPartitionReassignmentsRequestData request =
+        new AlterPartitionReassignmentsRequestData()
+            .setTopics(
+                List.of(
+                    new ReassignableTopic()
+                        .setName(topic)
+                        .setPartitions(
+                            List.of(
+                                new ReassignablePartition()
+                                    .setPartitionIndex(0)
+                                    .setReplicas(to)))));
+    assertThat(
+            client
+                .call(
+                    ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                    0,
+                    request,
+                    AlterPartitionReassignmentsResponseData.class)
+                .errorCode())
+        .isZero();
   }
 
   static void deleteTopic(TestClient client, String name) throws IOException {

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.control.membership.RestoreMark;
+import io.barnabas.log.StrayFolders;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.Listener;
 import io.barnabas.world.simulated.SimulatedMachine;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 public class RestoredClusterTest {
   private static final Path DATA = Path.of("/data");
+  private static final Path FOLDER = DATA.resolve("t-0");
   private static final int NODES = 3;
   private static final int LIMIT_MS = 30_000;
 
@@ -161,6 +163,13 @@ public class RestoredClusterTest {
 
     void awaitInSync(int replicas) {
       cluster.await("all are in sync", LIMIT_MS, () -> partition().isr().size() == replicas);
+    }
+
+    void moveTo(int node) throws Exception {
+      try (TestClient client = cluster.client(cluster.controller())) {
+        Requests.move(client, "t", List.of(node));
+      }
+      cluster.await("it has moved", LIMIT_MS, () -> partition().replicas().equals(List.of(node)));
     }
 
     void unregister(int node) throws Exception {
@@ -295,6 +304,39 @@ public class RestoredClusterTest {
           backup.begin(nodes());
           backup.awaitInSync(NODES);
           assertThat(backup.read()).containsExactlyElementsOf(all);
+        });
+  }
+
+  /** The newest metadata has the partition on node 1, and only the copy of node 2 has records. */
+  @Test
+  void aPartitionThatMovedDuringTheBackupIsKeptAndCanBeRestoredInItsNewPlace() {
+    run(
+        10,
+        backup -> {
+          backup.moveTo(2);
+          backup.write();
+          for (int node : List.of(1, 2, 3)) {
+            if (node == 3) {
+              backup.moveTo(1);
+            }
+            backup.cluster.stop(node);
+            backup.copies.put(node, DirectoryCopy.of(backup.machine(node).disk(), DATA));
+            backup.cluster.begin(node).join();
+          }
+          backup.restoreAll();
+          backup.begin(nodes());
+          backup.cluster.await(
+              "the folder is set aside",
+              LIMIT_MS,
+              () -> backup.cluster.takesPart(2) && !backup.machine(2).disk().exists(FOLDER));
+          assertThat(new StrayFolders(backup.machine(2).disk(), DATA).setAside()).hasSize(1);
+
+          backup.restoreAll();
+          DirectoryCopy.of(backup.machine(2).disk(), FOLDER)
+              .restoreIn(backup.machine(1).disk(), FOLDER);
+          backup.begin(nodes());
+          backup.write();
+          assertThat(backup.read()).containsExactly("record 0", "record 1");
         });
   }
 

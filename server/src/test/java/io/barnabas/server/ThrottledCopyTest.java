@@ -7,10 +7,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -58,7 +54,7 @@ class ThrottledCopyTest {
             fill(client, topic);
             alter(client, ConfigResource.Type.BROKER, broker, rate(side), RATE);
             alter(client, ConfigResource.Type.TOPIC, "t", replicas(side), throttled);
-            move(client, List.of(2));
+            Requests.move(client, "t", List.of(2));
           }
           long took = awaitCopy(cluster);
           // At the limit, except for the first window and one answer.
@@ -97,7 +93,7 @@ class ThrottledCopyTest {
             fill(client, topic);
             alter(client, ConfigResource.Type.BROKER, "1", rate("leader"), RATE);
             alter(client, ConfigResource.Type.TOPIC, "t", replicas("leader"), "0:2,1:1");
-            move(client, List.of(2));
+            Requests.move(client, "t", List.of(2));
           }
           cluster.await("all is copied", 2_000, () -> isOn(cluster, topic, 2));
         });
@@ -135,7 +131,7 @@ class ThrottledCopyTest {
             fill(client, topic);
             alter(client, ConfigResource.Type.BROKER, "", rate("leader"), 1);
             alter(client, ConfigResource.Type.TOPIC, "t", replicas("leader"), "*");
-            move(client, List.of(1, 2, 3));
+            Requests.move(client, "t", List.of(1, 2, 3));
             cluster.await(
                 "the leader knows of it",
                 1_000,
@@ -193,29 +189,6 @@ class ThrottledCopyTest {
                     IncrementalAlterConfigsResponseData.class)
                 .responses())
         .allSatisfy(one -> assertThat(one.errorCode()).as(one.errorMessage()).isZero());
-  }
-
-  private static void move(TestClient client, List<Integer> to) throws IOException {
-    AlterPartitionReassignmentsRequestData request =
-        new AlterPartitionReassignmentsRequestData()
-            .setTopics(
-                List.of(
-                    new ReassignableTopic()
-                        .setName("t")
-                        .setPartitions(
-                            List.of(
-                                new ReassignablePartition()
-                                    .setPartitionIndex(0)
-                                    .setReplicas(to)))));
-    assertThat(
-            client
-                .call(
-                    ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-                    0,
-                    request,
-                    AlterPartitionReassignmentsResponseData.class)
-                .errorCode())
-        .isZero();
   }
 
   /** The bytes that a node has of the partition. */

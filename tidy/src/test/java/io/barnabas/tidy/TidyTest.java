@@ -26,6 +26,14 @@ class TidyTest {
   /** Writes the digits of the machine's language; {@code %s} writes a number in plain ones. */
   private static final Pattern LOCAL_DIGITS = Pattern.compile("%" + "d\\b");
 
+  /** Words that stand where a sentence should name its subject. */
+  private static final Pattern HIDDEN_SUBJECT =
+      Pattern.compile("(?i)\\b(who|whom|whoever|nobody|somebody|anybody)\\b");
+
+  private static final Pattern SHIPS =
+      Pattern.compile(
+          "(world|log|metadata|quorum|replica|coordinator|net|control|server|console|cli)/src/main/.*");
+
   private static final Pattern PACKAGE_DOC =
       Pattern.compile("\\A/\\*\\*.{40,}?\\*/\\s*@NullMarked\\s", Pattern.DOTALL);
 
@@ -84,6 +92,19 @@ class TidyTest {
                 + " lines");
       }
     }
+  }
+
+  @Test
+  void sentencesInTheProgramNameTheirSubjects() throws IOException {
+    List<Path> shipped =
+        files.stream().filter(file -> SHIPS.matcher(Sources.name(file)).matches()).toList();
+    assertThat(shipped).isNotEmpty();
+    for (Path file : shipped) {
+      Files.readAllLines(file).stream()
+          .filter(HIDDEN_SUBJECT.asPredicate())
+          .forEach(line -> violations.add(Sources.name(file) + ": " + line.strip()));
+    }
+    assertThat(violations).isEmpty();
   }
 
   @Test

@@ -14,16 +14,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code strays}: a node that is alone has partitions that it does not know. */
+/** {@code strays}: a node has partitions that it does not know. */
 @Command(
     name = "strays",
     description = {
-      "Bring back stray partitions: those on the disks of a node alone that it does not know.",
+      "Bring back stray partitions: those on the disks of a node that it does not know.",
       "",
       "Use it when the node's quorum/ is lost, or when an older release has renamed the folders"
           + " of partitions to ...-stray, also in the directory of an Apache Kafka broker. No"
           + " record is changed or deleted. If you still have the old quorum/, stop the node and"
           + " put that in place first: it has the topics' settings.",
+      "",
+      "A node of a cluster gets back the replicas that the cluster's metadata has on it. Do that on all nodes before you start any.",
       "",
       "Without --execute it changes nothing, and says what it would do. It can be repeated."
     })
@@ -31,7 +33,8 @@ public final class StraysCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "DIR",
       arity = "1..*",
-      description = "All data directories of a stopped node, as in its log.dirs.")
+      description =
+          "All data directories of a stopped node, as in its log.dirs, and its metadata.log.dir.")
   private List<Path> directories = List.of();
 
   @Option(names = "--execute", description = "Do it.")
@@ -74,6 +77,9 @@ public final class StraysCommand implements Callable<Integer> {
       case WITHOUT_SETTINGS -> "comes back; its settings are lost, and it keeps all records";
       case NAME_IS_TAKEN -> "stays away: another topic has its name. Delete that one first";
       case IS_THERE_TWICE -> "stays away: several folders have records of the same partition";
+      case IS_NO_REPLICA -> "stays away: the cluster has no such replica on this node";
+      case HAS_GONE_ON ->
+          "stays away: other replicas would overrule it. Make this node its only one first";
     };
   }
 }

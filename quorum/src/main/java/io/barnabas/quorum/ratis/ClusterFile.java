@@ -55,7 +55,7 @@ record ClusterFile(
   private static final String INVITED = "invited";
   private static final String RESTORED = "restored";
 
-  /** What has been used before, and nobody reads any more. */
+  /** The folder for files of earlier foundings, which are not read any more. */
   private static final String SET_ASIDE = "set-aside";
 
   ClusterFile {

@@ -22,11 +22,11 @@ import java.util.stream.Stream;
 
 /**
  * Finds out which cluster an empty directory belongs to, or founds one. A cluster is founded only
- * by the lowest voter, and only when all voters answer that they belong to none; it writes down the
- * cluster with all voters, and the others, who go on asking, write down the same. A voter that
- * finds itself in what another one says was founded is one of the founders; whoever does not
- * follows first. Each step may be the last one before a crash: what is written down stays, and the
- * rest is asked for again.
+ * by the lowest voter, and only when all voters answer that they belong to none and have no
+ * partitions; it writes down the cluster with all voters, and the others ask again and write down
+ * the same. A voter that finds itself in another one's founding is one of the founders; any other
+ * node begins as an observer. Each step may be the last one before a crash: the written results
+ * stay, and the node asks for the rest again.
  */
 final class Founding {
   private static final long ASK_TIMEOUT_MS = 1_000;
@@ -71,8 +71,15 @@ final class Founding {
   private void checkClusterId(UUID found) throws IOException {
     if (options.clusterId().isPresent() && !options.clusterId().get().equals(found)) {
       throw new IOException(
-          "This node is for the cluster %s, but the quorum belongs to %s"
-              .formatted(ClusterIds.text(options.clusterId().get()), ClusterIds.text(found)));
+          "%s the cluster %s, but the quorum belongs to %s"
+              .formatted(
+                  options
+                      .heritage()
+                      .orphans()
+                      .map("The data in %s is of"::formatted)
+                      .orElse("This node is for"),
+                  ClusterIds.text(options.clusterId().get()),
+                  ClusterIds.text(found)));
     }
   }
 
@@ -97,6 +104,39 @@ final class Founding {
     if (clusters.size() == 1) {
       checkClusterId(clusters.get(0));
       return join(clusters.get(0), newest(answers.values()).orElseThrow());
+    }
+    return foundIfAllAgree(answers);
+  }
+
+  /**
+   * Why no new cluster may begin with this node; empty if one may. A voter says that in its answer
+   * to a greeting.
+   */
+  String objection() {
+    return options
+        .heritage()
+        .orphans()
+        .map(
+            directory ->
+                ("node %s has partitions of the cluster %s in %s, and no controller that answers has"
+                        + " that cluster's metadata. Start a controller with its metadata"
+                        + " directory, mounted or restored from a backup. A new cluster begins"
+                        + " only if all data directories are empty")
+                    .formatted(
+                        self.nodeId(),
+                        ClusterIds.text(options.clusterId().orElseThrow()),
+                        directory))
+        .orElse("");
+  }
+
+  /** Goes on with the answers of voters of which none belongs to a cluster. */
+  Round foundIfAllAgree(Map<Voter, Answer> answers) throws IOException {
+    Optional<String> objection =
+        Stream.concat(Stream.of(objection()), answers.values().stream().map(Answer::refusal))
+            .filter(text -> !text.isEmpty())
+            .findFirst();
+    if (objection.isPresent()) {
+      return new Round(Optional.empty(), objection.get());
     }
     List<Voter> missing = missing(answers);
     if (!missing.isEmpty()) {

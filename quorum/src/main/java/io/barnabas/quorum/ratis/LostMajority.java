@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * Founds a cluster anew from the directory of one node that does not run, when most of its voters
- * are lost for good. For one thread, while nobody else uses the directory.
+ * are lost for good. For one thread, while no other process uses the directory.
  */
 public final class LostMajority {
   private static final long CONNECT_NANOS = 1_000_000_000L;
@@ -35,7 +35,7 @@ public final class LostMajority {
 
   /** What is known of another voter. */
   public enum State {
-    /** Nobody listens at its address. */
+    /** No process listens at its address. */
     SILENT,
     /** It runs with an empty directory, and waits for the cluster. */
     EMPTY,

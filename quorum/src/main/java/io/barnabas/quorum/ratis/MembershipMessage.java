@@ -80,7 +80,8 @@ sealed interface MembershipMessage {
    * @param clusterId empty if the node belongs to no cluster yet
    * @param leads whether it leads
    * @param logEnd of its Raft log
-   * @param refusal why it did not do what it was asked; empty if it did
+   * @param refusal why it did not do what it was asked, or why no new cluster may begin with it;
+   *     else empty
    * @param standing how it stands in its cluster, if it has one
    */
   record Answer(

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 
 /**
- * Writes what Ratis finds when a group begins with a state: a snapshot, and a term after all in
- * which anybody may have led before.
+ * Writes the files with which a Ratis group begins from a state: a snapshot, and a term after all
+ * that may have had a leader.
  */
 final class NewGroup {
   /** More than the terms that lost voters may have begun since this node heard of them. */
@@ -51,7 +51,7 @@ final class NewGroup {
 
   /**
    * Founds a group with a state and one voter. A crash before the end leaves the directory as it
-   * was, but for files that nobody reads and that the next try removes.
+   * was, but for unused files, which the next try removes.
    *
    * @param cluster says so; written last
    * @param term after which the group's own terms begin

@@ -98,7 +98,7 @@ final class Progress {
             .anyMatch(id -> !id.equals(node.id()) && !served.contains(id));
   }
 
-  /** To be called every now and then: remembers who has caught up. */
+  /** Remembers the members that have caught up. Must be called now and then. */
   void observe() {
     RaftServer.Division division = node.division();
     if (division == null || !division.getInfo().isLeader()) {

@@ -482,7 +482,7 @@ final class QuorumSupervisor {
         running == null ? returning.end() : LogEnd.of(running.node().division()),
         voters,
         listeners,
-        refusal,
+        known == null && refusal.isEmpty() ? founding.objection() : refusal,
         Optional.ofNullable(known).map(file -> standing(file, settled)));
   }
 

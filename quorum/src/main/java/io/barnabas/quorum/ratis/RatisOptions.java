@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Who this node is, and where the quorum's voters are.
+ * This node's identity, and the addresses of the quorum's voters.
  *
  * @param directory of the quorum alone; made if it is not there
  * @param nodeId 0 or more

@@ -8,6 +8,7 @@ import io.barnabas.quorum.NotLeadingException;
 import io.barnabas.quorum.Quorum;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.quorum.StoredEntries;
 import io.barnabas.quorum.ratis.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.MembershipMessage.Question;
 import io.barnabas.world.Monitor;
@@ -83,6 +84,15 @@ public final class RatisQuorum implements Quorum {
    */
   public static boolean isKnownIn(Path directory) {
     return ClusterFile.isIn(directory);
+  }
+
+  /** The entries in the directory of a stopped node; empty if it has got none from a cluster. */
+  public static Optional<StoredEntries> storedIn(Path directory) throws IOException {
+    RatisSettings.tame();
+    Optional<ClusterFile> known = ClusterFile.read(directory);
+    return known.isPresent() && known.get().hasState(directory)
+        ? Optional.of(StoredGroup.read(known.get(), directory, RatisTuning.defaults()))
+        : Optional.empty();
   }
 
   /**

@@ -4,14 +4,14 @@ import java.nio.file.Path;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
-/** What the nodes of a quorum show each other, and whom they trust; both sides are checked. */
+/** The certificates that the nodes of a quorum show and trust. Both sides are checked. */
 public sealed interface RatisTls {
   /**
    * PEM files.
    *
    * @param certificates this node's, with those that signed it
    * @param privateKey PKCS#8, not encrypted
-   * @param trusted whom other nodes' certificates must be signed by
+   * @param trusted the certificates that must have signed those of other nodes
    */
   record PemFiles(Path certificates, Path privateKey, Path trusted) implements RatisTls {}
 

@@ -22,10 +22,9 @@ import java.util.stream.Collectors;
  * as a new member.
  *
  * <p>Voters whose directories are copies from a backup may have forgotten what they promised, and
- * two older copies would overrule the newest. So they give nobody their vote: if enough others go
- * on, they join these as new members. Else the one with the newest entries founds the cluster anew,
- * as soon as each voter was heard. Of the supervisor's thread, but for {@link #end} and {@link
- * #voters}.
+ * two older copies would overrule the newest. So they do not vote: if enough others go on, they
+ * join these as new members. Else the one with the newest entries founds the cluster anew, as soon
+ * as each voter was heard. Of the supervisor's thread, but for {@link #end} and {@link #voters}.
  */
 final class Returning {
   private static final long ASK_TIMEOUT_MS = 8_000;

@@ -10,7 +10,7 @@ import java.util.UUID;
  * @param settled whether it takes part; before, it asks the others whether there was a later
  *     founding
  * @param restored whether its directory is a copy from a backup that was not compared with the
- *     others yet, so that it gives nobody its vote
+ *     others yet, so that it does not vote
  * @param invited the nodes that are to have a vote as soon as they have joined
  */
 record Standing(Generation generation, boolean settled, boolean restored, List<Integer> invited) {

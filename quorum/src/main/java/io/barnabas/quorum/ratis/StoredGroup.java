@@ -49,7 +49,7 @@ final class StoredGroup implements StoredEntries {
   }
 
   /**
-   * Reads how far the log goes and who votes.
+   * Reads the log's end and the voters.
    *
    * @throws IOException if it cannot be read; the message is for the operator
    */

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.MembershipMessage.Question;
+import io.barnabas.world.RealWorld;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(600)
 class RatisFoundingTest {
@@ -43,6 +49,34 @@ class RatisFoundingTest {
         for (int node : order) {
           nodes.get(node).witness().await(seen -> seen.entries().equals(List.of("first")));
         }
+      }
+    }
+  }
+
+  /** The metadata directories of all voters are new, as if their disks were not mounted. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void nothingIsFoundedWhileAVoterHasPartitions(int withPartitions) throws IOException {
+    UUID clusterId = new UUID(7, 7);
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
+      IntFunction<RatisOptions> options =
+          node ->
+              nodes.options(
+                  node,
+                  clusterId,
+                  node == withPartitions
+                      ? Heritage.none().withOrphansIn(Path.of("second"))
+                      : Heritage.none());
+      RatisOptions first = options.apply(1);
+      try (RatisQuorum second = RatisQuorum.open(RealWorld.create(), options.apply(2));
+          MembershipRpc rpc = new MembershipRpc(first)) {
+        Founding founding = new Founding(first, first.self(), rpc);
+        Question greeting = new Question(Kind.GREET, Optional.empty(), first.self(), false);
+        Founding.Round round =
+            founding.foundIfAllAgree(founding.greetPatiently(greeting, first.voters()).join());
+        assertThat(round.obstacle()).contains("node %s has partitions".formatted(withPartitions));
+        assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
+        assertThat(second.founded()).isNotDone();
       }
     }
   }

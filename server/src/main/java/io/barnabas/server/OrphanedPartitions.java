@@ -1,0 +1,9 @@
+package io.barnabas.server;
+
+import java.nio.file.Path;
+
+/**
+ * A data directory with partitions of a cluster, on a node whose metadata directory is new. The
+ * node may join that cluster, but must not found one: a new cluster would not know the partitions.
+ */
+public record OrphanedPartitions(Path directory, String clusterId) {}
