@@ -269,7 +269,10 @@ final class QuorumSupervisor {
     }
     if (progress != null) {
       progress.observe();
-      remember(kept, progress, division);
+      if (givesUpLeading(kept, progress, division)) {
+        // After a restart, the division is that of the stopped server.
+        return;
+      }
     }
     if (division.getInfo().isLeader()) {
       leadWithDisk(kept, division);
@@ -303,11 +306,11 @@ final class QuorumSupervisor {
    * Gives up leading if Ratis sends nothing to a member any more. The next leader sends to all
    * members.
    */
-  private void remember(RatisGroup kept, Progress leading, RaftServer.Division division)
+  private boolean givesUpLeading(RatisGroup kept, Progress leading, RaftServer.Division division)
       throws IOException {
     forgottenRounds = leading.isMemberForgotten() ? forgottenRounds + 1 : 0;
     if (forgottenRounds < FORGOTTEN_ROUNDS) {
-      return;
+      return false;
     }
     forgottenRounds = 0;
     LOG.info("Ratis sends nothing to a member of the quorum any more: leadership is begun anew");
@@ -316,6 +319,7 @@ final class QuorumSupervisor {
     } else if (!kept.handOver()) {
       LOG.info("No other voter is ready to lead; tried again soon");
     }
+    return true;
   }
 
   private void keepRole(RatisGroup kept, RaftServer.Division division) throws IOException {
