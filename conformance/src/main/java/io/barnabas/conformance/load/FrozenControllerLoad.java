@@ -1,13 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClassPaths;
 import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -24,7 +18,8 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Freezes the active controller of three nodes with SIGSTOP, deletes or creates a topic at",
-      "another node, lets the first one go on, and checks that it does not answer from before."
+      "another node, lets the first one go on, and checks that it does not answer from before.",
+      "Clients ask that node all the time, until each of them has a right answer."
     })
 public final class FrozenControllerLoad implements Callable<Integer> {
   private static final int NODES = 3;
@@ -44,39 +39,15 @@ public final class FrozenControllerLoad implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path directory = common.target().resolve("frozen-controller");
-    StringBuilder report = new StringBuilder();
-    List<String> stale = new ArrayList<>();
-    try (ClusterProcess cluster =
-        common
-            .broker()
-            .startCluster(
-                ClassPaths.readFrom(common.target()),
-                common.launcher(),
-                directory,
-                NODES,
-                Map.of())) {
-      tell(report, FrozenControllerRun.HEADING);
-      FrozenControllerRun run = new FrozenControllerRun(cluster);
+    LoadReport report = new LoadReport(common.target(), "frozen-controller");
+    try (ClusterProcess cluster = common.startCluster(report.directory(), NODES, Map.of())) {
+      report.tell(FrozenControllerRun.HEADING);
+      FrozenControllerRun run = new FrozenControllerRun(cluster, report);
       for (int number = 1; number <= runs; number++) {
-        tell(report, run.carryOut(number));
+        run.carryOut(number);
       }
-      stale.addAll(run.stale());
     }
-    tell(
-        report,
-        stale.isEmpty()
-            ? "\nNo controller that was frozen and replaced gave an old answer.\n"
-            : "\nOLD ANSWERS, see " + directory + "\n" + String.join("\n", stale) + "\n");
-    Files.writeString(common.target().resolve("frozen-controller.md"), report);
-    if (stale.isEmpty()) {
-      LoadedBroker.delete(directory);
-    }
-    return stale.isEmpty() ? 0 : 1;
-  }
-
-  private static void tell(StringBuilder report, String text) {
-    System.out.print(String.format(Locale.ROOT, "%s", text));
-    report.append(text);
+    return report.conclude(
+        "Each controller that was frozen and replaced gave right answers, and no old one.");
   }
 }

@@ -4,11 +4,14 @@ import io.barnabas.conformance.BrokerProcess;
 import io.barnabas.conformance.ClusterProcess;
 import io.barnabas.conformance.RawClient;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -18,35 +21,84 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Freezes the active controller, deletes a topic at another node, or creates one, and lets the
- * first node go on. That one is asked whether the topic could be created: the first time with a
- * request that waits for it while it is frozen. It may refuse to answer, but not answer from
- * before.
+ * first node go on. Readers ask that node all the time whether the topic could be created, so that
+ * it is frozen in the middle of a read. One more question is sent after the change, and waits for
+ * the node. The node may refuse to answer at first, but not answer from before to a question that
+ * was sent after the change.
  */
 final class FrozenControllerRun {
   static final String HEADING =
       """
-      | run | frozen node | meanwhile, the topic was | frozen, ms | answers | refusals |
+      | run | frozen node | meanwhile, the topic was | frozen, ms | right answers | refusals |
       |---:|---:|---|---:|---:|---:|
       """;
 
+  private static final int READERS = 3;
+
+  /** Each client asks at least so often after the change. */
   private static final int QUESTIONS = 50;
 
   /** A node that passes a request to the frozen one gives up after it. */
   private static final int TIMEOUT_MS = 500;
 
   private final ClusterProcess cluster;
-  private final List<String> stale = new ArrayList<>();
+  private final LoadReport report;
 
-  FrozenControllerRun(ClusterProcess cluster) {
+  FrozenControllerRun(ClusterProcess cluster, LoadReport report) {
     this.cluster = cluster;
+    this.report = report;
   }
 
-  List<String> stale() {
-    return List.copyOf(stale);
+  /** The questions of one run and their answers. For several threads. */
+  private static final class Questions {
+    private final String topic;
+    private final Errors before;
+    private final Errors after;
+    private final CountDownLatch asking = new CountDownLatch(READERS);
+
+    /** The answers to questions that were sent after the change was acknowledged. */
+    private final Map<Errors, Integer> answers = new ConcurrentHashMap<>();
+
+    private volatile boolean isChanged;
+
+    Questions(String topic, boolean deletes) {
+      this.topic = topic;
+      before = deletes ? Errors.TOPIC_ALREADY_EXISTS : Errors.NONE;
+      after = deletes ? Errors.NONE : Errors.TOPIC_ALREADY_EXISTS;
+    }
+
+    /** Asks from before the freeze until the node has given a right answer. */
+    void read(BrokerProcess node) throws IOException {
+      try (RawClient client = RawClient.connect(node.address())) {
+        var _ = ask(client, topic);
+        asking.countDown();
+        while (!isChanged) {
+          var _ = ask(client, topic);
+        }
+        askUntilRight(client);
+      }
+    }
+
+    void askUntilRight(RawClient client) throws IOException {
+      long began = System.nanoTime();
+      boolean wasRight = false;
+      for (int asked = 0; asked < QUESTIONS || !wasRight; asked++) {
+        if (Journey.millisSince(began) > Until.LIMIT_MS) {
+          throw new IOException("too few right answers for " + topic + ": " + answers);
+        }
+        Errors answer = ask(client, topic);
+        count(answer);
+        wasRight |= answer == after;
+      }
+    }
+
+    void count(Errors answer) {
+      answers.merge(answer, 1, Integer::sum);
+    }
   }
 
-  /** Returns the run's line of the table. */
-  String carryOut(int number) throws IOException, InterruptedException {
+  /** Adds a row to the report, and a complaint if an answer is from before. */
+  void carryOut(int number) throws IOException, InterruptedException {
     String topic = "frozen-" + number;
     boolean deletes = number % 2 == 1;
     int old = awaitActive();
@@ -54,55 +106,71 @@ final class FrozenControllerRun {
     if (deletes) {
       Until.holds("the topic is created", () -> isCreated(old, topic));
     }
-    Errors before = deletes ? Errors.TOPIC_ALREADY_EXISTS : Errors.NONE;
-    Errors after = deletes ? Errors.NONE : Errors.TOPIC_ALREADY_EXISTS;
-    Map<Errors, Integer> answers = new EnumMap<>(Errors.class);
-    long frozenMs;
-    try (RawClient client = RawClient.connect(cluster.node(old).address())) {
-      // The node has seen the topic as it is before.
-      count(answers, ask(client, topic));
-      if (!answers.containsKey(before)) {
-        throw new IOException("The active controller said " + answers + " before it was frozen");
-      }
-      answers.clear();
-      frozenMs = freezeDuring(old, client, topic, () -> change(other, topic, deletes));
-      count(answers, answer(client));
-      for (int i = 1; i < QUESTIONS; i++) {
-        count(answers, ask(client, topic));
-      }
+    Questions questions = new Questions(topic, deletes);
+    long frozenMs = askAcross(cluster.node(old), questions, () -> change(other, topic, deletes));
+    Map<Errors, Integer> answers = questions.answers;
+    if (answers.containsKey(questions.before)) {
+      report.complain("run %s: node %s said %s".formatted(number, old, answers));
     }
-    if (answers.containsKey(before)) {
-      stale.add("run %s: node %s said %s".formatted(number, old, answers));
-    }
-    int right = answers.getOrDefault(after, 0);
-    return String.format(
-        Locale.ROOT,
-        "| %s | %s | %s | %,d | %s | %s |%n",
-        number,
-        old,
-        deletes ? "deleted" : "created",
-        frozenMs,
-        right,
-        QUESTIONS - right);
+    int right = answers.getOrDefault(questions.after, 0);
+    int all = answers.values().stream().mapToInt(Integer::intValue).sum();
+    report.tell(
+        String.format(
+            Locale.ROOT,
+            "| %s | %s | %s | %,d | %s | %s |%n",
+            number,
+            old,
+            deletes ? "deleted" : "created",
+            frozenMs,
+            right,
+            all - right - answers.getOrDefault(questions.before, 0)));
   }
 
   private interface Change {
     void make() throws IOException, InterruptedException;
   }
 
-  /** Also sends the first question, which the node finds when it goes on. */
-  private long freezeDuring(int id, RawClient client, String topic, Change change)
+  /** Returns for how many milliseconds the node was frozen. */
+  private static long askAcross(BrokerProcess node, Questions questions, Change change)
       throws IOException, InterruptedException {
-    BrokerProcess node = cluster.node(id);
-    long began = System.nanoTime();
-    node.pause();
-    try {
-      change.make();
-      client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic));
-    } finally {
-      node.resume();
+    try (RawClient client = RawClient.connect(node.address())) {
+      Errors first = ask(client, questions.topic);
+      if (first != questions.before) {
+        throw new IOException("The active controller said " + first + " before it was frozen");
+      }
+      List<FutureTask<Boolean>> readers =
+          Stream.generate(() -> startReader(node, questions)).limit(READERS).toList();
+      Until.holds("all readers ask", () -> questions.asking.getCount() == 0);
+      long began = System.nanoTime();
+      node.pause();
+      try {
+        change.make();
+        questions.isChanged = true;
+        client.send(ApiKeys.CREATE_TOPICS, 7, creation(questions.topic));
+      } finally {
+        node.resume();
+      }
+      long frozenMs = Journey.millisSince(began);
+      questions.count(answer(client));
+      questions.askUntilRight(client);
+      for (FutureTask<Boolean> reader : readers) {
+        var _ = reader.get();
+      }
+      return frozenMs;
+    } catch (ExecutionException e) {
+      throw new IOException("a reader failed", e);
     }
-    return (System.nanoTime() - began) / 1_000_000;
+  }
+
+  private static FutureTask<Boolean> startReader(BrokerProcess node, Questions questions) {
+    FutureTask<Boolean> reader =
+        new FutureTask<>(
+            () -> {
+              questions.read(node);
+              return true;
+            });
+    Thread.ofPlatform().daemon().start(reader);
+    return reader;
   }
 
   private void change(int at, String topic, boolean deletes)
@@ -178,9 +246,5 @@ final class FrozenControllerRun {
     CreateTopicsResponseData answer =
         (CreateTopicsResponseData) client.receive(ApiKeys.CREATE_TOPICS, 7);
     return Errors.forCode(answer.topics().iterator().next().errorCode());
-  }
-
-  private static void count(Map<Errors, Integer> answers, Errors answer) {
-    answers.merge(answer, 1, Integer::sum);
   }
 }

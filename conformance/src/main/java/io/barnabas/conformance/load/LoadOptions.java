@@ -1,6 +1,10 @@
 package io.barnabas.conformance.load;
 
+import io.barnabas.conformance.ClassPaths;
+import io.barnabas.conformance.ClusterProcess;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** What the programs that load a broker have in common. */
@@ -26,6 +30,12 @@ final class LoadOptions {
 
   LoadedBroker broker() {
     return broker;
+  }
+
+  /** Starts the nodes of a cluster in a directory, which is emptied first. */
+  ClusterProcess startCluster(Path directory, int size, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    return broker.startCluster(ClassPaths.readFrom(target), launcher, directory, size, settings);
   }
 
   /** Where class paths are found, and reports and data go. */

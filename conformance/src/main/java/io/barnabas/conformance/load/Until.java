@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 
 /** Waits for what must come true. */
 final class Until {
-  private static final long LIMIT_MS = 120_000;
+  static final long LIMIT_MS = 120_000;
   private static final long PAUSE_MS = 20;
 
   private Until() {}
