@@ -90,7 +90,22 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
   // --- membership
 
   Member join(RawClient client) throws IOException {
-    return isClassic ? joinClassic(client) : heartbeat(client, 0);
+    return isClassic
+        ? joinClassic(client)
+        : new Member(INSTANCE, heartbeat(client, 0).memberEpoch());
+  }
+
+  /** Joins by the consumer protocol, and throws unless the member gets all of the topic. */
+  Member joinAndHold(RawClient client, Uuid id) throws IOException {
+    ConsumerGroupHeartbeatResponseData answer = heartbeat(client, 0);
+    if (answer.assignment() == null
+        || answer.assignment().topicPartitions().stream()
+            .noneMatch(
+                held ->
+                    held.topicId().equals(id) && held.partitions().size() == topic.partitions())) {
+      throw new IOException("the member has only " + answer.assignment());
+    }
+    return new Member(INSTANCE, answer.memberEpoch());
   }
 
   private Member joinClassic(RawClient client) throws IOException {
@@ -137,7 +152,8 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
     return new Member(joined.memberId(), joined.generationId());
   }
 
-  private Member heartbeat(RawClient client, int epoch) throws IOException {
+  private ConsumerGroupHeartbeatResponseData heartbeat(RawClient client, int epoch)
+      throws IOException {
     ConsumerGroupHeartbeatResponseData answer =
         client.call(
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
@@ -151,7 +167,7 @@ record GroupRequests(String group, boolean isClassic, int offsetVersion, Topic t
                 .setTopicPartitions(List.of()),
             ConsumerGroupHeartbeatResponseData.class);
     check(answer.errorCode());
-    return new Member(INSTANCE, answer.memberEpoch());
+    return answer;
   }
 
   void leave(RawClient client, Member member) throws IOException {

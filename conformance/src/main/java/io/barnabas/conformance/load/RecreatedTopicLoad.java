@@ -1,13 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClassPaths;
 import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -31,14 +25,19 @@ public final class RecreatedTopicLoad implements Callable<Integer> {
 
   /**
    * Each node coordinates one partition with a third of the groups, so that it is not done with the
-   * old offsets when it dies right after the deletion.
+   * old offsets when it dies right after the deletion. Sessions are long, because members that stay
+   * send no heartbeats.
    */
   private static final Map<String, String> SETTINGS =
       Map.of(
           "offsets.topic.num.partitions",
           Integer.toString(NODES),
           "group.initial.rebalance.delay.ms",
-          "0");
+          "0",
+          "group.consumer.session.timeout.ms",
+          "600000",
+          "group.consumer.max.session.timeout.ms",
+          "600000");
 
   @Mixin private LoadOptions common = new LoadOptions();
 
@@ -73,43 +72,19 @@ public final class RecreatedTopicLoad implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path directory = common.target().resolve("recreated-topic");
-    StringBuilder report = new StringBuilder();
-    List<String> complaints = new ArrayList<>();
-    try (ClusterProcess cluster =
-        common
-            .broker()
-            .startCluster(
-                ClassPaths.readFrom(common.target()),
-                common.launcher(),
-                directory,
-                NODES,
-                SETTINGS)) {
-      tell(report, RecreatedTopicRun.HEADING);
+    LoadReport report = new LoadReport(common.target(), "recreated-topic");
+    try (ClusterProcess cluster = common.startCluster(report.directory(), NODES, SETTINGS)) {
+      report.tell(RecreatedTopicRun.HEADING);
       RecreatedTopicRun run = new RecreatedTopicRun(cluster, groups, partitions);
-      for (long each = seed; each < seed + runs && complaints.isEmpty(); each++) {
-        tell(report, run.carryOut(each));
-        complaints.addAll(run.complaints());
+      for (long each = seed; each < seed + runs && report.isGood(); each++) {
+        report.tell(run.carryOut(each));
+        run.complaints().forEach(report::complain);
       }
-      if (complaints.isEmpty()) {
+      if (report.isGood()) {
         run.lookAgain();
-        complaints.addAll(run.complaints());
+        run.complaints().forEach(report::complain);
       }
     }
-    tell(
-        report,
-        complaints.isEmpty()
-            ? "\nNo group started at an old offset, and no new commit is lost.\n"
-            : "\nCOMPLAINTS, see " + directory + "\n" + String.join("\n", complaints) + "\n");
-    Files.writeString(common.target().resolve("recreated-topic.md"), report);
-    if (complaints.isEmpty()) {
-      LoadedBroker.delete(directory);
-    }
-    return complaints.isEmpty() ? 0 : 1;
-  }
-
-  private static void tell(StringBuilder report, String text) {
-    System.out.print(String.format(Locale.ROOT, "%s", text));
-    report.append(text);
+    return report.conclude("No group started at an old offset, and no new commit is lost.");
   }
 }

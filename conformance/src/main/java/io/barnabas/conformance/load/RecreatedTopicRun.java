@@ -22,6 +22,9 @@ import org.apache.kafka.common.protocol.Errors;
  * for the new one. One of the nodes, each of which coordinates a third of the groups, is killed at
  * some moment of that. What groups see is checked whenever a member starts, and at the end; the
  * next run's members look once more, at a time when the old offsets have been removed.
+ *
+ * <p>In a few more groups, of the consumer protocol, the member stays through all that. Then it
+ * commits its old position, which must not count for the new topic.
  */
 final class RecreatedTopicRun {
   static final String HEADING =
@@ -36,6 +39,7 @@ final class RecreatedTopicRun {
   /** Groups that do something at the same time. */
   private static final int THREADS = 16;
 
+  private static final int STAYING_GROUPS = 12;
   private static final int FIRST_OLD = 1_000;
 
   /** When a node is killed. */
@@ -49,6 +53,7 @@ final class RecreatedTopicRun {
   private final ClusterProcess cluster;
   private final int partitions;
   private final List<SmallGroup> groups;
+  private final List<SmallGroup> staying;
   private final Queue<String> complaints = new ConcurrentLinkedQueue<>();
   private Uuid topic = Uuid.ZERO_UUID;
   private long killedNanos;
@@ -60,6 +65,11 @@ final class RecreatedTopicRun {
     this.groups =
         IntStream.range(0, groups)
             .mapToObj(number -> new SmallGroup(cluster, number, TOPIC, partitions))
+            .toList();
+    // Odd numbers are of the consumer protocol.
+    this.staying =
+        IntStream.range(groups, groups + STAYING_GROUPS)
+            .mapToObj(number -> new SmallGroup(cluster, 2 * number + 1, TOPIC, partitions))
             .toList();
   }
 
@@ -81,6 +91,7 @@ final class RecreatedTopicRun {
     }
     Offsets old = new Offsets(FIRST_OLD + seed, FIRST_OLD + seed);
     each(groups, group -> group.read(topic, old));
+    each(staying, group -> group.readAndStay(topic, old));
     // Nodes die one at a time. The one of the last run had until now to come back.
     for (int id : cluster.ids()) {
       cluster.node(id).awaitReady();
@@ -99,6 +110,7 @@ final class RecreatedTopicRun {
     each(some.subList(0, some.size() / 2), group -> group.read(topic, newer));
     killAt(Moment.DURING_NEW_COMMITS, moment, victim);
     each(some.subList(some.size() / 2, some.size()), group -> group.read(topic, newer));
+    each(staying, group -> group.commitLate(topic, old));
     lookAgain();
     long checkedMs = (System.nanoTime() - killedNanos) / 1_000_000;
     return String.format(
@@ -116,6 +128,7 @@ final class RecreatedTopicRun {
   /** Checks what all groups have committed. */
   void lookAgain() throws InterruptedException {
     each(groups, group -> group.look(topic));
+    each(staying, group -> group.look(topic));
   }
 
   private void killAt(Moment here, Moment chosen, int victim)

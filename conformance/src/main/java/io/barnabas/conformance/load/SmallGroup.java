@@ -23,6 +23,9 @@ final class SmallGroup {
   /** One of these; there are two after a commit without an answer. */
   private List<Offsets> possible = List.of(Offsets.NOTHING);
 
+  /** The member that has not left. */
+  private GroupRequests.Member staying = GroupRequests.Member.NONE;
+
   /**
    * What a group has committed.
    *
@@ -78,7 +81,21 @@ final class SmallGroup {
         });
   }
 
-  /** Somebody looks at what it has committed. */
+  /** A member of the consumer protocol joins, gets all partitions, commits, and stays. */
+  void readAndStay(Uuid topic, Offsets committed) {
+    untilDone(
+        client -> {
+          staying = requests.joinAndHold(client, topic);
+          requests.commit(client, staying, topic, committed);
+        });
+  }
+
+  /** The member that stayed commits its position in the deleted topic, and names the new topic. */
+  void commitLate(Uuid topic, Offsets old) {
+    untilDone(client -> requests.commit(client, staying, topic, old));
+  }
+
+  /** An administrator looks at what it has committed. */
   void look(Uuid topic) {
     untilDone(client -> check("has", requests.committed(client, GroupRequests.Member.NONE, topic)));
   }
