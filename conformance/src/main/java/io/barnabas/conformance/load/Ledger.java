@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -19,13 +20,13 @@ final class Ledger {
   private static final long SILENCE_LIMIT_NANOS = 60_000_000_000L;
 
   private final List<NumberedProducer> producers;
-  private final int kept;
+  private final Set<NumberedProducer> excused;
   private final List<String> complaints = new ArrayList<>();
   private long read;
 
-  private Ledger(List<NumberedProducer> producers, int kept) {
+  private Ledger(List<NumberedProducer> producers, Set<NumberedProducer> excused) {
     this.producers = producers;
-    this.kept = kept;
+    this.excused = excused;
   }
 
   /**
@@ -40,22 +41,22 @@ final class Ledger {
   static Verdict check(
       String bootstrapServers, String topic, int partitions, List<NumberedProducer> producers)
       throws IOException {
-    return check(bootstrapServers, topic, partitions, producers, producers.size());
+    return check(bootstrapServers, topic, partitions, producers, Set.of());
   }
 
   /**
-   * The same where the last producers may have lost records.
+   * The same where some producers may have lost records.
    *
-   * @param kept how many producers, from the first on, must have lost none
+   * @param excused the producers whose records may be lost, but not doubled or out of order
    */
   static Verdict check(
       String bootstrapServers,
       String topic,
       int partitions,
       List<NumberedProducer> producers,
-      int kept)
+      Set<NumberedProducer> excused)
       throws IOException {
-    Ledger ledger = new Ledger(producers, kept);
+    Ledger ledger = new Ledger(producers, excused);
     Map<String, Object> config =
         Map.of("bootstrap.servers", bootstrapServers, "enable.auto.commit", "false");
     try (KafkaConsumer<byte[], byte[]> consumer =
@@ -70,7 +71,10 @@ final class Ledger {
   private void checkPartition(KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition)
       throws IOException {
     Map<Origin, Long> offsets = read(consumer, partition);
-    for (int id = 0; id < kept; id++) {
+    for (int id = 0; id < producers.size(); id++) {
+      if (excused.contains(producers.get(id))) {
+        continue;
+      }
       for (Acknowledged promised : producers.get(id).acknowledged(partition.partition())) {
         Long offset = offsets.get(new Origin(id, promised.number()));
         if (offset == null) {

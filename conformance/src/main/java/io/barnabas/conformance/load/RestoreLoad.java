@@ -1,11 +1,6 @@
 package io.barnabas.conformance.load;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine;
@@ -23,8 +18,8 @@ import picocli.CommandLine.Option;
     description = {
       "Copies three nodes one after the other while the cluster takes records, deletes all",
       "data, restores the copies, and checks that all topics, records and committed offsets",
-      "from before the last copy are there, that each partition has a leader, and that the",
-      "consumer group goes on.",
+      "from before the last copy are there, that each partition has a leader, and that a",
+      "group of each protocol goes on at its offsets.",
       "",
       "By turns, a node is stopped for its copy, or frozen with SIGSTOP: its files are then as",
       "in a snapshot of a running node's file system."
@@ -48,8 +43,9 @@ public final class RestoreLoad implements Callable<Integer> {
       names = "--hour",
       defaultValue = "10000",
       description = {
-        "In half of the runs, so many records are written between the first and the second copy",
-        "(default: ${DEFAULT-VALUE}). They stand for an hour of writes."
+        "In half of the runs, such as that of seed 1, at least so many records are written",
+        "between the first and the second copy, as fast as the cluster takes them (default:",
+        "${DEFAULT-VALUE}). An hour of the run's load is 3600000, which needs 10 GB of disk."
       })
   private int hour;
 
@@ -60,39 +56,17 @@ public final class RestoreLoad implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path directory = common.target().resolve("restore");
-    StringBuilder report = new StringBuilder();
-    tell(
-        report,
-        "| seed | nodes while copied | order | first copy much older | records restored"
-            + " | written after the last copy | all led after, ms | complaints |\n"
-            + "|---:|---|---|---|---:|---:|---:|---:|\n");
-    List<String> complaints = new ArrayList<>();
-    for (long each = seed; each < seed + runs && complaints.isEmpty(); each++) {
-      RestoreRun run = new RestoreRun(common, directory, each, hour);
+    LoadReport report = new LoadReport(common.target(), "restore");
+    report.tell(RestoreRun.HEADING);
+    for (long each = seed; each < seed + runs && report.isGood(); each++) {
       try {
-        RestoreRun.Result result = run.carryOut();
-        complaints.addAll(result.complaints());
-        tell(report, result.row());
+        new RestoreRun(common, report, each, hour).carryOut();
       } catch (IOException | ExecutionException e) {
-        throw new IOException("seed " + each + ", see " + directory, e);
+        throw new IOException("seed " + each + ", see " + report.directory(), e);
       }
     }
-    tell(
-        report,
-        complaints.isEmpty()
-            ? "\nEvery acknowledged record from before the last copy is there, each partition has"
-                + " a leader, and groups go on.\n"
-            : "\nCOMPLAINTS, see " + directory + "\n" + String.join("\n", complaints) + "\n");
-    Files.writeString(common.target().resolve("restore.md"), report);
-    if (complaints.isEmpty()) {
-      LoadedBroker.delete(directory);
-    }
-    return complaints.isEmpty() ? 0 : 1;
-  }
-
-  private static void tell(StringBuilder report, String text) {
-    System.out.print(String.format(Locale.ROOT, "%s", text));
-    report.append(text);
+    return report.conclude(
+        "Every acknowledged record from before the last copy and from after the restore is there,"
+            + " each partition has a leader, and groups go on at their offsets.");
   }
 }

@@ -1,13 +1,11 @@
 package io.barnabas.conformance.load;
 
 import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.ClassPaths;
 import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,28 +13,33 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * One backup of a cluster under load, and its restore. In every other pair of runs the first copy
  * is older than the others by many records and a change of the leader.
  */
 final class RestoreRun {
+  static final String HEADING =
+      "| seed | nodes while copied | order | first copy older by records | leader"
+          + " between the copies | records restored | written after the last copy"
+          + " | all led after, ms |\n"
+          + "|---:|---|---|---:|---|---:|---:|---:|\n";
+
   private static final int NODES = 3;
   private static final int PARTITIONS = 4;
   private static final int PER_SECOND = 1_000;
-  private static final int AT_ONCE_PER_SECOND = 5_000;
+  private static final int UNLIMITED_PER_SECOND = Integer.MAX_VALUE;
   private static final int FEW = 200;
   private static final String TOPIC = "ledger";
-  private static final String GROUP = "readers";
+
+  /** A wait for the records of the hour fails if the cluster is slower than this. */
+  private static final int SLOWEST_PER_SECOND = 5_000;
 
   /** How a node is copied. */
   private enum Copying {
@@ -47,9 +50,10 @@ final class RestoreRun {
   }
 
   private final LoadOptions options;
-  private final Path directory;
+  private final LoadReport report;
   private final long seed;
   private final int hour;
+  private final long limitMs;
   private final Copying copying;
   private final List<Integer> order = new ArrayList<>(List.of(1, 2, 3));
   private final List<NumberedProducer> producers = new ArrayList<>();
@@ -58,48 +62,41 @@ final class RestoreRun {
   /**
    * A run that has not begun.
    *
-   * @param directory is emptied first
+   * @param report takes a row and the complaints; its directory is emptied first
    * @param hour how many records are written after the first copy, if it is to be older
    */
-  RestoreRun(LoadOptions options, Path directory, long seed, int hour) {
+  RestoreRun(LoadOptions options, LoadReport report, long seed, int hour) {
     this.options = options;
-    this.directory = directory;
+    this.report = report;
     this.seed = seed;
     this.hour = seed / 2 % 2 == 0 ? hour : 0;
+    limitMs = Until.LIMIT_MS + 1_000L * this.hour / SLOWEST_PER_SECOND;
     copying = seed % 2 == 0 ? Copying.STOPPED : Copying.RUNNING;
     Collections.shuffle(order, new Random(seed));
   }
 
   /**
-   * What came of it.
+   * What happened between the first and the second copy.
    *
-   * @param row of the table of all runs
+   * @param leaders of one partition, before and after
    */
-  record Result(String row, List<String> complaints) {}
+  private record Gap(long records, String leaders) {}
 
-  Result carryOut() throws IOException, InterruptedException, ExecutionException {
+  void carryOut() throws IOException, InterruptedException, ExecutionException {
     Map<String, String> settings = Map.of("group.initial.rebalance.delay.ms", "0");
-    try (ClusterProcess cluster =
-        options
-            .broker()
-            .startCluster(
-                ClassPaths.readFrom(options.target()),
-                options.launcher(),
-                directory,
-                NODES,
-                settings)) {
+    try (ClusterProcess cluster = options.startCluster(report.directory(), NODES, settings)) {
       createTopic(cluster, TOPIC);
+      List<RestingGroup> groups =
+          RestingGroup.ofEachProtocol("readers", cluster.bootstrapServers(), TOPIC, PARTITIONS);
       NumberedProducer before = producer(cluster, PER_SECOND);
-      var _ = readSome(cluster);
+      readOn(groups);
       created.add("__consumer_offsets");
       NumberedProducer between = producer(cluster, PER_SECOND);
       before.finish();
       copy(cluster, order.getFirst());
-      if (hour > 0) {
-        growOlder(cluster);
-      }
+      Gap gap = hour > 0 ? growOlder(cluster) : new Gap(0, "");
       copy(cluster, order.get(1));
-      Map<TopicPartition, OffsetAndMetadata> committed = readSome(cluster);
+      readOn(groups);
       NumberedProducer last = producer(cluster, PER_SECOND);
       between.finish();
       copy(cluster, order.getLast());
@@ -108,8 +105,23 @@ final class RestoreRun {
       for (int id : cluster.ids()) {
         cluster.node(id).kill();
       }
+      long acknowledged = producers.stream().mapToLong(NumberedProducer::acknowledgedCount).sum();
       restore(cluster);
-      return conclude(cluster, committed, start(cluster));
+      long ledMs = start(cluster);
+      long restored = checkRecords(cluster, last);
+      goOn(cluster, groups, last, restored);
+      report.tell(
+          String.format(
+              Locale.ROOT,
+              "| %s | %s | %s | %,d | %s | %,d | %,d | %,d |%n",
+              seed,
+              copying.name().toLowerCase(Locale.ROOT),
+              order,
+              gap.records(),
+              gap.leaders(),
+              restored,
+              acknowledged - restored,
+              ledMs));
     }
   }
 
@@ -123,10 +135,11 @@ final class RestoreRun {
     return producer;
   }
 
-  private static void awaitMore(NumberedProducer producer, int records)
+  private void awaitMore(NumberedProducer producer, int records)
       throws IOException, InterruptedException {
     long from = producer.acknowledgedCount();
-    Until.holds("records are written", () -> producer.acknowledgedCount() >= from + records);
+    Until.holds(
+        "records are written", limitMs, () -> producer.acknowledgedCount() >= from + records);
   }
 
   /** Returns when each node has the topic, so that copies have it from then on. */
@@ -163,24 +176,39 @@ final class RestoreRun {
       LoadedBroker.copy(node.dataDirectory(), backup);
       node.resume();
     }
-    Until.holds("all are in sync", () -> areAllInSync(cluster));
+    awaitInSync(cluster);
   }
 
   private Path backupOf(int id) {
-    return directory.resolve("backup-" + id);
+    return report.directory().resolve("backup-" + id);
   }
 
   /** The first copy then lacks many records, and what the next leaders' epochs begin with. */
-  private void growOlder(ClusterProcess cluster)
-      throws IOException, InterruptedException, ExecutionException {
-    NumberedProducer quick = producer(cluster, AT_ONCE_PER_SECOND);
+  private Gap growOlder(ClusterProcess cluster) throws IOException, InterruptedException {
+    NumberedProducer quick = producer(cluster, UNLIMITED_PER_SECOND);
     awaitMore(quick, hour / 2);
-    BrokerProcess leader = cluster.node(order.getLast());
-    leader.kill();
+    int old = awaitLeader(cluster.node(order.getLast()), -1);
+    cluster.node(old).kill();
+    int next = awaitLeader(cluster.node(old % NODES + 1), old);
     awaitMore(quick, hour / 2);
     quick.finish();
-    leader.restart();
-    Until.holds("all are in sync", () -> areAllInSync(cluster));
+    cluster.node(old).restart();
+    awaitInSync(cluster);
+    return new Gap(quick.acknowledgedCount(), old + ", then " + next);
+  }
+
+  /** Returns the leader of the first partition, once a node names one other than the former. */
+  private static int awaitLeader(BrokerProcess asked, int former)
+      throws IOException, InterruptedException {
+    int[] leader = {-1};
+    Until.holds(
+        "the first partition has a leader other than " + former,
+        () -> {
+          ClusterView.Topic topic = ClusterView.at(asked.address()).topics().get(TOPIC);
+          leader[0] = topic == null ? -1 : topic.partitions().getFirst().leader();
+          return leader[0] >= 0 && leader[0] != former;
+        });
+    return leader[0];
   }
 
   private void restore(ClusterProcess cluster) throws IOException, InterruptedException {
@@ -214,7 +242,7 @@ final class RestoreRun {
           () -> cluster.node(id).lastLine().contains("is a copy from a backup"));
     }
     cluster.node(order.getLast()).relaunch();
-    return Until.holds("each partition has a leader", () -> everyPartitionIsLed(cluster));
+    return Until.holds("each partition has a leader", limitMs, () -> everyPartitionIsLed(cluster));
   }
 
   // --- what is there afterwards
@@ -241,69 +269,46 @@ final class RestoreRun {
         .allMatch(partition -> partition.isr().size() == partition.replicas().size());
   }
 
-  private static KafkaConsumer<byte[], byte[]> consumer(ClusterProcess cluster) {
-    return new KafkaConsumer<>(
-        Map.of(
-            "bootstrap.servers",
-            cluster.bootstrapServers(),
-            "group.id",
-            GROUP,
-            "auto.offset.reset",
-            "earliest",
-            "enable.auto.commit",
-            "false"),
-        new ByteArrayDeserializer(),
-        new ByteArrayDeserializer());
+  private void awaitInSync(ClusterProcess cluster) throws IOException, InterruptedException {
+    Until.holds("all are in sync", limitMs, () -> areAllInSync(cluster));
   }
 
-  /** The group reads some more records, commits, and leaves. */
-  private static Map<TopicPartition, OffsetAndMetadata> readSome(ClusterProcess cluster)
-      throws IOException, InterruptedException {
-    try (KafkaConsumer<byte[], byte[]> consumer = consumer(cluster)) {
-      consumer.subscribe(List.of(TOPIC));
-      int[] read = {0};
-      Until.holds(
-          "the group reads",
-          () -> {
-            read[0] += consumer.poll(Duration.ofMillis(200)).count();
-            return read[0] >= FEW;
-          });
-      consumer.commitSync();
-      return consumer.committed(consumer.assignment());
+  private void readOn(List<RestingGroup> groups) throws IOException, InterruptedException {
+    for (RestingGroup group : groups) {
+      group.readOn().forEach(report::complain);
     }
   }
 
-  private Result conclude(
-      ClusterProcess cluster, Map<TopicPartition, OffsetAndMetadata> committed, long ledMs)
-      throws IOException, InterruptedException, ExecutionException {
-    int kept = producers.size() - 1;
+  /**
+   * Returns how many records the topic has.
+   *
+   * @param last the producer that wrote during and after the last copy
+   */
+  private long checkRecords(ClusterProcess cluster, NumberedProducer last) throws IOException {
     Ledger.Verdict verdict =
-        Ledger.check(cluster.bootstrapServers(), TOPIC, PARTITIONS, producers, kept);
-    List<String> complaints = new ArrayList<>(verdict.complaints());
+        Ledger.check(cluster.bootstrapServers(), TOPIC, PARTITIONS, producers, Set.of(last));
+    verdict.complaints().forEach(report::complain);
+    return verdict.read();
+  }
+
+  /** Clients use the restored cluster. It must keep their records beside the restored ones. */
+  private void goOn(
+      ClusterProcess cluster, List<RestingGroup> groups, NumberedProducer last, long restored)
+      throws IOException, InterruptedException, ExecutionException {
     try (Admin admin = admin(cluster)) {
-      Map<TopicPartition, OffsetAndMetadata> now =
-          admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get();
-      if (!now.equals(committed)) {
-        complaints.add("the group had committed " + committed + ", and has " + now);
+      for (RestingGroup group : groups) {
+        group.checkOffsets(admin).forEach(report::complain);
       }
     }
-    long acknowledged = producers.stream().mapToLong(NumberedProducer::acknowledgedCount).sum();
     NumberedProducer after = producer(cluster, PER_SECOND);
-    var _ = readSome(cluster);
+    readOn(groups);
+    awaitMore(after, FEW);
     after.finish();
-    Until.holds("all are in sync again", () -> areAllInSync(cluster));
-    String row =
-        String.format(
-            Locale.ROOT,
-            "| %s | %s | %s | %s | %,d | %,d | %,d | %s |%n",
-            seed,
-            copying.name().toLowerCase(Locale.ROOT),
-            order,
-            hour > 0 ? "yes" : "no",
-            verdict.read(),
-            acknowledged - verdict.read(),
-            ledMs,
-            complaints.size());
-    return new Result(row, complaints);
+    awaitInSync(cluster);
+    long expected = restored + after.acknowledgedCount();
+    long found = checkRecords(cluster, last);
+    if (found != expected) {
+      report.complain("the topic ends with %s records, not %s".formatted(found, expected));
+    }
   }
 }
