@@ -6,21 +6,27 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A group with several members, each on a thread of its own. They commit what they read, and
- * remember which offsets came. Other threads may ask how the group is.
+ * remember which offsets came and which commits were acknowledged. Other threads may ask how the
+ * group is.
  */
 final class GroupReader {
   private static final int MEMBERS = 2;
@@ -33,6 +39,10 @@ final class GroupReader {
   /** What the group has read, by partition; each is also the lock of its bits. */
   private final List<BitSet> read;
 
+  /** The highest offset of each partition whose commit was acknowledged. */
+  private final Map<TopicPartition, Long> acknowledged = new ConcurrentHashMap<>();
+
+  private final AtomicLong acknowledgedCommits = new AtomicLong();
   private final AtomicIntegerArray assigned = new AtomicIntegerArray(MEMBERS);
   private final List<Thread> threads;
   private final AtomicLong longestWaitMs = new AtomicLong();
@@ -74,7 +84,7 @@ final class GroupReader {
           take(record);
         }
         if (!records.isEmpty()) {
-          consumer.commitAsync();
+          consumer.commitAsync(this::answered);
         }
         assigned.set(member, consumer.assignment().size());
       }
@@ -82,6 +92,30 @@ final class GroupReader {
     } catch (RuntimeException e) {
       failure.compareAndSet(null, e);
     }
+  }
+
+  /** A commit may fail while its coordinator changes. The next one makes up for it. */
+  private void answered(Map<TopicPartition, OffsetAndMetadata> offsets, @Nullable Exception error) {
+    if (error == null) {
+      offsets.forEach(
+          (partition, offset) -> acknowledged.merge(partition, offset.offset(), Math::max));
+      acknowledgedCommits.incrementAndGet();
+    }
+  }
+
+  /** How many commits have been acknowledged so far. */
+  long acknowledgedCommits() {
+    return acknowledgedCommits.get();
+  }
+
+  /** Returns a complaint for each stored offset that is lower than an acknowledged one. */
+  List<String> checkOffsets(Admin admin) throws InterruptedException, ExecutionException {
+    Map<TopicPartition, Long> promised = Map.copyOf(acknowledged);
+    Map<TopicPartition, Long> stored = RestingGroup.storedOffsets(admin, group);
+    return promised.entrySet().stream()
+        .filter(each -> stored.getOrDefault(each.getKey(), -1L) < each.getValue())
+        .map(each -> "%s had committed %s, and has %s".formatted(group, each, stored))
+        .toList();
   }
 
   private void take(ConsumerRecord<byte[], byte[]> record) {

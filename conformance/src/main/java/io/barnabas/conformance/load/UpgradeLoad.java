@@ -1,7 +1,6 @@
 package io.barnabas.conformance.load;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -19,8 +18,8 @@ import picocli.CommandLine.Option;
       "Upgrades three nodes of the first release one at a time while clients write, read and"
           + " change",
       "topics, goes back to the first release the same way, upgrades again, and finalizes",
-      "barnabas.version. Checks that no acknowledged record or change is lost, that groups go on,",
-      "that no client waits for long, and that no node logs an error."
+      "barnabas.version. Checks that no acknowledged record, commit or change is lost, that groups",
+      "go on, that no client waits for long, and that no node logs an error."
     })
 public final class UpgradeLoad implements Callable<Integer> {
   @Mixin private LoadOptions common = new LoadOptions();
@@ -53,12 +52,13 @@ public final class UpgradeLoad implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path directory = common.target().resolve("upgrade");
+    LoadReport text = new LoadReport(common.target(), "upgrade");
+    UpgradeReport report = new UpgradeReport(text, longestWaitMs);
+    Path directory = text.directory();
     LoadedBroker.delete(directory);
     UpgradeRun.Releases releases =
         new UpgradeRun.Releases(
             List.of(released.toString()), List.of(common.launcher().toString()));
-    UpgradeReport report = new UpgradeReport(longestWaitMs);
     try (UpgradeRun run = UpgradeRun.begin(releases, directory, seed, report)) {
       for (int i = 0; i < rounds; i++) {
         run.upgrade();
@@ -67,15 +67,10 @@ public final class UpgradeLoad implements Callable<Integer> {
       run.upgrade();
       run.finalizeLevel();
       run.conclude();
+      run.stopAll();
     } catch (ExecutionException e) {
       throw new IOException("see " + directory, e);
     }
-    report.checkLogs(directory);
-    boolean isGood = report.conclude(directory);
-    Files.writeString(common.target().resolve("upgrade.md"), report.toString());
-    if (isGood) {
-      LoadedBroker.delete(directory);
-    }
-    return isGood ? 0 : 1;
+    return report.conclude();
   }
 }

@@ -1,13 +1,9 @@
 package io.barnabas.conformance.load;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** What an upgrade showed: a table with a row for each step, and complaints. For one thread. */
 final class UpgradeReport {
@@ -15,18 +11,22 @@ final class UpgradeReport {
   private static final Pattern ERROR =
       Pattern.compile("\\S+ ERROR .*|\\s+at \\S+\\(.*|.*OutOfMemory.*");
 
-  private static final int MOST_COMPLAINTS = 50;
+  /** The first line of an entry of a log. A stack trace may follow. */
+  private static final Pattern ENTRY = Pattern.compile("\\S+ (INFO|WARN|ERROR) .*");
+
+  /** The first release logs this error now and then while it stops. */
+  private static final Pattern KNOWN_ERROR = Pattern.compile("\\S+ ERROR .*Failed appendEntries.*");
 
   private final long longestWaitMs;
-  private final StringBuilder text = new StringBuilder();
-  private final List<String> complaints = new ArrayList<>();
+  private final LoadReport report;
 
   /**
    * An empty one.
    *
    * @param longestWaitMs how long a client may wait for an answer
    */
-  UpgradeReport(long longestWaitMs) {
+  UpgradeReport(LoadReport report, long longestWaitMs) {
+    this.report = report;
     this.longestWaitMs = longestWaitMs;
     tell(
         "| step | node ready after, ms | longest waits, ms: producers | readers | changes | a"
@@ -67,52 +67,37 @@ final class UpgradeReport {
   }
 
   void complain(String sentence) {
-    if (complaints.size() < MOST_COMPLAINTS) {
-      complaints.add(sentence);
-    }
+    report.complain(sentence);
   }
 
-  /** Looks for errors in what the nodes of the current release printed. */
-  void checkLogs(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory, 2)) {
-      for (Path file : files.filter(UpgradeReport::isOutput).sorted().toList()) {
-        for (String line : Files.readAllLines(file)) {
-          if (ERROR.matcher(line).matches()) {
-            complain(directory.relativize(file) + ": " + line);
-          }
-        }
+  void tell(String more) {
+    report.tell(more);
+  }
+
+  /**
+   * Looks for errors in a node's output from its start to its stop.
+   *
+   * @param knownFrom the number of the first line, from 0, that may have the known error
+   */
+  void checkOutput(String node, List<String> lines, int knownFrom) {
+    boolean isKnown = false;
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i);
+      if (ENTRY.matcher(line).matches()) {
+        isKnown = i >= knownFrom && KNOWN_ERROR.matcher(line).matches();
+      }
+      if (!isKnown && ERROR.matcher(line).matches()) {
+        complain(node + ": " + line);
       }
     }
   }
 
-  /**
-   * Whether a file has the output of the current release. That of the first one is as it is: it
-   * logs an error now and then when it stops. It starts each node first, then the two take turns.
-   */
-  private static boolean isOutput(Path file) {
-    return file.getFileName().toString().matches("output(-[0-9]*[02468])?\\.log");
-  }
-
-  /** Ends the report; returns whether there is nothing to complain of. */
-  boolean conclude(Path directory) {
-    tell(
-        complaints.isEmpty()
-            ? "\n"
-                + "Every acknowledged record and change is there, groups went on, no client"
-                + " waited for more than "
-                + longestWaitMs
-                + " ms, and no node of the current release logged an error.\n"
-            : "\nCOMPLAINTS, see " + directory + "\n" + String.join("\n", complaints) + "\n");
-    return complaints.isEmpty();
-  }
-
-  void tell(String more) {
-    System.out.print(String.format(Locale.ROOT, "%s", more));
-    text.append(more);
-  }
-
-  @Override
-  public String toString() {
-    return text.toString();
+  /** Ends the report; returns the program's exit code. */
+  int conclude() throws IOException {
+    return report.conclude(
+        "Every acknowledged record, commit and change is there, groups went on, no client waited"
+            + " for more than "
+            + longestWaitMs
+            + " ms, and no node logged an error, except the first release's at a stop.");
   }
 }

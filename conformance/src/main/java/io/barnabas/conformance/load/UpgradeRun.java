@@ -35,6 +35,12 @@ final class UpgradeRun implements AutoCloseable {
   /** Between two steps all clients have answers from each node. */
   private static final int PAUSE_MS = 2_000;
 
+  /** So few that each node writes a snapshot before its next stop. */
+  private static final int SNAPSHOT_AFTER_BYTES = 2_000;
+
+  /** A node logs this when it has written a snapshot, and not when it has received one. */
+  private static final String SNAPSHOT_TAKEN = "- Snapshot snapshot.";
+
   private static final String TOPIC = "ledger";
   private static final TopicState STATE = new TopicState(PARTITIONS, 1_000_000_000L);
   private static final String OFFSETS = "__consumer_offsets";
@@ -50,6 +56,7 @@ final class UpgradeRun implements AutoCloseable {
   private final UpgradeReport report;
   private final List<NumberedProducer> producers;
   private final List<GroupReader> readers;
+  private final List<RestingGroup> resting = new ArrayList<>();
   private final List<ChangeClock> clocks = new ArrayList<>();
   private final List<TopicChanger> changers = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -93,6 +100,8 @@ final class UpgradeRun implements AutoCloseable {
             Map.of(
                 "group.initial.rebalance.delay.ms",
                 "0",
+                "metadata.log.max.record.bytes.between.snapshots",
+                Integer.toString(SNAPSHOT_AFTER_BYTES),
                 "offsets.topic.num.partitions",
                 Integer.toString(OFFSETS_STATE.partitions())));
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
@@ -107,6 +116,7 @@ final class UpgradeRun implements AutoCloseable {
     UpgradeRun run = new UpgradeRun(releases, cluster, report, seed);
     run.awaitProgress();
     run.awaitCaughtUp();
+    run.addRestingGroups();
     var _ = run.takeWaits();
     return run;
   }
@@ -123,29 +133,73 @@ final class UpgradeRun implements AutoCloseable {
   }
 
   /** Has each node run the current release. */
-  void upgrade() throws IOException, InterruptedException {
+  void upgrade() throws IOException, InterruptedException, ExecutionException {
     replaceAll("current", releases.current());
   }
 
   /** Has each node run the first release again. */
-  void goBack() throws IOException, InterruptedException {
+  void goBack() throws IOException, InterruptedException, ExecutionException {
     replaceAll("first", releases.released());
   }
 
   private void replaceAll(String release, List<String> program)
-      throws IOException, InterruptedException {
+      throws IOException, InterruptedException, ExecutionException {
     for (int id : cluster.ids()) {
       BrokerProcess node = cluster.node(id);
-      if (!node.stop(STOP_SECONDS)) {
-        report.complain("node " + id + " did not stop within " + STOP_SECONDS + " s");
-      }
+      // The other release then starts from a snapshot that this one wrote.
+      Until.holds(
+          "node " + id + " has taken a snapshot", () -> QuorumFiles.said(node, SNAPSHOT_TAKEN) > 0);
+      stop(id, program.equals(releases.current()));
       cluster.relaunch(id, program);
       node.awaitReady();
       long readyMs = Journey.millisSince(node.launchedNanos());
       Until.holds("all replicas are in sync", this::areAllInSync);
-      awaitProgress();
-      report.step("node " + id + " to the " + release + " release", readyMs, takeWaits());
+      endStep("node " + id + " to the " + release + " release", readyMs);
     }
+  }
+
+  /** Stops a node, and checks its output since its start. */
+  private void stop(int id, boolean runsFirstRelease) throws IOException, InterruptedException {
+    BrokerProcess node = cluster.node(id);
+    int linesBefore = node.output().lines().toList().size();
+    if (!node.stop(STOP_SECONDS)) {
+      report.complain("node " + id + " did not stop within " + STOP_SECONDS + " s");
+    }
+    report.checkOutput(
+        "node " + id + " of the " + (runsFirstRelease ? "first" : "current") + " release",
+        node.output().lines().toList(),
+        runsFirstRelease ? linesBefore : Integer.MAX_VALUE);
+  }
+
+  private void endStep(String what, long readyMs)
+      throws IOException, InterruptedException, ExecutionException {
+    checkOffsets(what);
+    awaitProgress();
+    addRestingGroups();
+    report.step(what, readyMs, takeWaits());
+  }
+
+  /** Two more groups commit once, with the releases that the nodes run now. */
+  private void addRestingGroups() throws IOException, InterruptedException {
+    String name = "resting-" + resting.size() / 2;
+    for (RestingGroup group :
+        RestingGroup.ofEachProtocol(name, cluster.bootstrapServers(), TOPIC, PARTITIONS)) {
+      group.readOn().forEach(report::complain);
+      resting.add(group);
+    }
+  }
+
+  private void checkOffsets(String when) throws InterruptedException, ExecutionException {
+    List<String> complaints = new ArrayList<>();
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+      for (GroupReader reader : readers) {
+        complaints.addAll(reader.checkOffsets(admin));
+      }
+      for (RestingGroup group : resting) {
+        complaints.addAll(group.checkOffsets(admin));
+      }
+    }
+    complaints.forEach(complaint -> report.complain(when + ": " + complaint));
   }
 
   private boolean areAllInSync() throws InterruptedException, ExecutionException {
@@ -168,6 +222,8 @@ final class UpgradeRun implements AutoCloseable {
     for (GroupReader reader : readers) {
       long before = reader.readCount();
       Until.holds(reader + " goes on", () -> reader.readCount() > before);
+      long commits = reader.acknowledgedCommits();
+      Until.holds(reader + " commits", () -> reader.acknowledgedCommits() > commits);
     }
   }
 
@@ -198,12 +254,14 @@ final class UpgradeRun implements AutoCloseable {
           .all()
           .get();
     }
-    awaitProgress();
-    report.step(LEVEL + " to " + NEW_LEVEL, 0, takeWaits());
+    endStep(LEVEL + " to " + NEW_LEVEL, 0);
   }
 
   /** Ends the load, and compares what is there with what clients were told. */
-  void conclude() throws IOException, InterruptedException {
+  void conclude() throws IOException, InterruptedException, ExecutionException {
+    for (RestingGroup group : resting) {
+      group.readOn().forEach(report::complain);
+    }
     clocks.forEach(ChangeClock::stop);
     for (Thread thread : threads) {
       thread.join();
@@ -218,13 +276,16 @@ final class UpgradeRun implements AutoCloseable {
       reader.finish();
       reader.failure().ifPresent(failure -> report.complain(reader + " ended: " + failure));
     }
+    checkOffsets("at the end");
     checkTopics();
     report.tell(
         String.format(
             Locale.ROOT,
-            "%n%,d records acknowledged, %,d changes of topics acknowledged, %,d without an"
-                + " answer%n",
+            "%n%,d records acknowledged, %,d commits of running groups, %s resting groups,"
+                + " %,d changes of topics acknowledged, %,d without an answer%n",
             producers.stream().mapToLong(NumberedProducer::acknowledgedCount).sum(),
+            readers.stream().mapToLong(GroupReader::acknowledgedCommits).sum(),
+            resting.size(),
             changers.stream().mapToInt(TopicChanger::acknowledgedCount).sum(),
             changers.stream().mapToInt(TopicChanger::unansweredCount).sum()));
   }
@@ -236,6 +297,15 @@ final class UpgradeRun implements AutoCloseable {
     changers.forEach(changer -> possible.putAll(changer.possible()));
     changers.forEach(changer -> changer.complaints().forEach(report::complain));
     TopicAudit.check(cluster, possible).complaints().forEach(report::complain);
+  }
+
+  /** Stops all nodes at once, and checks their output. */
+  void stopAll() throws IOException {
+    cluster.close();
+    for (int id : cluster.ids()) {
+      List<String> lines = cluster.node(id).output().lines().toList();
+      report.checkOutput("node " + id + " at the end", lines, Integer.MAX_VALUE);
+    }
   }
 
   @Override
