@@ -16,8 +16,9 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Data directories of a released node, as archives: one of a node that is its whole cluster, and
- * one of a node with a quorum. Beside each is what clients saw of it.
+ * Data directories of released nodes, as archives: one of a node that is its whole cluster, one of
+ * a node with a quorum, and one of each node of a cluster of three. Beside each is what clients saw
+ * of it.
  */
 public final class ReleasedData {
   /** Small snapshots, so that the archives have some. */
@@ -50,16 +51,28 @@ public final class ReleasedData {
         ClusterProcess.barnabas(launcher, work.resolve("quorum"), 1, SETTINGS)) {
       make(quorum.node(1), target, "quorum");
     }
+    try (ClusterProcess three = NamedCluster.start(launcher, work.resolve("three"), SETTINGS)) {
+      SampleData.write(three.bootstrapServers(), three.size());
+      Files.write(target.resolve("three-nodes.txt"), SampleData.describe(three.bootstrapServers()));
+      for (int id : three.ids()) {
+        stopAndPack(three.node(id), target.resolve("three-nodes-" + id + ".zip"));
+      }
+    }
   }
 
   private static void make(BrokerProcess node, Path target, String name)
       throws IOException, InterruptedException, ExecutionException {
-    SampleData.write(node.bootstrapServers());
+    SampleData.write(node.bootstrapServers(), 1);
     Files.write(target.resolve(name + ".txt"), SampleData.describe(node.bootstrapServers()));
+    stopAndPack(node, target.resolve(name + ".zip"));
+  }
+
+  private static void stopAndPack(BrokerProcess node, Path archive)
+      throws IOException, InterruptedException {
     if (!node.stop(STOP_SECONDS)) {
       throw new IOException("the node did not stop");
     }
-    pack(node.dataDirectory(), target.resolve(name + ".zip"));
+    pack(node.dataDirectory(), archive);
   }
 
   private static void pack(Path directory, Path archive) throws IOException {

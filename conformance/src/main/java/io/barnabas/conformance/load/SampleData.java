@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -54,15 +55,15 @@ public final class SampleData {
     return Map.of("bootstrap.servers", bootstrapServers, "client.id", "barnabas-acls");
   }
 
-  /** Writes it to a new cluster of one node. */
-  public static void write(String bootstrapServers)
+  /** Writes it to a new cluster whose nodes each get a replica of each partition. */
+  public static void write(String bootstrapServers, int nodes)
       throws IOException, InterruptedException, ExecutionException {
     try (Admin admin = Admin.create(adminSettings(bootstrapServers))) {
       List<NewTopic> topics = new ArrayList<>();
       TOPICS.forEach(
           (name, policy) ->
               topics.add(
-                  new NewTopic(name, PARTITIONS, (short) 1)
+                  new NewTopic(name, PARTITIONS, (short) nodes)
                       .configs(Map.of("cleanup.policy", policy, "segment.bytes", "1048576"))));
       admin.createTopics(topics).all().get();
       admin.deleteTopics(List.of("deleted")).all().get();
@@ -158,6 +159,25 @@ public final class SampleData {
                     "not a secret")))
         .all()
         .get();
+  }
+
+  /** Writes records to a topic of their own until a condition holds. */
+  public static void writeUntil(String bootstrapServers, int nodes, Callable<Boolean> condition)
+      throws IOException, InterruptedException, ExecutionException {
+    String topic = "later";
+    try (Admin admin = Admin.create(adminSettings(bootstrapServers))) {
+      admin.createTopics(List.of(new NewTopic(topic, 1, (short) nodes))).all().get();
+    }
+    Map<String, Object> config = Map.of("bootstrap.servers", bootstrapServers);
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      Until.holds(
+          "the records have their effect",
+          () -> {
+            producer.send(new ProducerRecord<>(topic, "a record")).get();
+            return condition.call();
+          });
+    }
   }
 
   /** What clients see of it, in lines that are the same as long as nothing of it changes. */
