@@ -5,9 +5,12 @@ import static org.apache.kafka.clients.CommonClientConfigs.SECURITY_PROTOCOL_CON
 import io.barnabas.cli.CliException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
@@ -29,35 +32,22 @@ import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
  * Asks one node for its own view of the cluster. An admin client would go on to other nodes, which
  * may be gone, and wait for them. Not for several threads.
  */
 final class AskedNode implements Closeable {
-  /** Other than those of real nodes, and of a client's bootstrap nodes. */
+  /** Differs from the ids of real nodes and of a client's bootstrap nodes. */
   private static final int ID = Integer.MAX_VALUE;
 
-  /** Of a node that is known to answer. */
+  /**
+   * The limit for questions that a running node answers from its memory. The deadline does not cut
+   * these short: the command has nothing to show without them.
+   */
   private static final int ANSWER_LIMIT_MS = 5_000;
 
-  /** Of the active controller, which the node may ask in vain until it hears that this is gone. */
-  private static final int QUORUM_LIMIT_MS = 3_000;
-
-  /** Of a node that has not answered at once. */
-  private static final int SILENT_LIMIT_MS = 1_000;
-
-  /** Of a node that only TLS reaches, as the first handshake of a process takes long. */
-  private static final int TLS_LIMIT_MS = 3_000;
-
-  /** Of each question about the bytes on a broker, without which the answer is still useful. */
-  private static final int BYTES_LIMIT_MS = 400;
-
-  /** The same where each connection begins with a handshake or a login. */
-  private static final int SECURED_BYTES_LIMIT_MS = 2_000;
-
-  /** Most elections take less, and then are not taken for a lost majority. */
+  /** Most elections end within this time, and so do not look like a lost majority. */
   private static final long ELECTION_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private static final long PAUSE_MS = 100;
@@ -65,76 +55,91 @@ final class AskedNode implements Closeable {
   private final Node node;
   private final Properties config;
   private final Port port;
+  private final Deadline deadline;
   private final NodeClient client;
 
-  /** Connects to it. */
-  AskedNode(Addresses.Found found, Properties config) {
+  /** Prepares a client for the node. The first question connects. */
+  AskedNode(Addresses.Found found, Properties config, Deadline deadline) {
     this.config = config;
+    this.deadline = deadline;
     node = new Node(ID, found.address().getHostString(), found.address().getPort());
     port = found.port().orElseThrow();
     client = new NodeClient(config, true);
   }
 
-  /** Where it is, as host:port. */
+  /** The node's address, as host:port. */
   String address() {
     return node.host() + ":" + node.port();
   }
 
-  /** The state of the controllers, as this node tells it. */
+  /**
+   * The state of the controllers, as this node tells it.
+   *
+   * @throws CliException if the node has sent nothing by the deadline
+   */
   QuorumView quorum() {
-    // Where clients log in, a starting node already answers as a broker does.
-    if (port == Port.BROKER && !logsIn()) {
-      return quorum(client, QUORUM_LIMIT_MS);
-    }
-    QuorumView view = quorumOfStarting(port == Port.SILENT ? SILENT_LIMIT_MS : TLS_LIMIT_MS);
-    if (port != Port.SILENT && view.state() == QuorumView.State.UNKNOWN) {
-      // Older releases of Apache Kafka serve no version that this may be asked in.
-      view = quorum(client, QUORUM_LIMIT_MS);
-    }
-    if (view.state() == QuorumView.State.UNKNOWN) {
-      throw silence();
-    }
-    return view;
+    // On a listener with logins, a starting node also looks like a broker.
+    boolean mayBeStarting = port != Port.BROKER || logsIn();
+    // Older releases of Apache Kafka close the connection on the newest version of the request.
+    return (mayBeStarting ? quorumOfStarting() : Optional.<QuorumView>empty())
+        .or(() -> quorum(client))
+        .orElse(QuorumView.without(QuorumView.State.UNKNOWN));
   }
 
   private boolean logsIn() {
     return config.getProperty(SECURITY_PROTOCOL_CONFIG, "").startsWith("SASL");
   }
 
-  /** A node that starts answers this, but not which versions it serves. */
-  private QuorumView quorumOfStarting(int limitMs) {
+  /** A starting node answers DescribeQuorum, but does not say which versions it serves. */
+  private Optional<QuorumView> quorumOfStarting() {
     try (NodeClient blunt = new NodeClient(config, false)) {
-      return quorum(blunt, limitMs);
+      return quorum(blunt);
     }
   }
 
-  private QuorumView quorum(NodeClient by, int limitMs) {
-    long began = System.nanoTime();
-    QuorumView view = ask(by, limitMs);
-    while (mayChange(view) && System.nanoTime() - began < ELECTION_LIMIT_NANOS) {
-      Watch.sleep(PAUSE_MS);
-      view = ask(by, limitMs);
+  /** Empty if the connection fails. */
+  private Optional<QuorumView> quorum(NodeClient by) {
+    try {
+      connect(by);
+      long began = System.nanoTime();
+      QuorumView view = askForQuorum(by);
+      while (mayChange(view)
+          && System.nanoTime() - began < ELECTION_LIMIT_NANOS
+          && deadline.allowsPause(PAUSE_MS)) {
+        Watch.sleep(PAUSE_MS);
+        view = askForQuorum(by);
+      }
+      return Optional.of(view);
+    } catch (SocketTimeoutException e) {
+      if (port != Port.BROKER && !by.hasHeard(node)) {
+        throw silence();
+      }
+      // The node runs, and waits for an active controller that is gone.
+      deadline.waitRanOut();
+      return Optional.of(QuorumView.without(QuorumView.State.UNKNOWN));
+    } catch (IOException e) {
+      return Optional.empty();
     }
-    return view;
+  }
+
+  private void connect(NodeClient by) {
+    int limitMs = port == Port.BROKER ? ANSWER_LIMIT_MS : deadline.beginWait();
+    if (by.connect(List.of(node), limitMs).isEmpty()) {
+      throw silence();
+    }
   }
 
   private static boolean mayChange(QuorumView view) {
     return view.state() == QuorumView.State.LEADERLESS && view.hasMajority();
   }
 
-  private QuorumView ask(NodeClient by, int limitMs) {
+  private QuorumView askForQuorum(NodeClient by) throws IOException {
     TopicPartition metadata = new TopicPartition(Topic.CLUSTER_METADATA_TOPIC_NAME, 0);
+    DescribeQuorumRequest.Builder request =
+        new DescribeQuorumRequest.Builder(DescribeQuorumRequest.singletonRequest(metadata));
     try {
       return QuorumView.of(
-          ((DescribeQuorumResponse)
-                  by.ask(
-                      node,
-                      new DescribeQuorumRequest.Builder(
-                          DescribeQuorumRequest.singletonRequest(metadata)),
-                      limitMs))
-              .data());
-    } catch (IOException e) {
-      return QuorumView.without(QuorumView.State.UNKNOWN);
+          ((DescribeQuorumResponse) by.ask(node, request, deadline.beginWait())).data());
     } catch (UnsupportedVersionException e) {
       return QuorumView.without(QuorumView.State.UNTOLD);
     }
@@ -178,24 +183,26 @@ final class AskedNode implements Closeable {
                   node,
                   new ListPartitionReassignmentsRequest.Builder(
                       new ListPartitionReassignmentsRequestData().setTopics(null)),
-                  QUORUM_LIMIT_MS))
+                  deadline.beginWait()))
           .data().topics().stream().mapToInt(topic -> topic.partitions().size()).sum();
     } catch (IOException e) {
-      // Only the active controller knows, and does not answer.
+      // Only the active controller knows the number, and it does not answer.
+      deadline.waitRanOut();
       return 0;
     }
   }
 
-  /** How many bytes each broker holds; a broker that does not answer soon is left out. */
+  /** How many bytes each broker holds; leaves out brokers that are silent until the deadline. */
   Map<Integer, Long> bytes(Collection<Node> brokers) {
     DescribeLogDirsRequestData everything = new DescribeLogDirsRequestData().setTopics(null);
     Map<Integer, Long> bytes = new HashMap<>();
-    boolean isSecured =
-        !SecurityProtocol.PLAINTEXT.name.equals(
-            config.getProperty(SECURITY_PROTOCOL_CONFIG, SecurityProtocol.PLAINTEXT.name));
-    int limitMs = isSecured ? SECURED_BYTES_LIMIT_MS : BYTES_LIMIT_MS;
+    List<Node> connected = client.connect(brokers, deadline.beginWait());
+    if (connected.size() < brokers.size()) {
+      deadline.waitRanOut();
+    }
     client
-        .askAll(brokers, () -> new DescribeLogDirsRequest.Builder(everything), limitMs)
+        .askAll(
+            connected, () -> new DescribeLogDirsRequest.Builder(everything), deadline.beginWait())
         .forEach((id, answer) -> bytes.put(id, bytes((DescribeLogDirsResponse) answer)));
     return bytes;
   }

@@ -57,11 +57,12 @@ final class Cluster {
     return Admin.create(config);
   }
 
-  /** Finds a node that answers, and what asks it alone. */
+  /** Finds a node that takes connections, and returns a client that asks only this node. */
   AskedNode askedNode() {
+    Deadline deadline = Deadline.ofThisProcess();
     Properties config = unchecked();
     Addresses.Found found = Addresses.parse(bootstrap).awaitBroker(speaksTls(config));
-    return new AskedNode(found, config);
+    return new AskedNode(found, config, deadline);
   }
 
   /** What asks each node about its replicas, to be closed by the caller. */

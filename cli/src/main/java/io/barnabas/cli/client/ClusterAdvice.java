@@ -42,6 +42,7 @@ final class ClusterAdvice {
   static List<String> of(ClusterView view) {
     List<String> advice = new ArrayList<>(of(view.quorum()));
     if (view.activeController().isEmpty()) {
+      advice.addAll(aboutFrozen(view));
       return advice;
     }
     List<Member> fenced = view.members(Member.State.FENCED);
@@ -59,6 +60,20 @@ final class ClusterAdvice {
     }
     advice.addAll(aboutReplicas(view));
     return advice;
+  }
+
+  /** A frozen node still takes connections, so the asked node does not report it as missing. */
+  private static List<String> aboutFrozen(ClusterView view) {
+    List<Member> frozen =
+        view.members(Member.State.SILENT).stream()
+            .filter(member -> !view.quorum().isSilent(member.id()))
+            .toList();
+    return frozen.isEmpty()
+        ? List.of()
+        : List.of(
+            "This machine gets no answer from %s. See the log output there, and restart a node"
+                    .formatted(nodes(frozen))
+                + " that hangs.");
   }
 
   /** A cluster that was one node has topics that still are on one. */

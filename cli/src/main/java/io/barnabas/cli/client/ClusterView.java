@@ -98,15 +98,27 @@ record ClusterView(
     }
     boolean isTold = quorum.state() != QuorumView.State.UNTOLD || cluster.controllerId() < 0;
     OptionalInt active = isTold ? quorum.leader() : OptionalInt.of(cluster.controllerId());
-    Map<Integer, Long> bytes =
-        node.bytes(brokers.values().stream().filter(each -> !each.isFenced()).toList());
+    int reassigning = active.isPresent() ? node.reassigning() : 0;
+    // This question comes last, because a silent broker uses up the time until the deadline.
+    Map<Integer, Long> bytes = node.bytes(worthAsking(brokers.values(), quorum));
     return new ClusterView(
         cluster.clusterId(),
         topics,
-        active.isPresent() ? node.reassigning() : 0,
+        reassigning,
         quorum,
         active,
         members(brokers, quorum, active, topics, bytes));
+  }
+
+  /**
+   * The brokers that are not known to be away. Without an active controller no broker gets fenced,
+   * so the voters that the asked node cannot reach count as away.
+   */
+  static List<Node> worthAsking(Collection<Node> brokers, QuorumView quorum) {
+    return brokers.stream()
+        .filter(each -> !each.isFenced())
+        .filter(each -> quorum.leader().isPresent() || !quorum.isSilent(each.id()))
+        .toList();
   }
 
   private static TopicPartitionInfo partition(
@@ -162,7 +174,7 @@ record ClusterView(
     boolean isSilent =
         broker.isPresent()
             ? !bytes.containsKey(id)
-            : quorum.silent().stream().anyMatch(voter -> voter.id() == id);
+            : quorum.isSilent(id);
     return isSilent ? Member.State.SILENT : Member.State.OK;
   }
 

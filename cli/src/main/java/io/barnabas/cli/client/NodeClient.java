@@ -1,8 +1,11 @@
 package io.barnabas.cli.client;
 
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.nio.channels.SelectionKey;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
@@ -22,32 +26,45 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
-/** Sends requests to chosen nodes, which no admin client does. Not for several threads. */
+/**
+ * Sends requests to chosen nodes, which no admin client does. Its time limits count the wait for
+ * nodes, but hardly this process's own work, such as its first TLS handshake. Not thread-safe.
+ */
 final class NodeClient implements Closeable {
   private static final String METRICS = "barnabas";
   private static final int REQUEST_LIMIT_MS = 5_000;
   private static final int CONNECT_LIMIT_MS = 2_000;
 
+  /** The longest wait of one poll. A poll that takes longer has worked, or lacked a processor. */
+  private static final int POLL_MS = 20;
+
   private final Metrics metrics = new Metrics();
+  private final Selector selector;
   private final NetworkClient client;
 
+  /** The ids of the nodes that have sent at least one byte. */
+  private final Set<String> heard = new HashSet<>();
+
+  private long waitedNanos;
+
   /**
-   * Has no connection yet.
+   * A client without connections.
    *
    * @param properties as for an admin client
-   * @param asksForVersions whether nodes are asked first which versions they serve; if not, they
+   * @param asksForVersions whether the client first asks a node for its versions; if not, the node
    *     must serve the newest
    */
   NodeClient(Properties properties, boolean asksForVersions) {
     AdminClientConfig config = new AdminClientConfig(properties);
     LogContext log = new LogContext();
-    Selector selector =
+    selector =
         new Selector(
             Selector.NO_IDLE_TIMEOUT_MS,
             metrics,
@@ -78,17 +95,62 @@ final class NodeClient implements Closeable {
   }
 
   /**
+   * Connects to several nodes at the same time. A node that has sent a byte runs, so it gets five
+   * seconds for its handshake and login.
+   *
+   * @param silenceLimitMs how long to wait for a node's first byte
+   * @return the nodes that are ready for a request
+   * @throws RuntimeException if a node does not trust this client
+   */
+  List<Node> connect(Collection<Node> nodes, int silenceLimitMs) {
+    List<Node> ready = new ArrayList<>();
+    Set<Node> pending = beginToConnect(nodes);
+    long beganMs = waitedMs();
+    while (!pending.isEmpty()) {
+      poll(pending);
+      for (Node node : List.copyOf(pending)) {
+        if (hasFailed(node)) {
+          pending.remove(node);
+        } else if (client.ready(node, Time.SYSTEM.milliseconds())) {
+          pending.remove(node);
+          ready.add(node);
+        } else if (waitedMs() - beganMs >= (hasHeard(node) ? REQUEST_LIMIT_MS : silenceLimitMs)) {
+          pending.remove(node);
+          forget(Set.of(node.idString()));
+        }
+      }
+    }
+    return ready;
+  }
+
+  /** Also forgets that an earlier connection failed. Returns the nodes. */
+  private Set<Node> beginToConnect(Collection<Node> nodes) {
+    nodes.forEach(node -> client.ready(node, Time.SYSTEM.milliseconds()));
+    return new HashSet<>(nodes);
+  }
+
+  /** Whether the node has sent at least one byte to this client. */
+  boolean hasHeard(Node node) {
+    return heard.contains(node.idString());
+  }
+
+  /**
    * Asks one node.
    *
-   * @param limitMs how long it may take to be connected and to answer
-   * @throws IOException if it cannot be reached, or does not answer in time
-   * @throws RuntimeException if it does not serve that, or does not trust this client
+   * @param limitMs how long the node may take to connect and to answer
+   * @throws SocketTimeoutException if the node does not answer in time
+   * @throws IOException if the connection fails
+   * @throws RuntimeException if the node does not serve the request, or does not trust this client
    */
   AbstractResponse ask(Node node, AbstractRequest.Builder<?> request, int limitMs)
       throws IOException {
+    long beganMs = waitedMs();
     AbstractResponse answer = askAll(List.of(node), () -> request, limitMs).get(node.id());
     if (answer == null) {
-      throw new SocketTimeoutException("%s:%s does not answer".formatted(node.host(), node.port()));
+      String problem = "%s:%s does not answer".formatted(node.host(), node.port());
+      throw waitedMs() - beganMs >= limitMs
+          ? new SocketTimeoutException(problem)
+          : new EOFException(problem);
     }
     return answer;
   }
@@ -101,13 +163,11 @@ final class NodeClient implements Closeable {
   Map<Integer, AbstractResponse> askAll(
       Collection<Node> nodes, Supplier<AbstractRequest.Builder<?>> request, int limitMs) {
     Map<Integer, AbstractResponse> answers = new HashMap<>();
-    Set<Node> unasked = new HashSet<>(nodes);
+    Set<Node> unasked = beginToConnect(nodes);
     Set<String> awaited = new HashSet<>();
-    long nowMs = Time.SYSTEM.milliseconds();
-    long deadlineMs = nowMs + limitMs;
-    // Begins to connect where there is no connection, and forgets that an earlier one failed.
-    unasked.forEach(node -> client.ready(node, Time.SYSTEM.milliseconds()));
-    while (nowMs < deadlineMs && !(unasked.isEmpty() && awaited.isEmpty())) {
+    long beganMs = waitedMs();
+    while (waitedMs() - beganMs < limitMs && !(unasked.isEmpty() && awaited.isEmpty())) {
+      long nowMs = Time.SYSTEM.milliseconds();
       for (Node node : List.copyOf(unasked)) {
         if (hasFailed(node)) {
           unasked.remove(node);
@@ -117,7 +177,7 @@ final class NodeClient implements Closeable {
           client.send(client.newClientRequest(node.idString(), request.get(), nowMs, true), nowMs);
         }
       }
-      for (ClientResponse response : client.poll(deadlineMs - nowMs, nowMs)) {
+      for (ClientResponse response : poll(nodes)) {
         awaited.remove(response.destination());
         if (response.versionMismatch() != null) {
           throw response.versionMismatch();
@@ -126,13 +186,38 @@ final class NodeClient implements Closeable {
           answers.put(Integer.parseInt(response.destination()), response.responseBody());
         }
       }
-      nowMs = Time.SYSTEM.milliseconds();
     }
     forget(awaited);
     return answers;
   }
 
-  /** Answers come in the order of the requests: the next one must not wait for these. */
+  /** Polls once, counts the wait, and notes which of the nodes have sent bytes. */
+  private List<ClientResponse> poll(Collection<Node> nodes) {
+    long beganNanos = System.nanoTime();
+    List<ClientResponse> responses = client.poll(POLL_MS, Time.SYSTEM.milliseconds());
+    waitedNanos += Math.min(System.nanoTime() - beganNanos, TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+    nodes.stream().map(Node::idString).filter(this::wasReadable).forEach(heard::add);
+    return responses;
+  }
+
+  /** Kafka's client does not report the bytes of a handshake. The selection key shows them. */
+  private boolean wasReadable(String id) {
+    KafkaChannel channel = selector.channel(id);
+    if (channel == null) {
+      return false;
+    }
+    SelectionKey key = channel.selectionKey();
+    return key.isValid() && key.isReadable();
+  }
+
+  private long waitedMs() {
+    return TimeUnit.NANOSECONDS.toMillis(waitedNanos);
+  }
+
+  /**
+   * Closes connections with unanswered requests. Answers come in order, so the next request would
+   * wait for them.
+   */
   private void forget(Set<String> unanswered) {
     unanswered.forEach(client::disconnect);
     client.poll(0, Time.SYSTEM.milliseconds());

@@ -137,6 +137,11 @@ record QuorumView(
     return voters.size() - silent().size() > voters.size() / 2;
   }
 
+  /** Whether this is a voter that the asked node cannot reach. */
+  boolean isSilent(int id) {
+    return silent().stream().anyMatch(voter -> voter.id() == id);
+  }
+
   boolean isVoter(int id) {
     return voters.stream().anyMatch(voter -> voter.id() == id);
   }
