@@ -17,6 +17,17 @@ import org.jspecify.annotations.Nullable;
  * answer that is ready at once if the queue is empty. The writing thread writes all others; it
  * starts with the first call that is queued. {@link Call#answerHere} lets a third thread write the
  * oldest answer. Thread-safe.
+ *
+ * <p>A call begins as OPEN. Only the thread that makes it TAKEN writes its answer.
+ *
+ * <pre>
+ * from        to       thread   when
+ * OPEN        DONE     any      done: the handler answers, or wants the connection closed
+ * OPEN        TAKEN    third    answerHere: the call is the oldest, and the writing thread waits
+ * DONE        TAKEN    reading  handled: the queue is empty, so the call never enters it
+ * DONE        TAKEN    writing  takeBatch: the call and all older ones in the queue are DONE
+ * OPEN, DONE  DROPPED  any      end, done, handled: the connection has ended or broken
+ * </pre>
  */
 final class AnswerQueue {
   /** The most calls in the queue. The connection is not read while it is full. */
