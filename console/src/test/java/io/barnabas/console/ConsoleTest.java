@@ -137,6 +137,7 @@ class ConsoleTest {
           assertThat(node.get("/ready")).isEqualTo(new Page(200, "The node serves clients.\n"));
           assertThat(node.get("/metrics").body())
               .contains("\nkafka_server_kafkaserver_brokerstate 3\n")
+              .contains("\nbarnabas_network_buffer_bytes 0\n")
               .contains("\nkafka_controller_kafkacontroller_activecontrollercount 1\n");
         });
   }

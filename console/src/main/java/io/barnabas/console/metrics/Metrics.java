@@ -98,7 +98,7 @@ public final class Metrics {
     }
   }
 
-  /** The state and the load of the node, which exist from the first moment of its start. */
+  /** The state and the load of the node. Both exist from the first moment of its start. */
   private void node(MetricText text) throws IOException {
     for (NodeMetric each : early) {
       text.single(
@@ -137,6 +137,11 @@ public final class Metrics {
     for (var each : parts.clients().connectionsByListener().entrySet()) {
       text.sample(Labels.of("listener", each.getKey()), each.getValue().longValue());
     }
+    text.single(
+        "barnabas_network_buffer_bytes",
+        MetricType.GAUGE,
+        "Memory outside the heap that connections use for requests and answers.",
+        (double) parts.clients().usedBufferBytes());
   }
 
   private void disks(NodeParts parts, MetricText text) throws IOException {
@@ -171,7 +176,7 @@ public final class Metrics {
       try {
         bytes = size.of(each.path());
       } catch (IOException e) {
-        // A directory that is gone has no size. OfflineLogDirectoryCount tells of it.
+        // A directory that is gone has no size. OfflineLogDirectoryCount reports it.
         continue;
       }
       text.sample(labels(each), bytes);
@@ -183,8 +188,8 @@ public final class Metrics {
   }
 
   /**
-   * The metrics of kafka_exporter that must come from one node only, and those of partitions that
-   * no node leads.
+   * The metrics of kafka_exporter that only one node may report, and the metrics of partitions
+   * without a leader.
    */
   private static void cluster(ClusterImage image, MetricText text) throws IOException {
     text.single(
