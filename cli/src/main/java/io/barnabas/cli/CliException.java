@@ -1,6 +1,6 @@
 package io.barnabas.cli;
 
-/** What was asked for cannot be done; the message is one sentence for the person who asked. */
+/** A command cannot do its work. The message is one sentence for the user. */
 public sealed class CliException extends RuntimeException permits WrongUsageException {
   private static final long serialVersionUID = 1L;
 
@@ -9,7 +9,7 @@ public sealed class CliException extends RuntimeException permits WrongUsageExce
     super(sentence);
   }
 
-  /** Refuses with a sentence, because of something. */
+  /** Refuses with a sentence, and keeps the cause. */
   public CliException(String sentence, Throwable cause) {
     super(sentence, cause);
   }

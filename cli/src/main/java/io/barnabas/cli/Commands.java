@@ -43,7 +43,7 @@ final class Commands implements Callable<Integer> {
   private static final int FAILURE = 1;
   private static final int WRONG_USAGE = 2;
 
-  /** By name, in the order of the help; only the one that is asked for is made. */
+  /** The commands by name, in the order of the help. Only the requested command is created. */
   private static final SequencedMap<String, Supplier<?>> ALL = all();
 
   @SuppressWarnings("unused") // The parser acts on it.
@@ -140,7 +140,10 @@ final class Commands implements Callable<Integer> {
     return "See " + command.getCommandSpec().qualifiedName(" ") + " --help.";
   }
 
-  /** The library says "option" twice, KEY where these commands say NAME, and counts arguments. */
+  /**
+   * Rewords the library's messages: they repeat "option", say KEY for NAME, and number the
+   * arguments.
+   */
   private static String reworded(String message) {
     return message
         .replace("Value for option option ", "The value of option ")

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node for as long as the process lives. */
+/** Runs a node until the process ends. */
 final class ForegroundNode {
   private static final Logger LOG = LoggerFactory.getLogger(ForegroundNode.class);
   private static final int STOPPED = 0;
@@ -32,7 +32,7 @@ final class ForegroundNode {
   /**
    * Starts a node, says when it is ready, and waits for its end.
    *
-   * @return the exit code; the process may also end without this returning
+   * @return the exit code; the process may also end before this method returns
    * @throws CliException if the node cannot start
    */
   static int run(StartArguments arguments) {
@@ -60,7 +60,7 @@ final class ForegroundNode {
     return FAILED;
   }
 
-  /** The settings of the file and of the prompt together. */
+  /** The settings of the file and of the command line together. */
   static NodeSettings settings(StartArguments arguments) {
     return StartSettings.of(arguments.file(), arguments.settings()).read();
   }
@@ -70,7 +70,7 @@ final class ForegroundNode {
     return start(RealWorld.create(), settings, new NodeWatch());
   }
 
-  /** Its console answers from the first moment on. */
+  /** The node's console answers from the first moment on. */
   private static Node start(World world, NodeSettings settings, NodeWatch watch) {
     try {
       Console console = Console.start(world, settings, watch);
@@ -90,8 +90,8 @@ final class ForegroundNode {
   }
 
   /**
-   * Whatever ends the process stops the node first. The exit code is then 0 rather than that of the
-   * signal: a node that was told to stop, and did, has not failed.
+   * Stops the node before the process ends. The exit code is then 0, not that of the signal: a node
+   * that stops on request has not failed.
    */
   private static void stopWithTheProcess(Node node) {
     Runnable stop =
@@ -102,14 +102,16 @@ final class ForegroundNode {
     Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop"));
   }
 
-  /** A node that another process of this program started does not outlive that one. */
+  /**
+   * Stops the node when its standard input ends, so that it does not outlive its parent process.
+   */
   private static void stopWithTheInput() {
     Thread reader =
         new Thread(
             () -> {
               try {
                 while (System.in.read() >= 0) {
-                  // Only the end counts.
+                  // Only the end of the input matters.
                 }
               } catch (IOException e) {
                 LOG.warn("The standard input cannot be read: {}", e.getMessage());
@@ -133,8 +135,8 @@ final class ForegroundNode {
   }
 
   /**
-   * What a person or program waits for. The time is since the JVM began: the process is older, as
-   * it was the launcher before, which may have had to build.
+   * The line that says that the node is ready. Its time counts from the start of the JVM. The
+   * process is older: it began as the launcher, which may have run a build.
    */
   static String readyLine(Node node, NodeSettings settings) {
     List<String> listeners = new ArrayList<>();

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that only holds others. */
+/** A command that only has subcommands. */
 public abstract class Group implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -3,15 +3,18 @@ package io.barnabas.cli;
 import io.barnabas.cli.logging.NodeLoggingProvider;
 import java.util.Map;
 
-/** What is logged, to standard error; {@link io.barnabas.cli.logging} has the loggers. */
+/**
+ * Sets up the log output, which goes to standard error. {@link io.barnabas.cli.logging} has the
+ * loggers.
+ */
 final class Logging {
   private static final String PREFIX = "org.slf4j.simpleLogger.";
 
   private Logging() {}
 
   /**
-   * Chooses levels and form before the first logger exists. A system property of slf4j-simple that
-   * is set goes before this.
+   * Chooses levels and form before the first logger exists. System properties of slf4j-simple
+   * override these choices.
    */
   static void configure(String... arguments) {
     boolean isNode = arguments.length > 0 && arguments[0].equals("start");
@@ -19,7 +22,7 @@ final class Logging {
         Map.of(
             "defaultLogLevel", isNode ? "info" : "off",
             "log.org.apache.kafka", isNode ? "warn" : "off",
-            // It prints the stack of what it throws as well.
+            // This package logs the stack trace of each exception that it throws.
             "log.org.apache.kafka.common.security.ssl", "off",
             "log.org.apache.ratis", isNode ? "error" : "off",
             "showDateTime", "true",
@@ -28,7 +31,7 @@ final class Logging {
             "showShortLogName", "true");
     settings.forEach((name, value) -> putIfAbsent(PREFIX + name, value));
     putIfAbsent("slf4j.provider", NodeLoggingProvider.class.getName());
-    // Otherwise it says on each start which provider it uses.
+    // Otherwise slf4j names its provider at each start.
     putIfAbsent("slf4j.internal.verbosity", "WARN");
   }
 

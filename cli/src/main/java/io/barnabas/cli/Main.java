@@ -4,8 +4,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The program's entry. A plain {@code start} is carried out without the command line library, whose
- * classes are too old for the JVM's cache and would take more of the start than the node itself.
+ * The program's entry. A plain {@code start} runs without the command line library. The library's
+ * classes are too old for the JVM's cache, and loading them would take longer than starting the
+ * node.
  */
 public final class Main {
   private static final int FAILURE = 1;

@@ -16,8 +16,8 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 
 /**
- * Java's properties files, in which settings are kept, as editors save them: in UTF-8 or UTF-16,
- * with or without a mark at the beginning, or in Latin-1, with any line ends.
+ * Reads settings from Java's properties files. Accepts UTF-8 and UTF-16, with or without a byte
+ * order mark, and Latin-1. Accepts all kinds of line ends.
  */
 public final class PropertiesFile {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -28,14 +28,14 @@ public final class PropertiesFile {
   /**
    * One setting.
    *
-   * @param line where it begins; the first is 1
+   * @param line the line where the setting begins; the first is 1
    */
   public record Entry(int line, String name, String value) {}
 
   /**
-   * What a file says.
+   * The settings of a file.
    *
-   * @throws CliException if it cannot be read
+   * @throws CliException if the file cannot be read
    */
   public static Properties read(Path file) {
     Properties properties = new Properties();
@@ -44,9 +44,9 @@ public final class PropertiesFile {
   }
 
   /**
-   * All settings of a file in their order, also those that a later line says again.
+   * All settings of a file in their order, including those that a later line overrides.
    *
-   * @throws CliException if it cannot be read
+   * @throws CliException if the file cannot be read
    */
   public static List<Entry> entries(Path file) {
     try {
@@ -70,7 +70,7 @@ public final class PropertiesFile {
     try {
       return decode(bytes, StandardCharsets.UTF_8);
     } catch (CharacterCodingException e) {
-      // Apache Kafka reads all files so.
+      // Apache Kafka reads all files as Latin-1.
       return new String(bytes, StandardCharsets.ISO_8859_1);
     }
   }
@@ -79,7 +79,7 @@ public final class PropertiesFile {
     return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
   }
 
-  /** The JDK reads each setting by itself, so that its line is known. */
+  /** Passes each setting to the JDK's parser alone, so that its line number is known. */
   private static List<Entry> parse(Path file, String text) throws IOException {
     List<Entry> entries = new ArrayList<>();
     String[] lines = LINE_END.split(text, -1);
@@ -109,7 +109,7 @@ public final class PropertiesFile {
     return text.startsWith("#") || text.startsWith("!");
   }
 
-  /** Whether the line ends in a backslash that has none before it to stand for. */
+  /** Whether the line ends in a backslash that is not escaped. */
   private static boolean goesOn(String line) {
     int backslashes = 0;
     while (backslashes < line.length() && line.charAt(line.length() - 1 - backslashes) == '\\') {

@@ -15,11 +15,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code barnabas rehearse one} runs a node and every command once, {@code several} two nodes that
- * are a cluster as well, so that the JVM learns what to put into its cache. The launcher does this
- * on first use.
+ * {@code barnabas rehearse one} runs a node and every command once. {@code several} also runs a
+ * cluster of two nodes. The JVM learns from this run which classes belong into its cache. The
+ * launcher runs this command on first use.
  */
-@Command(name = "rehearse", hidden = true, description = "Run everything once, for the JVM to see.")
+@Command(
+    name = "rehearse",
+    hidden = true,
+    description = "Run each command once, to fill the JVM's cache.")
 final class RehearseCommand implements Callable<Integer> {
   private static final int LINES = 2_000;
   private static final int CLUSTER_SIZE = 2;
@@ -85,7 +88,7 @@ final class RehearseCommand implements Callable<Integer> {
               "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + ports[id - 1],
               "controller.quorum.voters=" + String.join(",", voters),
               "log.dirs=" + directory.resolve("node" + id));
-      // Each waits for the other one to found the cluster with.
+      // The nodes start at the same time, because founding the cluster needs both.
       started.add(CompletableFuture.supplyAsync(() -> ForegroundNode.start(settings)));
     }
     try {

@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class Sentences {
   private Sentences() {}
 
-  /** One sentence that says what failed. */
+  /** One sentence that describes the failure. */
   public static String of(Throwable failure) {
     Throwable reason = reason(failure);
     String message = reason.getMessage();
@@ -34,7 +34,7 @@ public final class Sentences {
     };
   }
 
-  /** Kafka's name of the error, which is what people search for. */
+  /** Kafka's name of the error. People search for that name. */
   private static String code(ApiException failure) {
     Errors error = Errors.forException(failure);
     return error == Errors.UNKNOWN_SERVER_ERROR ? "" : " (" + error + ")";

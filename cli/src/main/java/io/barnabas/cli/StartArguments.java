@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What {@code barnabas start} is told.
+ * The arguments of {@code barnabas start}.
  *
- * @param settings by name; they go before the file's
+ * @param settings by name; they override the settings of the file
  */
 record StartArguments(Optional<Path> file, Map<String, String> settings) {
 

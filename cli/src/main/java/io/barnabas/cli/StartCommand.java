@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code barnabas start}: a node for as long as the process lives. */
+/** {@code barnabas start}: runs a node until the process ends. */
 @Command(
     name = "start",
     description = {
@@ -31,7 +31,7 @@ final class StartCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--setting"},
       paramLabel = "NAME=VALUE",
-      description = "A setting; goes before the file's. May be repeated.")
+      description = "A setting, which overrides the file. May be repeated.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
   @Override

@@ -9,14 +9,14 @@ import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Finds what a person may have meant by an argument that a command does not take. */
+/** Suggests corrections for an argument that a command does not take. */
 final class UnknownArgument {
-  /** Of the letters of a command: two that changed places count twice. */
+  /** The most letters in which a mistyped command may differ. Two swapped letters count as two. */
   private static final int MAX_EDITS = 2;
 
   private UnknownArgument() {}
 
-  /** A sentence that names what may be right; empty if nothing comes near. */
+  /** A sentence with suggestions; empty if no command or option is similar. */
   static Optional<String> hint(UnmatchedArgumentException wrong) {
     CommandLine command = wrong.getCommandLine();
     String name = wrong.getUnmatched().getFirst().replaceFirst("^-+", "");
@@ -37,7 +37,7 @@ final class UnknownArgument {
         : Optional.of("Did you mean '%s'?".formatted(String.join("' or '", meant)));
   }
 
-  /** Kafka's tools have options for what stands alone here, such as the topic. */
+  /** Kafka's tools take options, such as --topic, where these commands take plain arguments. */
   private static void addParameter(CommandLine command, String name, List<String> meant) {
     String label = name.toUpperCase(Locale.ROOT);
     if (command.getCommandSpec().positionalParameters().stream()
@@ -46,7 +46,7 @@ final class UnknownArgument {
     }
   }
 
-  /** Adds the commands of that name, however deep they are. */
+  /** Adds all commands of that name, including subcommands at any depth. */
   private static void addCommands(CommandLine group, String name, List<String> meant) {
     for (Map.Entry<String, CommandLine> command : group.getSubcommands().entrySet()) {
       if (command.getKey().equals(name)) {

@@ -1,6 +1,6 @@
 package io.barnabas.cli;
 
-/** An argument is not of a form that it can have; the message is one sentence for who wrote it. */
+/** An argument has a wrong form. The message is one sentence for the user. */
 public final class WrongUsageException extends CliException {
   private static final long serialVersionUID = 1L;
 

@@ -110,7 +110,7 @@ class StartTest {
     assertThat(refused.errors().lines())
         .hasSize(3)
         .anyMatch(line -> line.startsWith(file + ":88: metric.reporters: No other classes"))
-        .endsWith("./barnabas config check " + file + " says what becomes of each line.");
+        .endsWith("./barnabas config check " + file + " shows the effect of each line.");
     CommandLine.Result checked = run(List.of("config", "check", file.toString()));
     assertThat(checked.exitCode()).isEqualTo(1);
     assertThat(checked.output()).endsWith("taken out: 88, 97.\n");

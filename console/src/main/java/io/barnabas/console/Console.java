@@ -102,7 +102,10 @@ public final class Console implements AutoCloseable {
     }
   }
 
-  /** The node has started. Logs if it has no such address, which a node that fails need not say. */
+  /**
+   * Called after the node has started. Logs if the HTTP port was in use. The line waits until now,
+   * because it would distract from a failed start.
+   */
   public void started() {
     if (wanted.isPresent() && server.isEmpty()) {
       LOG.info(

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Says whether a node serves clients, and what keeps it from that. Never waits. Thread-safe. */
+/** Says whether a node serves clients, and if not, why. Never waits. Thread-safe. */
 final class Health {
   private final NodeSettings settings;
   private final NodeWatch watch;

@@ -1,6 +1,6 @@
 /**
- * A node's address for people and monitoring: its health and its metrics over HTTP. It reads a view
- * of the node and changes nothing.
+ * A node's HTTP pages with its health and its metrics, for people and monitoring. This package
+ * reads a view of the node and changes nothing.
  */
 @NullMarked
 package io.barnabas.console;

@@ -25,7 +25,7 @@ public interface Admission {
   /**
    * The error that refuses the whole request; NONE admits it.
    *
-   * @param clientId what the client calls itself in the request
+   * @param clientId the client id in the request
    */
   Errors admit(Client client, String clientId, ApiKeys api);
 

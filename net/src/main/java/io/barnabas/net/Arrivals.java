@@ -170,7 +170,7 @@ final class Arrivals {
   }
 
   /**
-   * What becomes of a new connection.
+   * The decision about a new connection.
    *
    * @param waitNanos the time until it is served or closed
    * @param refusal why it is closed; empty if it is served

@@ -100,7 +100,8 @@ final class ClientConnection {
       runWithin(body);
     } finally {
       end();
-      // A held request's bytes stay until then: another node's answer may still refer to them.
+      // Waits for the holds: a held request's bytes must stay, because another node's answer may
+      // still refer to them.
       holds.await();
       leave();
     }

@@ -6,10 +6,10 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 
 /** The name and version of a client's library, as its ApiVersions request gives them. */
 public record ClientSoftware(String name, String version) {
-  /** The client has not said it, which older ones never do. */
+  /** The client has not named its library. Older clients never do. */
   public static final ClientSoftware UNKNOWN = new ClientSoftware("unknown", "unknown");
 
-  /** Each open connection keeps a name and a version. */
+  /** Limits the length, because each open connection keeps a name and a version. */
   private static final int MAX_CHARACTERS = 100;
 
   private static final Pattern WORD =

@@ -1,6 +1,6 @@
 package io.barnabas.net;
 
-/** A call's answer is to close the connection, for the reason in the message. */
+/** A handler wants its connection closed. The message gives the reason. */
 final class CloseException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -29,7 +29,7 @@ final class FailedHandshakes {
 
   /**
    * The log line for a failed login; empty if the host had the same line less than a minute ago.
-   * Each reason counts for itself, as the operator may be trying one user after the other.
+   * Each reason is counted separately, as the operator may be trying one user after the other.
    */
   Optional<String> loginLine(Client client, String why) {
     return line(client, why, client.remoteAddress().getHostString() + " " + why);

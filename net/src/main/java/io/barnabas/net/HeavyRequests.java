@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * cannot make more objects than one request could. A longer request runs alone.
  *
  * <p>Requests that may wait for a disk have a bound of their own. So a hung disk cannot hold up the
- * cluster's own requests, such as those by which other brokers take over its partitions. Neither
- * can clients that have not logged in, whose requests have a bound of their own, too. Thread-safe.
+ * cluster's own requests, such as those by which other brokers take over its partitions. The
+ * requests of clients that have not logged in have a third bound, for the same reason. Thread-safe.
  */
 final class HeavyRequests {
   /** Shorter requests take little heap and are not counted. */

@@ -53,7 +53,9 @@ final class Watch {
     }
   }
 
-  /** The names and proofs of users are short, so only a stranger's request can be long. */
+  /**
+   * The names and proofs of real users are short, so a long request before the login is suspect.
+   */
   private long patienceNanos() {
     return connection.isLoggedIn() ? SCARCE_FRAME_NANOS : 0;
   }

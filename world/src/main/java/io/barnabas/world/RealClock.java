@@ -14,9 +14,9 @@ final class RealClock implements Clock {
   private static final long IDLE_SECONDS = 60;
 
   /**
-   * The thread looks at longer timers after this time at the latest. Nearly all of them are
-   * cancelled long before they are due: each request has one against answers that never come. A new
-   * timer that is due before all others wakes the thread, and without this look each one would be.
+   * The thread wakes at least this often while timers are set. A new timer wakes the thread only if
+   * it is due before all others. Each request sets a long timer and nearly always cancels it.
+   * Without this short interval, each of these timers would wake the thread.
    */
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /**
  * The size of a file system.
  *
- * @param usableBytes what this process may still write
+ * @param usableBytes the bytes that this process may still write
  */
 record RealRoom(long usableBytes, long totalBytes) {
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 final class RealWriteThroughFile implements WriteThroughFile {
   private static final int ZEROS_BYTES = 1 << 20;
 
-  /** Found by its name, as the compiler warns of a class that may not be in every JDK. */
+  /** Looked up by name, because the compiler warns about a class that some JDKs lack. */
   private static final Optional<OpenOption> DIRECT = direct();
 
   private final FileChannel channel;
@@ -83,7 +83,7 @@ final class RealWriteThroughFile implements WriteThroughFile {
     try {
       return FileChannel.open(path, WRITE, DSYNC, DIRECT.orElseThrow());
     } catch (UnsupportedOperationException | FileSystemException _) {
-      // If that was not the reason, the second attempt fails, too.
+      // If direct writes were not the reason, the second attempt fails, too.
       return FileChannel.open(path, WRITE, DSYNC);
     }
   }

@@ -4,9 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Limits how much its users take in a time. Everything costs the time in which the rate gives it,
- * and the bucket knows until when its users have paid. So it can be asked with another rate each
- * time. Thread-safe.
+ * Limits the amount that its users take per second. Each amount costs time: the amount divided by
+ * the rate. The bucket stores only the time until which its users have paid, so each call may give
+ * another rate. Thread-safe.
  */
 public final class TokenBucket {
   private static final double MILLISECOND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -20,10 +20,10 @@ public final class TokenBucket {
   private final RecentValues pausesMs;
 
   /**
-   * How far a bucket goes.
+   * The limits of a bucket.
    *
-   * @param aheadNanos users that were quiet may take what the rate gives in this time at once
-   * @param maxDebtNanos users never owe more time than this, whatever they have taken
+   * @param aheadNanos after a quiet period, users may take this time's amount at once
+   * @param maxDebtNanos users never owe more time than this, however much they have taken
    */
   public record Terms(long aheadNanos, long maxDebtNanos) {}
 
@@ -89,7 +89,7 @@ public final class TokenBucket {
     }
   }
 
-  /** How much was taken in a second, on average of the last ten. */
+  /** The amount taken per second, averaged over the last ten seconds. */
   public double perSecond(long nowNanos) {
     lock.lock();
     try {

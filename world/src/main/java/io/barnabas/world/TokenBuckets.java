@@ -8,8 +8,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * A {@link TokenBucket} for each user that has taken something lately. Users may choose their
- * names, so their number is bounded: the users that come later share a bucket. Thread-safe.
+ * A {@link TokenBucket} for each user that was active lately. Users may choose their names, so
+ * their number is bounded: the users that come later share a bucket. Thread-safe.
  *
  * @param <K> the name of a user
  */
@@ -55,7 +55,7 @@ public final class TokenBuckets<K> {
         name -> new TokenBucket(terms.apply(name), now));
   }
 
-  /** The buckets from which something was taken lately. */
+  /** The buckets that were used lately. */
   public Map<K, TokenBucket> inUse() {
     long now = clock.nanoTime();
     buckets.values().removeIf(bucket -> bucket.isFull(now) && bucket.perSecond(now) == 0);

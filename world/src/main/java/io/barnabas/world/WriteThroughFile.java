@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An open file of a fixed length. What is written is on the disk when the write returns, at the
- * cost of one access to the disk, because neither the file's length nor its place change. Only one
- * thread at a time may write.
+ * An open file of a fixed length. The bytes are on the disk when a write returns. That costs one
+ * access to the disk, because neither the file's length nor its place change. Only one thread at a
+ * time may write.
  */
 public interface WriteThroughFile extends Closeable {
   /** Positions, lengths and the addresses of buffers are multiples of this. */

@@ -12,7 +12,10 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
-/** What became of a producer's records. Told by the producer's thread, asked by another. */
+/**
+ * The outcomes of a producer's records. The producer's thread reports them, and another thread
+ * reads them.
+ */
 final class Acknowledgements {
   private record Range(long first, long last) {}
 
@@ -22,7 +25,7 @@ final class Acknowledgements {
    * @param partition -1 if none was chosen for it
    */
   record Failure(long line, int partition, Exception reason) {
-    /** For a person. */
+    /** The failure as a sentence. */
     String sentence() {
       return "Line %s was not %s: %s"
           .formatted(line, isRefusal(reason) ? "written" : "acknowledged", Sentences.of(reason));
@@ -37,15 +40,17 @@ final class Acknowledgements {
   private volatile @Nullable Failure failure;
 
   /**
-   * Of no records yet.
+   * Begins without records.
    *
-   * @param outcome what an acknowledgement says of a line, such as "written"
+   * @param outcome the word for an acknowledged line, such as "written"
    */
   Acknowledgements(String outcome) {
     this.outcome = outcome;
   }
 
-  /** A line was written; the offset is -1 if the broker was not asked for it. */
+  /**
+   * Notes that a line was written. The offset is -1 if the broker sent no answer, as with acks=0.
+   */
   void acknowledged(long line, int partition, long offset) {
     lock.lock();
     try {
@@ -59,7 +64,7 @@ final class Acknowledgements {
     }
   }
 
-  /** A line was not acknowledged; the first one of these is what counts. */
+  /** Notes that a line was not acknowledged. Only the first failure is reported. */
   void failed(long line, int partition, Exception reason) {
     lock.lock();
     try {
@@ -75,7 +80,7 @@ final class Acknowledgements {
   }
 
   /**
-   * Whether it is certain that a record was not written: it may be that only its answer is lost.
+   * Whether the record was certainly not written. After other errors only the answer may be lost.
    */
   private static boolean isRefusal(Exception reason) {
     return reason instanceof ApiException && !(reason instanceof RetriableException);
@@ -86,7 +91,7 @@ final class Acknowledgements {
     return Optional.ofNullable(failure);
   }
 
-  /** Says which lines need not be written again, once nothing is under way. */
+  /** Says which lines need not be written again. Valid once no record is under way. */
   String sentence() {
     lock.lock();
     try {
@@ -104,7 +109,7 @@ final class Acknowledgements {
     }
   }
 
-  /** Where the records are, as JSON wants it. */
+  /** The partitions and offsets of the records, for JSON. */
   List<Map<String, Object>> json() {
     List<Map<String, Object>> json = new ArrayList<>();
     ranges.forEach(
@@ -118,7 +123,7 @@ final class Acknowledgements {
     return json;
   }
 
-  /** Where the records are, if that is short to say. */
+  /** The partitions and offsets of the records, if the text is short. */
   @Override
   public String toString() {
     if (ranges.size() != 1) {

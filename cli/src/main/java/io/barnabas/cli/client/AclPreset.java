@@ -131,9 +131,9 @@ enum AclPreset {
         .orElseThrow(
             () ->
                 new WrongUsageException(
-                    "What %s needs is not known here, but that of connect, streams, schema-registry"
+                    "There is no preset for %s, only for connect, streams, schema-registry"
                             .formatted(program)
-                        + " and console is. For others use 'barnabas acls create'."));
+                        + " and console. For other programs use 'barnabas acls create'."));
   }
 
   /**

@@ -16,8 +16,8 @@ import picocli.CommandLine.Command;
     })
 public final class AclsCommand extends Group {
   /**
-   * An admin client under this name may look after the rules also where they are not enforced, as
-   * Kafka's tools may not.
+   * An admin client with this id may manage the rules even where they are not enforced. Kafka's
+   * tools may not.
    */
   static final String CLIENT_ID = "barnabas-acls";
 }

@@ -17,14 +17,14 @@ import picocli.CommandLine.Parameters;
     name = "create",
     description = {
       "Allow a user operations on a resource, or deny them.",
-      "A rule that denies goes before all that allow."
+      "A rule that denies overrides all rules that allow."
     })
 final class AclsCreate extends ClusterCommand {
   @Option(
       names = "--user",
       required = true,
       paramLabel = "NAME",
-      description = "The user; * means everybody.")
+      description = "The user; * means all users.")
   private String user = "";
 
   @Mixin private AclResource resource = new AclResource();

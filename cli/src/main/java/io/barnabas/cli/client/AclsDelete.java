@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "delete",
     description = {
-      "Delete access rules, and show what was deleted.",
-      "Rules must be exactly about the given resource: one for a prefix is not deleted with a"
-          + " topic."
+      "Delete access rules, and show the deleted rules.",
+      "A rule must name exactly the given resource. Naming a topic does not delete a"
+          + " rule for a prefix."
     })
 final class AclsDelete extends ClusterCommand {
   @Option(names = "--user", paramLabel = "NAME", description = "Only the rules of this user.")
@@ -41,7 +41,7 @@ final class AclsDelete extends ClusterCommand {
   void run(Cluster cluster, Output out) {
     Optional<ResourcePattern> pattern = resource.find();
     if (user == null && pattern.isEmpty()) {
-      throw new WrongUsageException("Say whose rules, or for which resource: --user, --topic, …");
+      throw new WrongUsageException("Name a user or a resource: --user, --topic, …");
     }
     List<AclOperation> wanted =
         operations.isEmpty()

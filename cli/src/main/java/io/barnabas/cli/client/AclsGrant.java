@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     name = "grant",
     description = {
       "Allow a user what Connect, Streams, Schema Registry or a console needs.",
-      "The topics that connectors and applications work on come on top: see 'acls create'."
+      "Connectors and applications also need rules for their topics: see 'acls" + " create'."
     })
 final class AclsGrant extends ClusterCommand {
   @Option(

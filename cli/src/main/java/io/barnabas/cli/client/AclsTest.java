@@ -53,9 +53,9 @@ final class AclsTest extends ClusterCommand {
   private boolean isAllowed;
 
   /**
-   * What a cluster's nodes decide by.
+   * The access rules by which a cluster's nodes decide.
    *
-   * @param isEnforced whether they refuse anything
+   * @param isEnforced whether the nodes refuse anything
    */
   private record Rules(SecurityImage security, Authorizer authorizer, boolean isEnforced) {}
 

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Where a person says that the cluster is. */
+/** The addresses of the cluster, as the user gave them. */
 record Addresses(List<String> all) {
-  /** Long enough for a first packet that is lost. */
+  /** Long enough to send a lost first packet again. */
   private static final int CONNECT_LIMIT_MS = 1_200;
 
   /** Copies the list. */
@@ -37,11 +37,11 @@ record Addresses(List<String> all) {
   }
 
   /**
-   * Asks all at the same time, and returns the first that a client can use.
+   * Asks all addresses at the same time, and returns the first that a client can use.
    *
    * @param speaksTls whether the clients use TLS: then only they can recognise a broker
    * @throws CliException if no address has a broker; it says why for each address
-   * @throws WrongUsageException if one is not an address
+   * @throws WrongUsageException if an address is malformed
    */
   Found awaitBroker(boolean speaksTls) {
     List<InetSocketAddress> targets = all.stream().map(Addresses::address).toList();
@@ -87,7 +87,7 @@ record Addresses(List<String> all) {
     try {
       return answers.take();
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts this", e);
+      throw new IllegalStateException("the program never interrupts a thread", e);
     }
   }
 

@@ -20,9 +20,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 
 /**
- * A cluster that a client reaches.
+ * Moves partitions through an admin client.
  *
- * @param admin stays the caller's
+ * @param admin the caller closes it
  */
 record AdminMovingCluster(Admin admin) implements MovingCluster {
   private static final long PAUSE_MS = 250;
@@ -39,7 +39,7 @@ record AdminMovingCluster(Admin admin) implements MovingCluster {
     return Cluster.await(admin.listPartitionReassignments(of).reassignments());
   }
 
-  /** A partition whose preferred leader leads already is no failure. */
+  /** It is no failure if the preferred leader of a partition leads already. */
   @Override
   public Map<TopicPartition, Throwable> electPreferred(Set<TopicPartition> of) {
     Map<TopicPartition, Throwable> failures = new HashMap<>();
@@ -64,7 +64,9 @@ record AdminMovingCluster(Admin admin) implements MovingCluster {
     return sizes;
   }
 
-  /** Empty if the node does not answer: it may be down, and the move still arrive without it. */
+  /**
+   * Empty if the node does not answer. It may be down, and the move may still finish without it.
+   */
   private static Optional<Map<TopicPartition, Long>> sizes(
       KafkaFuture<Map<String, LogDirDescription>> answer) {
     Map<TopicPartition, Long> sizes = new HashMap<>();
@@ -78,7 +80,7 @@ record AdminMovingCluster(Admin admin) implements MovingCluster {
     } catch (ExecutionException e) {
       return Optional.empty();
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts this", e);
+      throw new IllegalStateException("the program never interrupts a thread", e);
     }
   }
 
@@ -87,7 +89,7 @@ record AdminMovingCluster(Admin admin) implements MovingCluster {
     try {
       Thread.sleep(PAUSE_MS);
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts this", e);
+      throw new IllegalStateException("the program never interrupts a thread", e);
     }
   }
 }

@@ -17,9 +17,9 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out a plan, some partitions at a time, and says how far it is. */
+/** Carries out a plan, a few partitions at a time, and reports the progress. */
 final class BalanceExecution {
-  /** After so many looks it is said how much is copied. */
+  /** The copied bytes are reported after this many checks. */
   private static final int LOOKS = 8;
 
   private final MovingCluster cluster;
@@ -27,9 +27,9 @@ final class BalanceExecution {
   private final Consumer<String> progress;
 
   /**
-   * An execution.
+   * Prepares an execution.
    *
-   * @param progress is given a line whenever there is something to tell
+   * @param progress takes each line about the progress
    */
   BalanceExecution(MovingCluster cluster, Throttle throttle, Consumer<String> progress) {
     this.cluster = cluster;
@@ -37,7 +37,7 @@ final class BalanceExecution {
     this.progress = progress;
   }
 
-  /** The replicas that a partition has when it has arrived. */
+  /** The replicas that a partition has after its move. */
   static List<Integer> target(PartitionReassignment way) {
     return way.replicas().stream().filter(id -> !way.removingReplicas().contains(id)).toList();
   }
@@ -67,9 +67,9 @@ final class BalanceExecution {
   }
 
   /**
-   * Waits for those that are on their way already, then moves, and takes away the throttle.
+   * Waits for the moves that are under way, carries out the new moves, and removes the throttle.
    *
-   * @param moving those that are on their way
+   * @param moving the moves that are under way
    */
   void move(List<Move> moves, Map<TopicPartition, PartitionReassignment> moving, int atOnce) {
     List<Throttle.Copying> underWay =
@@ -122,7 +122,9 @@ final class BalanceExecution {
     }
   }
 
-  /** The longest copy of a partition that there is tells how long another one will be. */
+  /**
+   * Reports the copied bytes. A partition's largest replica shows how large a new replica will be.
+   */
   private void tellCopied(List<Throttle.Copying> waiting) {
     Set<Integer> nodes = new TreeSet<>();
     waiting.forEach(

@@ -18,9 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
- * What a plan is made of, as any client can ask for it.
+ * The input of a plan. Any client can ask the cluster for it.
  *
- * @param moving the partitions that are on their way
+ * @param moving the partitions that are being moved
  */
 record BalanceInput(
     List<BalancePlan.Broker> brokers,
@@ -72,7 +72,7 @@ record BalanceInput(
         : new BalancePlan.Partition(id, BalanceExecution.target(way), true);
   }
 
-  /** How much each move copies, as far as the nodes that are there know. */
+  /** The bytes that each move copies, as far as the running nodes know. */
   Map<BalancePlan.Move, Long> bytesToCopy(Admin admin, List<BalancePlan.Move> moves) {
     Map<TopicPartition, Long> sizes = new HashMap<>();
     List<Integer> reachable =

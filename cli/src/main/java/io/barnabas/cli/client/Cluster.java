@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which cluster a command speaks to; makes the clients for it. */
+/** The options that name a cluster. Makes the clients for that cluster. */
 final class Cluster {
   private static final int REQUEST_LIMIT_MS = 5_000;
   private static final int CALL_LIMIT_MS = 10_000;
@@ -65,7 +65,7 @@ final class Cluster {
     return new AskedNode(found, config, deadline);
   }
 
-  /** What asks each node about its replicas, to be closed by the caller. */
+  /** A client that asks each node about its replicas, to be closed by the caller. */
   ReplicaProbe replicaProbe() {
     return new ReplicaProbe(adminConfig());
   }
@@ -127,9 +127,9 @@ final class Cluster {
   }
 
   /**
-   * The value of a future once it is there; the clients' own time limits end the wait.
+   * Waits for the value of a future. The clients' own time limits end the wait.
    *
-   * @throws RuntimeException the failure itself, where there is one
+   * @throws RuntimeException the future's own failure, if it has failed
    */
   static <T> T await(KafkaFuture<T> future) {
     try {
@@ -139,11 +139,11 @@ final class Cluster {
           ? cause
           : new IllegalStateException(e.getCause());
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts this", e);
+      throw new IllegalStateException("the program never interrupts a thread", e);
     }
   }
 
-  /** How long a client may take to say goodbye. */
+  /** How long a client may take to close. */
   static Duration closeLimit() {
     return Duration.ofSeconds(2);
   }

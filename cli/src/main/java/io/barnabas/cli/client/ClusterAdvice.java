@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What a person can do about the state of a cluster, one sentence or two for each thing. */
+/** Advice on the state of a cluster: one or two sentences for each problem. */
 final class ClusterAdvice {
   private static final int MOST_NAMED = 3;
 
   private ClusterAdvice() {}
 
-  /** About the controllers. */
+  /** Advice on the controllers. */
   static List<String> of(QuorumView quorum) {
     List<Controller> silent = quorum.silent();
     String needed =
@@ -21,7 +21,7 @@ final class ClusterAdvice {
             .formatted(quorum.voters().size() / 2 + 1, quorum.voters().size());
     return switch (quorum.state()) {
       case LED, UNTOLD -> List.of();
-      case UNKNOWN -> List.of("Ask again in a moment, or another node.");
+      case UNKNOWN -> List.of("Ask again in a moment, or ask another node.");
       case NO_CLUSTER ->
           silent.isEmpty()
               ? List.of("Wait a moment. If it stays so, see the log output of the controllers.")
@@ -38,7 +38,7 @@ final class ClusterAdvice {
     };
   }
 
-  /** About everything. */
+  /** Advice on the controllers, the brokers and the topics. */
   static List<String> of(ClusterView view) {
     List<String> advice = new ArrayList<>(of(view.quorum()));
     if (view.activeController().isEmpty()) {
@@ -49,12 +49,12 @@ final class ClusterAdvice {
     if (!fenced.isEmpty()) {
       advice.add("Start %s again, or see its log output if it runs.".formatted(nodes(fenced)));
     } else if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
-      advice.add("'barnabas topics list' shows which topics these partitions are of.");
+      advice.add("'barnabas topics list' shows the topics of these partitions.");
     }
     List<Member> silent = view.members(Member.State.SILENT);
     if (!silent.isEmpty()) {
       advice.add(
-          "This machine gets no answer from %s. If the cluster still does in a moment, see"
+          "This machine gets no answer from %s. If the cluster does not fence the node soon, see"
                   .formatted(nodes(silent))
               + " advertised.listeners there.");
     }
@@ -76,7 +76,7 @@ final class ClusterAdvice {
                 + " that hangs.");
   }
 
-  /** A cluster that was one node has topics that still are on one. */
+  /** A cluster that has grown from one node may still have topics with one replica. */
   private static List<String> aboutReplicas(ClusterView view) {
     long brokers = view.members().stream().filter(Member::isBroker).count();
     List<String> single =
@@ -93,9 +93,9 @@ final class ClusterAdvice {
     String more =
         single.size() > MOST_NAMED ? " and %s more".formatted(single.size() - MOST_NAMED) : "";
     return List.of(
-        "Give %s a second replica, with 'barnabas topics replicas': what is on one disk"
+        "Give %s a second replica, with 'barnabas topics replicas': a single replica"
                 .formatted(Amounts.count(single.size(), "topic"))
-            + " only is lost with it (%s%s).".formatted(named, more));
+            + " is lost with its disk (%s%s).".formatted(named, more));
   }
 
   /** The nodes for a sentence. */

@@ -19,12 +19,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "balance",
     description = {
-      "Show which partitions should be on other nodes, and why: so that all nodes have about as"
-          + " many replicas and lead about as many partitions, and racks are used as they should.",
-      "With --execute it is done."
+      "Show which partitions should move to other nodes, and why. The plan evens out"
+          + " replicas and leaders among the nodes, and spreads replicas over racks.",
+      "--execute carries out the plan."
     })
 final class ClusterBalance extends ClusterCommand.WithAdmin {
-  @Option(names = "--execute", description = "Do it, and wait until it is done.")
+  @Option(names = "--execute", description = "Carry out the plan, and wait for its end.")
   private boolean execute;
 
   @Option(
@@ -44,7 +44,7 @@ final class ClusterBalance extends ClusterCommand.WithAdmin {
   @Option(
       names = "--most",
       paramLabel = "COUNT",
-      description = "Change at most so many partitions; default: 10000.")
+      description = "Change at most this many partitions; default: 10000.")
   private int most = 10_000;
 
   @Override

@@ -7,7 +7,7 @@ import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What all commands that ask or tell a cluster have in common. */
+/** The base of all commands that talk to a cluster. */
 abstract class ClusterCommand implements Callable<Integer> {
   @Mixin private Cluster cluster = new Cluster();
 
@@ -18,10 +18,10 @@ abstract class ClusterCommand implements Callable<Integer> {
   @Mixin
   private HelpOption help = new HelpOption();
 
-  /** Does it. */
+  /** Carries out the command. */
   abstract void run(Cluster cluster, Output out);
 
-  /** What the process ends with when {@link #run} has returned. */
+  /** The exit code of the process after {@link #run} has returned. */
   int exitCode() {
     return 0;
   }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     name = "ready-to-stop",
     description = {
       "Say whether a node may be stopped now, such as for an upgrade.",
-      "The exit code is 0 if clients can go on without it, 3 if not, 1 if no node tells."
+      "The exit code is 0 if clients can go on without it, 3 if not, 1 if no node answers."
     })
 final class ClusterReadyToStop extends ClusterCommand {
   private static final int NOT_READY = 3;

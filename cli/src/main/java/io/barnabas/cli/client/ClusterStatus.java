@@ -18,14 +18,14 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = {
-      "Show what a node knows of its cluster: the nodes, the controllers, and how topics are.",
+      "Show what a node knows of its cluster: the nodes, the controllers, and the topics.",
       "The exit code is 0 if all nodes are there and all partitions have their leaders and"
-          + " replicas, 3 if not, 1 if no node tells."
+          + " replicas, 3 if not, 1 if no node answers."
     })
 final class ClusterStatus extends ClusterCommand {
   private static final int UNHEALTHY = 3;
 
-  /** What a node that is starting cannot tell. */
+  /** The JSON fields that a starting node cannot fill. */
   private static final List<String> UNKNOWN =
       List.of(
           "activeController",

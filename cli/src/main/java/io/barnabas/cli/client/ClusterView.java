@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a cluster is, as one of its nodes knows it.
+ * The state of a cluster, as one of its nodes knows it.
  *
  * @param reassigning how many partitions are on their way to other nodes
  */
@@ -48,9 +48,10 @@ record ClusterView(
   /**
    * A node.
    *
-   * @param address where clients reach it, as host:port; "-" if they do not
+   * @param address where clients reach the node, as host:port; "-" if they do not
    * @param bytes of all its replicas; empty if it does not answer
-   * @param lag how many entries of the cluster's metadata it has not got yet; empty if nobody knows
+   * @param lag how many entries of the cluster's metadata it has not got yet; empty if that is
+   *     unknown
    */
   record Member(
       int id,
@@ -64,13 +65,16 @@ record ClusterView(
       long replicas,
       OptionalLong bytes,
       OptionalLong lag) {
-    /** How a node is. */
+    /** The state of a node. */
     enum State {
-      /** It is there. */
+      /** The node takes part. */
       OK,
-      /** The cluster knows that it is away, or not yet back. */
+      /** The cluster knows that the node is away, or not yet back. */
       FENCED,
-      /** The cluster may not know yet that it is away, or only this machine cannot reach it. */
+      /**
+       * The node does not answer. The cluster may not have noticed yet, or only this machine cannot
+       * reach the node.
+       */
       SILENT
     }
   }
@@ -171,10 +175,7 @@ record ClusterView(
     if (broker.isPresent() && broker.get().isFenced()) {
       return Member.State.FENCED;
     }
-    boolean isSilent =
-        broker.isPresent()
-            ? !bytes.containsKey(id)
-            : quorum.isSilent(id);
+    boolean isSilent = broker.isPresent() ? !bytes.containsKey(id) : quorum.isSilent(id);
     return isSilent ? Member.State.SILENT : Member.State.OK;
   }
 
@@ -195,7 +196,7 @@ record ClusterView(
     return topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
   }
 
-  /** Of all topics. */
+  /** The partitions of all topics. */
   List<TopicPartitionInfo> partitions() {
     return partitions(topics);
   }
@@ -216,12 +217,12 @@ record ClusterView(
         .sum();
   }
 
-  /** Those of a state. */
+  /** The members in this state. */
   List<Member> members(Member.State state) {
     return members.stream().filter(member -> member.state() == state).toList();
   }
 
-  /** Whether everything is there that should be. */
+  /** Whether a controller is active, no broker is fenced, and no leader or replica is missing. */
   boolean isHealthy() {
     return withoutLeader() == 0
         && underReplicated() == 0

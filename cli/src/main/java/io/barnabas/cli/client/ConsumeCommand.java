@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     name = "consume",
     description = {
       "Print the records of a topic, one in each line, and stop at the end.",
-      "Without --group no other consumer is disturbed, and nothing is remembered."
+      "Without --group the command commits no offsets and affects no other consumer."
     })
 public final class ConsumeCommand extends ClusterCommand {
   private static final Duration POLL_LIMIT = Duration.ofMillis(200);
@@ -49,9 +49,9 @@ public final class ConsumeCommand extends ClusterCommand {
       names = {"-g", "--group"},
       paramLabel = "NAME",
       description = {
-        "Read as a member of this consumer group: what others of it have read is left out, and what"
-            + " is printed counts as read.",
-        "Then --from holds where the group has read nothing yet."
+        "Read as a member of this consumer group. Skips the records that the group has"
+            + " read, and commits the printed records.",
+        "Then --from applies only to partitions without a committed offset."
       })
   private @Nullable String group;
 
@@ -69,7 +69,7 @@ public final class ConsumeCommand extends ClusterCommand {
   @Option(
       names = {"-n", "--max"},
       paramLabel = "N",
-      description = "Stop after so many records.")
+      description = "Stop after this many records.")
   private long max = Long.MAX_VALUE;
 
   @Option(
@@ -91,7 +91,9 @@ public final class ConsumeCommand extends ClusterCommand {
   @Option(names = "--offsets", description = "Print partitions and offsets.")
   private boolean offsets;
 
-  @Option(names = "--committed", description = "Leave out what transactions have not committed.")
+  @Option(
+      names = "--committed",
+      description = "Leave out the records of open and aborted transactions.")
   private boolean committed;
 
   @Override
@@ -133,7 +135,7 @@ public final class ConsumeCommand extends ClusterCommand {
     return settings;
   }
 
-  /** The group decides where to begin, and only has a rule for where it has not read yet. */
+  /** A group begins at its committed offsets. The start applies only to partitions without one. */
   private Map<String, String> groupSettings(String name, From start) {
     String otherwise =
         switch (start) {
@@ -156,8 +158,8 @@ public final class ConsumeCommand extends ClusterCommand {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> given) {
       ends.putAll(consumer.endOffsets(given));
-      // Or a group that begins at the end would do so again next time, and miss what came
-      // meanwhile.
+      // Commits the starts. Otherwise a group that begins at the end would begin at the new end
+      // next time, and miss the records in between.
       Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
       given.forEach(id -> starts.put(id, new OffsetAndMetadata(consumer.position(id))));
       consumer.commitSync(starts);
@@ -199,7 +201,7 @@ public final class ConsumeCommand extends ClusterCommand {
     }
   }
 
-  /** Partitions differ in what they hold; it is enough if one of them has the offset. */
+  /** Partitions hold different offsets. It is enough if one partition has this offset. */
   private static void seekToOffset(
       Consumer<byte[], byte[]> consumer, long offset, Map<TopicPartition, Long> ends) {
     Map<TopicPartition, Long> starts = consumer.beginningOffsets(ends.keySet());

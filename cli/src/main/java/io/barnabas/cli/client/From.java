@@ -5,9 +5,9 @@ import io.barnabas.cli.text.Times;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/** Where in a partition to begin. */
+/** The place in a partition where reading begins. */
 sealed interface From {
-  /** The first record there is. */
+  /** The oldest record. */
   record Beginning() implements From {}
 
   /** Behind the last record. */
@@ -16,17 +16,17 @@ sealed interface From {
   /** An offset. */
   record Offset(long offset) implements From {}
 
-  /** So many records before the end. */
+  /** This many records before the end. */
   record BeforeEnd(long records) implements From {}
 
   /** The first record that is not older than a time. */
   record Time(long millis) implements From {}
 
-  /** The first record that is not older than this, seen from now. */
+  /** The first record that is not older than this age. */
   record Since(Duration age) implements From {}
 
   /**
-   * The time that is meant, in milliseconds since 1970, if one is.
+   * The time of this start in milliseconds since 1970; empty if the start is not given by time.
    *
    * @param nowMs the time that durations end at
    */
@@ -39,7 +39,7 @@ sealed interface From {
   }
 
   /**
-   * Reads what a person wrote: {@code beginning}, {@code end}, an offset, a negative number of
+   * Parses the user's text: {@code beginning}, {@code end}, an offset, a negative number of
    * records, a date or time (of this machine's zone if it names none), or a duration.
    *
    * @throws WrongUsageException if it is none of these

@@ -5,14 +5,14 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 
-/** What cannot be done with a group, as sentences that name it. */
+/** Turns errors about a group into sentences that name the group. */
 final class GroupErrors {
   private GroupErrors() {}
 
   /**
-   * What was asked about a group, once it is there.
+   * Waits for the answer to a request about a group.
    *
-   * @throws CliException if there is no such group, or it has members where it may have none
+   * @throws CliException if there is no such group, or if the request needs a group without members
    */
   static <T> T await(String group, KafkaFuture<T> answer) {
     try {
@@ -22,7 +22,7 @@ final class GroupErrors {
     } catch (GroupNotEmptyException e) {
       throw new CliException(hasMembers(group), e);
     } catch (IllegalArgumentException e) {
-      // Kafka's client says so, without an error of its own.
+      // Kafka's client has no exception class of its own for this case.
       throw new CliException("The members of " + group + " are no consumers.", e);
     }
   }

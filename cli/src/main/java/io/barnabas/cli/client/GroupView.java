@@ -20,7 +20,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A group: its members, and how far it is in each partition that it owns or has committed.
+ * A group: its members, and its progress in each partition that it owns or has committed.
  *
  * @param members by their ids
  * @param rows by topic and partition
@@ -28,11 +28,11 @@ import org.apache.kafka.common.TopicPartition;
 record GroupView(ConsumerGroupDescription group, List<MemberDescription> members, List<Row> rows) {
 
   /**
-   * How far a group is in a partition.
+   * The progress of a group in a partition.
    *
    * @param committed the next offset that it reads; empty when it has not committed
-   * @param end behind the last record; empty when nobody tells
-   * @param owner who reads it now
+   * @param end behind the last record; empty when no leader answers
+   * @param owner the member that reads the partition now
    */
   record Row(
       TopicPartition id,
@@ -40,7 +40,7 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
       OptionalLong end,
       Optional<MemberDescription> owner) {
 
-    /** How many offsets it has not read. */
+    /** The number of offsets that the group has not read. */
     OptionalLong lag() {
       return committed.isPresent() && end.isPresent()
           ? OptionalLong.of(Math.max(0, end.getAsLong() - committed.getAsLong()))
@@ -49,7 +49,7 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
   }
 
   /**
-   * Asks for it.
+   * Asks the cluster for a group.
    *
    * @throws io.barnabas.cli.CliException if there is no such group
    */
@@ -66,7 +66,8 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
       member.assignment().topicPartitions().forEach(id -> owners.put(id, member));
     }
     SortedSet<TopicPartition> all = new TreeSet<>(PartitionOffsets.ORDER);
-    // Some clients commit a negative offset, of which Kafka's client tells the partition only.
+    // Some clients commit a negative offset. Kafka's client then reports the partition without an
+    // offset.
     all.addAll(answers.keySet());
     all.addAll(owners.keySet());
     Map<TopicPartition, Long> ends = PartitionOffsets.read(admin, all, OffsetSpec.latest());
@@ -86,7 +87,7 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
     return new GroupView(group, members, rows);
   }
 
-  /** What a group has committed; nothing if there is no such group. */
+  /** The committed offsets of a group; empty if there is no such group. */
   static Map<TopicPartition, Long> committed(Admin admin, String group) {
     return offsets(answers(admin, group));
   }
@@ -102,7 +103,9 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
         .collect(Collectors.toMap(Map.Entry::getKey, answer -> answer.getValue().offset()));
   }
 
-  /** How many offsets it has not read of what it has committed and somebody tells the end of. */
+  /**
+   * The number of unread offsets, in all partitions that have a committed offset and a known end.
+   */
   long lag() {
     return rows.stream().map(Row::lag).mapToLong(lag -> lag.orElse(0)).sum();
   }

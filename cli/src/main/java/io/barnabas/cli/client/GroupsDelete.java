@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas groups delete}. */
 @Command(
     name = "delete",
-    description = "Delete groups without members, with all that they have committed.")
+    description = "Delete groups without members, and their committed offsets.")
 final class GroupsDelete extends ClusterCommand.WithAdmin {
   @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups.")
   private List<String> groups = List.of();

@@ -20,13 +20,14 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas groups describe}. */
 @Command(
     name = "describe",
-    description =
-        "Show groups: who reads which partitions, what is committed, and how much is unread.")
+    description = "Show groups: the reader, the committed offset and the lag of each partition.")
 final class GroupsDescribe extends ClusterCommand.WithAdmin {
   @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups.")
   private List<String> names = List.of();
 
-  @Option(names = "--members", description = "Show each member, too, where it is and what it owns.")
+  @Option(
+      names = "--members",
+      description = "Also show each member, with its host and its partitions.")
   private boolean withMembers;
 
   @Mixin private Watch watch = new Watch();
@@ -146,7 +147,7 @@ final class GroupsDescribe extends ClusterCommand.WithAdmin {
     return member.assignment().topicPartitions().stream().sorted(PartitionOffsets.ORDER).toList();
   }
 
-  /** Kafka's brokers begin it with a slash. */
+  /** Kafka's brokers put a slash before the host. */
   private static String host(MemberDescription member) {
     return member.host().startsWith("/") ? member.host().substring(1) : member.host();
   }

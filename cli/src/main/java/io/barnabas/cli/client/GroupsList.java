@@ -27,14 +27,14 @@ final class GroupsList extends ClusterCommand.WithAdmin {
       names = "--state",
       paramLabel = "STATE",
       split = ",",
-      description = "Only those in this state, such as Stable or Empty. May be repeated.")
+      description = "Only groups in this state, such as Stable or Empty. May be repeated.")
   private List<String> states = List.of();
 
   @Option(
       names = "--type",
       paramLabel = "TYPE",
       split = ",",
-      description = "Only those of this type, such as Classic or Consumer. May be repeated.")
+      description = "Only groups of this type, such as Classic or Consumer. May be repeated.")
   private List<String> types = List.of();
 
   @Mixin private Watch watch = new Watch();
@@ -86,7 +86,7 @@ final class GroupsList extends ClusterCommand.WithAdmin {
     return group.groupState().orElse(GroupState.UNKNOWN).toString();
   }
 
-  /** Those of an enumeration that a person named, in whatever case. */
+  /** The constants of an enumeration that the user named, in upper or lower case. */
   static <E extends Enum<E>> Set<E> chosen(String what, List<String> texts, Set<E> all) {
     return texts.stream().map(text -> chosen(what, text, all)).collect(Collectors.toSet());
   }

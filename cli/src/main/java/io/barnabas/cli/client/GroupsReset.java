@@ -29,9 +29,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reset",
     description = {
-      "Show at which offsets a group would read on elsewhere; with --execute it will.",
-      "The group may have no members meanwhile. One that there is not yet comes into being by it.",
-      "An offset before the first or behind the last record becomes the nearest that there is."
+      "Show new offsets for a group; --execute commits them.",
+      "The group must have no members. A missing group is created.",
+      "An offset outside the log becomes the start or the end of the log."
     })
 final class GroupsReset extends ClusterCommand.WithAdmin {
   @Parameters(paramLabel = "GROUP", description = "The group.")
@@ -42,7 +42,7 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
       paramLabel = "TOPIC[:N,N]",
       description = {
         "Only this topic, or these of its partitions. May be repeated.",
-        "Default: all that the group has committed."
+        "Default: all partitions with a committed offset."
       })
   private List<String> topics = List.of();
 
@@ -59,7 +59,7 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
   @Option(
       names = "--shift-by",
       paramLabel = "N",
-      description = "So many offsets further than what is committed, or back if it is negative.")
+      description = "Add this number to the committed offsets. It may be negative.")
   private @Nullable Long shift;
 
   @Option(names = "--execute", description = "Do it.")
@@ -98,7 +98,7 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
         throw new CliException(GroupErrors.hasMembers(group));
       }
     } catch (GroupIdNotFoundException e) {
-      // It comes into being by what is set.
+      // Setting the offsets creates the group.
     }
   }
 
@@ -113,7 +113,7 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
     return committed.keySet();
   }
 
-  /** What is set for a partition. */
+  /** The old and the new offset of a partition. */
   private record Row(TopicPartition id, OptionalLong committed, long then, long end) {}
 
   private static List<Row> rows(
@@ -136,7 +136,7 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
       Long end = ends.get(id);
       if (start == null || end == null || (time.isPresent() && !found.containsKey(id))) {
         throw new CliException(
-            "The offsets of %s cannot be told: it is deleted, or has no leader.".formatted(id));
+            "The offsets of %s are unknown: it is deleted, or has no leader.".formatted(id));
       }
       OptionalLong before = PartitionOffsets.of(id, committed);
       long then =

@@ -29,7 +29,7 @@ final class KeyedLine {
    * Splits a line at the first separator.
    *
    * @param separator null if there are no keys
-   * @param lineNumber for the complaint when the line has no separator
+   * @param lineNumber for the error message if the line has no separator
    */
   static KeyedLine split(byte[] line, byte @Nullable [] separator, long lineNumber) {
     if (separator == null || separator.length == 0) {

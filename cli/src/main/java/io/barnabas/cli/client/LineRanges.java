@@ -8,10 +8,13 @@ import java.util.TreeMap;
 
 /** Some lines of the input, such as 1 to 17 and 20. Not thread-safe. */
 final class LineRanges {
-  /** More of them would not be read at a prompt. */
+  /** A longer list of ranges would be unreadable. */
   private static final int MAX_NAMED = 10;
 
-  /** The last line of each range by its first; between two ranges a line is missing. */
+  /**
+   * The last line of each range, by its first line. At least one line is missing between two
+   * ranges.
+   */
   private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
   /** Adds a line that is not there yet. */
@@ -26,7 +29,7 @@ final class LineRanges {
     return ranges.isEmpty();
   }
 
-  /** Whether it is one line only. */
+  /** Whether there is exactly one line. */
   boolean isOne() {
     return ranges.size() == 1
         && ranges.firstEntry().getKey().equals(ranges.firstEntry().getValue());

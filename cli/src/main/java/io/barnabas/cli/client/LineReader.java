@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines of bytes, not of characters: what goes in comes out the same, whatever its encoding. A line
- * ends with a line feed, the last one also with the end of the input. Not for several threads.
+ * Reads lines as bytes, so that their encoding does not matter. A line ends with a line feed or
+ * with the end of the input. Not thread-safe.
  */
 final class LineReader {
   private static final int FIRST_BUFFER_BYTES = 1 << 18;
@@ -21,7 +21,7 @@ final class LineReader {
   private long lines;
 
   /**
-   * Reads from a stream that is not closed by this.
+   * Reads from a stream, which the caller closes.
    *
    * @param maxLineBytes the longest line that is accepted
    */
@@ -67,7 +67,7 @@ final class LineReader {
     return line;
   }
 
-  /** Reads more behind what is there; false at the end of the input. */
+  /** Appends more input to the buffer; false at the end of the input. */
   private boolean fill() throws IOException {
     if (start > 0) {
       System.arraycopy(buffer, start, buffer, 0, end - start);

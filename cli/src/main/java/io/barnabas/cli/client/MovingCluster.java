@@ -9,23 +9,23 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** What moving partitions asks of a cluster. Each method waits for the answer. */
+/** The requests that are needed to move partitions. Each method waits for the answer. */
 interface MovingCluster {
   /** Begins to move partitions to these replicas. */
   void move(Map<TopicPartition, List<Integer>> targets);
 
-  /** Those of some partitions that have not arrived. */
+  /** The moves of these partitions that are still under way. */
   Map<TopicPartition, PartitionReassignment> moving(Set<TopicPartition> of);
 
-  /** Has preferred leaders lead; gives why one of them does not, if it should. */
+  /** Elects the preferred leaders. Returns the reason for each partition whose election failed. */
   Map<TopicPartition, Throwable> electPreferred(Set<TopicPartition> of);
 
   /** Changes settings. */
   void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes);
 
-  /** How many bytes nodes have of partitions; without those nodes that do not answer. */
+  /** The bytes of each partition on each node. Leaves out nodes that do not answer. */
   Map<Integer, Map<TopicPartition, Long>> sizes(Set<Integer> nodes);
 
-  /** Waits a little before one asks again. */
+  /** Pauses before the next question. */
   void pause();
 }

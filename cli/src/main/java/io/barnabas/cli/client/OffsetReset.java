@@ -4,18 +4,18 @@ import io.barnabas.cli.CliException;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
-/** How the offsets of a group are set. */
+/** The way to choose a group's new offsets. */
 sealed interface OffsetReset {
   /** To a place in each partition. */
   record To(From where) implements OffsetReset {}
 
-  /** So many offsets away from what is committed. */
+  /** This many offsets away from the committed offset. */
   record By(long offsets) implements OffsetReset {}
 
   /**
-   * What is known of a partition.
+   * The offsets of a partition.
    *
-   * @param committed what the group has committed
+   * @param committed the group's committed offset
    * @param start its first offset
    * @param end behind its last record
    * @param atTime the first offset at or after {@link #time}; -1 if all records are older
@@ -32,9 +32,9 @@ sealed interface OffsetReset {
   }
 
   /**
-   * What is set for a partition, an offset from its first to behind its last record.
+   * The new offset for a partition, between its first offset and its end.
    *
-   * @throws CliException if nothing is committed that could be moved
+   * @throws CliException if a shift finds no committed offset
    */
   default long offset(TopicPartition id, Known known) {
     long wanted =

@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Some partitions of a topic, as a person wrote: {@code topic} or {@code topic:0,3}.
+ * Some partitions of a topic, as the user named them: {@code topic} or {@code topic:0,3}.
  *
  * @param partitions empty for all
  */
@@ -24,9 +24,9 @@ record PartitionChoice(String topic, List<Integer> partitions) {
   private static final Pattern FORM = Pattern.compile("([^:]+)(?::([0-9]{1,9}(?:,[0-9]{1,9})*))?");
 
   /**
-   * Reads it.
+   * Parses a choice.
    *
-   * @throws WrongUsageException if it is not of that form
+   * @throws WrongUsageException if the text has another form
    */
   static PartitionChoice parse(String text) {
     Matcher matcher = FORM.matcher(text);

@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** The offsets of partitions, where somebody tells them. */
+/** Asks the leaders of partitions for offsets. */
 final class PartitionOffsets {
 
   /** By topic, then by partition. */
@@ -30,13 +30,13 @@ final class PartitionOffsets {
 
   private PartitionOffsets() {}
 
-  /** The offset of a partition, where it is known. */
+  /** The offset of a partition; empty if it is unknown. */
   static OptionalLong of(TopicPartition id, Map<TopicPartition, Long> offsets) {
     Long offset = offsets.get(id);
     return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
   }
 
-  /** Only those that have a leader can be asked: the client would wait for one of the others. */
+  /** The partitions that have a leader. For any other partition the client would wait. */
   private static Set<TopicPartition> led(Admin admin, Set<TopicPartition> wanted) {
     Set<String> topics = wanted.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     Set<TopicPartition> led = new HashSet<>();
@@ -57,20 +57,20 @@ final class PartitionOffsets {
         }
       }
     } catch (UnknownTopicOrPartitionException e) {
-      // It was deleted; what was committed for it may still be there.
+      // The topic was deleted. Its committed offsets may still exist.
     }
   }
 
-  /**
-   * The offsets by partition, without those that nobody tells: that were deleted, or have no
-   * leader.
-   */
+  /** The offsets by partition. Leaves out partitions that were deleted or have no leader. */
   static SortedMap<TopicPartition, Long> read(
       Admin admin, Set<TopicPartition> wanted, OffsetSpec spec) {
     return read(admin, wanted, spec, new ListOffsetsOptions());
   }
 
-  /** The offsets up to which readers can read now, likewise. */
+  /**
+   * The offsets up to which consumers can read now. Leaves out the same partitions as {@link
+   * #read}.
+   */
   static SortedMap<TopicPartition, Long> ends(
       Admin admin, Set<TopicPartition> wanted, IsolationLevel isolation) {
     return read(admin, wanted, OffsetSpec.latest(), new ListOffsetsOptions(isolation));
@@ -87,7 +87,7 @@ final class PartitionOffsets {
       try {
         offsets.put(id, Cluster.await(answers.partitionResult(id)).offset());
       } catch (ApiException e) {
-        // Its leader is gone meanwhile: nobody tells.
+        // The partition has lost its leader meanwhile, so its offset stays unknown.
       }
     }
     return offsets;

@@ -7,23 +7,26 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** The same for several topics, where one that cannot be done does not keep the others from it. */
+/**
+ * Runs one action for several names, such as topics. A failure for one name does not stop the
+ * others.
+ */
 final class PerName {
   private PerName() {}
 
   /**
-   * Does it for each.
+   * Runs the action for each name.
    *
-   * @throws CliException in the end, with a sentence for each that failed
+   * @throws CliException at the end, with a sentence for each name that failed
    */
   static void run(List<String> names, Consumer<String> action) {
     run(names, action, () -> {});
   }
 
   /**
-   * Does it for each, and then what is to be done once, however many failed.
+   * Runs the action for each name, and then a last step, even after failures.
    *
-   * @throws CliException in the end, with a sentence for each that failed
+   * @throws CliException at the end, with a sentence for each name that failed
    */
   static void run(List<String> names, Consumer<String> action, Runnable then) {
     List<String> failures = new ArrayList<>();

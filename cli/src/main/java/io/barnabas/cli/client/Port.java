@@ -12,30 +12,31 @@ import java.util.Arrays;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * What a port speaks. Kafka's clients only say, after a while, that no answer came. So the port
- * gets an ApiVersions request in its oldest form, and the answer tells what listens there.
+ * The protocol at a port. Kafka's clients only report, after a while, that no answer came. So the
+ * port gets an ApiVersions request in its oldest form, and the answer shows which kind of server
+ * listens there.
  */
 enum Port {
   /** A broker. */
   BROKER(""),
-  /** Connections are taken, but nothing is answered in time: the node may be starting. */
+  /** The port takes connections, but does not answer in time. The node may be starting. */
   SILENT(""),
-  /** Connections are taken; only clients that speak TLS, as they were told to, learn more. */
+  /** The port takes connections. It was not asked, because the clients are set to use TLS. */
   UNASKED(""),
   /** A controller of Apache Kafka. */
   CONTROLLER("this is a port for controllers; clients have another one, see listeners"),
-  /** What controllers of Barnabas speak among themselves, over HTTP/2. */
+  /** The quorum's port of a Barnabas controller, which speaks HTTP/2. */
   QUORUM("controllers agree on metadata at this port; clients have another one, see listeners"),
-  /** TLS, where no client was told to speak it. */
+  /** The port expects TLS, but the clients are not set to use it. */
   TLS("this port wants TLS: name a file with security.protocol=SSL in --client-config"),
-  /** The web. */
+  /** A web server. */
   HTTP("a web server answers there"),
   /** The connection ends at once. */
-  CLOSED("whatever listens there closes the connection of a Kafka client"),
+  CLOSED("the server there closes the connection of a Kafka client"),
   /** Anything else. */
   FOREIGN("something answers there that is not a broker");
 
-  /** A node that runs answers sooner; one that is starting may not answer for long. */
+  /** A running node answers sooner. A starting node may stay silent for long. */
   private static final int ANSWER_LIMIT_MS = 300;
 
   private static final int CORRELATION_ID = 0x6b61666b;
@@ -59,8 +60,9 @@ enum Port {
   /**
    * Asks a port.
    *
-   * @param speaksTls whether clients are to: this does not, and only sees that there is a port
-   * @throws IOException if there is no connection to it
+   * @param speaksTls whether the clients use TLS; then this method only checks that the port is
+   *     open
+   * @throws IOException if there is no connection to the port
    */
   static Port at(InetSocketAddress address, int connectLimitMs, boolean speaksTls)
       throws IOException {

@@ -43,7 +43,9 @@ public final class ProduceCommand extends ClusterCommand {
     zstd
   }
 
-  /** Who must have a record before it is acknowledged; named as on the command line. */
+  /**
+   * The replicas that must have a record before it is acknowledged; named as on the command line.
+   */
   enum Acks {
     all("all"),
     leader("1"),
@@ -63,14 +65,14 @@ public final class ProduceCommand extends ClusterCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "Where the lines are. Default: standard input.")
+      description = "The file with the lines. Default: standard input.")
   private @Nullable Path file;
 
   @Option(
       names = {"-k", "--key-separator"},
       paramLabel = "TEXT",
       description = {
-        "What stands between key and value in each line, \\t for a tab.",
+        "The separator of key and value in each line, \\t for a tab.",
         "Default: there are no keys."
       })
   private @Nullable String keySeparator;
@@ -96,9 +98,9 @@ public final class ProduceCommand extends ClusterCommand {
 
   @Option(
       names = "--acks",
-      paramLabel = "WHO",
+      paramLabel = "REPLICAS",
       defaultValue = "all",
-      description = "Who must have a record: ${COMPLETION-CANDIDATES}. Default: all in sync.")
+      description = "The replicas to wait for: ${COMPLETION-CANDIDATES}. Default: all in sync.")
   private Acks acks = Acks.all;
 
   @Option(
@@ -108,7 +110,7 @@ public final class ProduceCommand extends ClusterCommand {
 
   @Option(
       names = {"-q", "--quiet"},
-      description = "Do not say what was written.")
+      description = "Do not print the summary.")
   private boolean quiet;
 
   @Override
@@ -198,7 +200,7 @@ public final class ProduceCommand extends ClusterCommand {
   }
 
   /** Returns when all lines are on their way, or one of them has failed. */
-  @SuppressWarnings("FutureReturnValueIgnored") // What becomes of a record is told to its callback.
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the outcome of the record.
   private void send(
       Producer<byte[], byte[]> producer, LineReader lines, Progress progress, Acknowledgements done)
       throws IOException {

@@ -5,8 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.clients.producer.Producer;
 
 /**
- * Closes a producer when its work is done, or when the process is told to stop in the middle: then
- * this says which lines were written, so that the rest can be written later.
+ * Closes a producer when its work is done, or when the process is told to stop. After a stop it
+ * prints which lines were written, so that the user can write the rest later.
  */
 final class ProducerEnd {
   private final Producer<byte[], byte[]> producer;
@@ -14,7 +14,7 @@ final class ProducerEnd {
   private final Acknowledgements done;
   private final Thread whenStopped = new Thread(this::stopped, "stop");
 
-  /** Waits for the end of the process from now on. */
+  /** Registers the shutdown hook. */
   ProducerEnd(Producer<byte[], byte[]> producer, Progress progress, Acknowledgements done) {
     this.producer = producer;
     this.progress = progress;
@@ -42,12 +42,12 @@ final class ProducerEnd {
     progress.end();
   }
 
-  /** The other thread has the last word. */
+  /** Waits for ever: the shutdown hook prints the last line, and then the process ends. */
   private static void awaitTheEnd() {
     try {
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts this", e);
+      throw new IllegalStateException("the program never interrupts a thread", e);
     }
   }
 }

@@ -16,11 +16,11 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a node says of the controllers.
+ * The state of the controllers, as one node reports it.
  *
- * @param sentence why there is no active one, in the node's own words; may be empty
+ * @param sentence why there is no active controller, in the node's own words; may be empty
  * @param epoch -1 if there is none
- * @param upgrade how far the cluster is on its way to a newer release, if that is told
+ * @param upgrade the progress of an upgrade, if the node reports it
  */
 record QuorumView(
     State state,
@@ -30,35 +30,35 @@ record QuorumView(
     List<Controller> voters,
     List<Controller> observers,
     Optional<UpgradeProgress> upgrade) {
-  /** The time after which an active controller does not count on another one. */
+  /** A voter counts as silent if the active controller has not heard from it for this long. */
   private static final long SILENT_MS = 10_000;
 
-  /** How the controllers are, as far as the node knows. */
+  /** The state of the quorum, as far as the node knows. */
   enum State {
-    /** One of them is active. */
+    /** A controller is active. */
     LED,
-    /** None of them is known to be. */
+    /** The node knows of no active controller. */
     LEADERLESS,
     /** The node is starting, and belongs to a cluster. */
     STARTING,
     /** The node is starting, and belongs to none yet. */
     NO_CLUSTER,
-    /** The node does not tell in time. */
+    /** The node does not answer the question in time. */
     UNKNOWN,
-    /** Nodes of that release cannot tell. */
+    /** The node's release cannot answer the question. */
     UNTOLD
   }
 
   /**
    * A controller, or another node that follows the controllers' decisions.
    *
-   * @param address where controllers reach it, if that is told
+   * @param address where controllers reach it, if the node reports that
    * @param end how many entries of the metadata it has, if that is known
    * @param isSilent whether the node that was asked cannot reach it
    */
   record Controller(int id, Optional<String> address, OptionalLong end, boolean isSilent) {}
 
-  /** Nothing is known, for one of two reasons. */
+  /** A view without facts, for the states UNKNOWN and UNTOLD. */
   static QuorumView without(State reason) {
     return new QuorumView(
         reason, "", OptionalInt.empty(), -1, List.of(), List.of(), Optional.empty());
@@ -127,7 +127,7 @@ record QuorumView(
     return controllers;
   }
 
-  /** Those that the node cannot reach. */
+  /** The voters that the node cannot reach. */
   List<Controller> silent() {
     return voters.stream().filter(Controller::isSilent).toList();
   }

@@ -13,10 +13,10 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints records: for a person the wanted parts and then the value, with tabs between and the bytes
- * unchanged; for a program one JSON object in each line.
+ * Prints records. For people, it prints the wanted parts and the unchanged bytes of the value,
+ * separated by tabs. For programs, it prints one JSON object in each line.
  *
- * @param withPlace partition and offset
+ * @param withPlace whether to print partition and offset
  */
 record RecordPrinter(
     boolean withPlace, boolean withTimestamp, boolean withHeaders, boolean withKey, Output out) {

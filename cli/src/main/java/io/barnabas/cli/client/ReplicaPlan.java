@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Chooses brokers for replicas: in a rack that the partition does not use yet if there is one, and
- * with the fewest replicas. For one use.
+ * Chooses brokers for replicas. Prefers a rack that the partition does not use yet, then the broker
+ * with the fewest replicas. Each object makes one plan.
  */
 final class ReplicaPlan {
   private final List<Broker> brokers;

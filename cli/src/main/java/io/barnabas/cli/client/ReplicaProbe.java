@@ -24,9 +24,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
- * Asks nodes about their own replicas, which no admin client does: where the log ends, by
- * ListOffsets as Kafka's tools for finding defects send it, and the high watermark, by a Fetch at
- * that end, which brings no records. Not for several threads.
+ * Asks nodes about their own replicas, which no admin client does. ListOffsets, as Kafka's
+ * debugging tools send it, gives the end of the log. A Fetch at that end gives the high watermark,
+ * without records. Not thread-safe.
  */
 final class ReplicaProbe implements Closeable {
   private static final int ANSWER_LIMIT_MS = 2_000;
@@ -35,23 +35,24 @@ final class ReplicaProbe implements Closeable {
   private final NodeClient client;
 
   /**
-   * How far a replica is, as far as it tells.
+   * The progress that a replica reports.
    *
    * @param leaderEpoch of the newest leadership that it knows
    * @param start where its log begins
    * @param end where its log ends
-   * @param highWatermark below it is what it knows to be on all replicas in sync
+   * @param highWatermark the replica knows that all in-sync replicas have the records below this
+   *     offset
    */
   record Progress(
       OptionalInt leaderEpoch, OptionalLong start, OptionalLong end, OptionalLong highWatermark) {
-    /** Of a replica that does not answer. */
+    /** The progress of a replica that does not answer. */
     static final Progress UNKNOWN =
         new Progress(
             OptionalInt.empty(), OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty());
   }
 
   /**
-   * Connects to nobody yet.
+   * Opens no connection yet.
    *
    * @param properties as for an admin client
    */
@@ -60,15 +61,15 @@ final class ReplicaProbe implements Closeable {
   }
 
   /**
-   * How far a node's replicas of a topic's partitions are; those that it says nothing of are
-   * absent.
+   * The progress of a node's replicas of a topic. Leaves out partitions that the node does not
+   * report.
    */
   Map<Integer, Progress> ask(Node node, String topic, Uuid id, List<Integer> partitions) {
     try {
       Map<Integer, ListOffsetsPartitionResponse> ends = ends(node, topic, partitions);
       return progress(node, topic, id, ends);
     } catch (IOException e) {
-      // It is away, or does not answer; what the cluster says of it stands beside it.
+      // The node is away or silent. The output still shows the cluster's view of its replicas.
       return Map.of();
     }
   }

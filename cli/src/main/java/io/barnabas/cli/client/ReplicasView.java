@@ -14,10 +14,12 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas of a topic, each as it says itself and as the cluster says of it. */
+/**
+ * The replicas of a topic: the progress that each reports, and its state in the cluster metadata.
+ */
 record ReplicasView(List<Row> rows) {
 
-  /** A replica of a partition; its lag is what it lacks of the leader's log, in records. */
+  /** A replica of a partition. Its lag is the number of the leader's records that it lacks. */
   record Row(
       int partition,
       int node,
@@ -26,13 +28,15 @@ record ReplicasView(List<Row> rows) {
       ReplicaProbe.Progress progress,
       OptionalLong lag) {}
 
-  /** What the cluster says of a replica. */
+  /** The state of a replica in the cluster metadata. */
   enum State {
-    /** It has all that is acknowledged with acks=all. */
+    /** The replica has all records that were acknowledged with acks=all. */
     IN_SYNC("in sync"),
-    /** It may lead, although it is not in sync, as it has all that was acknowledged (KIP-966). */
+    /**
+     * The replica is not in sync, but may lead, because it has all acknowledged records (KIP-966).
+     */
     ELIGIBLE("eligible"),
-    /** It lacks records, or may. */
+    /** The replica may lack records. */
     BEHIND("behind");
 
     private final String text;
@@ -107,7 +111,7 @@ record ReplicasView(List<Row> rows) {
     return rows;
   }
 
-  /** It may have been asked after the leader, and have more by then. */
+  /** Never negative: a replica that was asked after the leader may report a later end. */
   private static OptionalLong lag(OptionalLong leaderEnd, OptionalLong end) {
     return leaderEnd.isPresent() && end.isPresent()
         ? OptionalLong.of(Math.max(0, leaderEnd.getAsLong() - end.getAsLong()))
@@ -124,7 +128,7 @@ record ReplicasView(List<Row> rows) {
         : State.BEHIND;
   }
 
-  /** For people; a dash is what a replica does not tell. */
+  /** The table for people. A dash stands for a value that a replica does not report. */
   Table table() {
     Table table =
         new Table(
@@ -152,7 +156,9 @@ record ReplicasView(List<Row> rows) {
     return table;
   }
 
-  /** For programs: a partition's replicas; null is what one does not tell. */
+  /**
+   * A partition's replicas, for programs. Null stands for a value that a replica does not report.
+   */
   List<Map<String, @Nullable Object>> json(int partition) {
     List<Map<String, @Nullable Object>> replicas = new ArrayList<>();
     for (Row row : rows) {

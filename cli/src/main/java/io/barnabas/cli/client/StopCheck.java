@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/** Finds what clients or the cluster would lack while a node is stopped. */
+/** Finds the reasons not to stop a node now. */
 final class StopCheck {
   private final ClusterView view;
   private final int node;
@@ -61,7 +61,7 @@ final class StopCheck {
                 .formatted(needed, all.size(), left));
   }
 
-  /** The active controller knows how much metadata each controller has that runs. */
+  /** The active controller knows the metadata lag of each running controller. */
   private boolean runs(Member controller) {
     return controller.state() == Member.State.OK
         && (view.quorum().state() != QuorumView.State.LED || controller.lag().isPresent());

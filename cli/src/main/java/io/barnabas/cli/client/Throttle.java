@@ -54,7 +54,7 @@ final class Throttle {
   }
 
   /**
-   * Who copies a partition.
+   * The brokers that copy a partition.
    *
    * @param senders the brokers that have it
    * @param receivers the brokers that get it
@@ -67,7 +67,7 @@ final class Throttle {
     }
   }
 
-  /** Limits these too. */
+  /** Adds these copies to the throttle. */
   void add(Collection<Copying> copies) {
     if (bytesPerSecond == 0) {
       return;
@@ -125,7 +125,10 @@ final class Throttle {
         .toList();
   }
 
-  /** Takes away all limits that this set, and those that another one set for these. */
+  /**
+   * Removes the limits that this throttle has set, and the limits that another run has set for the
+   * given copies.
+   */
   void remove(Collection<Copying> ofOthers) {
     for (Copying copying : ofOthers) {
       topics.add(copying.id().topic());

@@ -49,7 +49,10 @@ final class TopicsConfig extends Group {
         .entries();
   }
 
-  /** Settings as nodes take them: where these want milliseconds, people may say 7d. */
+  /**
+   * Converts settings to the form that nodes take. People may write 7d where nodes want
+   * milliseconds.
+   */
   static Map<String, String> asWanted(Map<String, String> written) {
     Map<String, String> settings = new LinkedHashMap<>(written);
     settings.replaceAll(
@@ -89,7 +92,7 @@ final class TopicsConfig extends Group {
         description = "Only these settings. Default: all.")
     private List<String> wanted = new ArrayList<>();
 
-    @Option(names = "--own", description = "Only those that the topic has of its own.")
+    @Option(names = "--own", description = "Only the topic's own settings.")
     private boolean own;
 
     @Override
@@ -167,7 +170,9 @@ final class TopicsConfig extends Group {
   }
 
   /** {@code barnabas topics config unset}. */
-  @Command(name = "unset", description = "Take a topic's own settings away, so that defaults hold.")
+  @Command(
+      name = "unset",
+      description = "Remove a topic's own settings, so that the defaults apply.")
   static final class Unset extends ClusterCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String topic = "";

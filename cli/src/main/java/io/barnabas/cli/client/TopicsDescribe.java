@@ -36,9 +36,10 @@ final class TopicsDescribe extends ClusterCommand {
   @Option(
       names = "--replicas",
       description = {
-        "Show each replica, too, as its node tells: the leadership that it knows of, where its log"
-            + " begins and ends, its high watermark.",
-        "A node that is away tells nothing; some tell no high watermark while they are behind."
+        "Also show each replica as its node reports it: the leader epoch, the start and"
+            + " the end of its log, and its high watermark.",
+        "A node that is away reports nothing. A replica that is behind may report no"
+            + " high watermark."
       })
   private boolean replicas;
 
@@ -76,7 +77,7 @@ final class TopicsDescribe extends ClusterCommand {
         });
   }
 
-  /** A partition; an offset is empty when nobody leads it. */
+  /** A partition. Its offsets are empty while it has no leader. */
   private record Row(TopicPartitionInfo partition, OptionalLong start, OptionalLong end) {
     int leader() {
       Node leader = partition.leader();

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /** {@code barnabas topics list}. */
 @Command(name = "list", description = "List the topics.")
 final class TopicsList extends ClusterCommand.WithAdmin {
-  @Option(names = "--internal", description = "The topics of the cluster's own, too.")
+  @Option(names = "--internal", description = "Also list the cluster's internal topics.")
   private boolean internal;
 
   @Override

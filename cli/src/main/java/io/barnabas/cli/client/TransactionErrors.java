@@ -7,7 +7,7 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** What cannot be done with a transaction, as sentences that name it. */
+/** Turns errors about a transaction into sentences that name the transaction. */
 final class TransactionErrors {
   private TransactionErrors() {}
 

@@ -20,7 +20,8 @@ import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
  *
  * @param id the transactional id; empty if no coordinator knows the transaction
  * @param state as Kafka names it
- * @param sinceMs when it began, or when its producer wrote last if no coordinator knows it
+ * @param sinceMs when it began; for a transaction that no coordinator knows, when its producer last
+ *     wrote
  * @param partitions how many it has
  */
 record TransactionView(
@@ -40,9 +41,9 @@ record TransactionView(
           TransactionState.COMPLETE_ABORT);
 
   /**
-   * The transactions of the cluster, the one that is open for the longest time first.
+   * The transactions of the cluster, the longest open one first.
    *
-   * @param withEnded whether also the ids without an open transaction
+   * @param withEnded whether to include the ids without an open transaction
    */
   static List<TransactionView> all(Admin admin, boolean withEnded) {
     Map<Long, List<HeldUpPartition>> heldUp = new HashMap<>();

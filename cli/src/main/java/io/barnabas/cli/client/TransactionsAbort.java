@@ -29,7 +29,7 @@ final class TransactionsAbort extends ClusterCommand.WithAdmin {
       names = "--hanging",
       paramLabel = "TOPIC:PARTITION",
       description = {
-        "Abort the transaction that holds this partition up and that no coordinator knows.",
+        "Abort the open transaction in this partition, if no coordinator knows it.",
         "May be repeated."
       })
   private List<String> hanging = List.of();
@@ -42,7 +42,7 @@ final class TransactionsAbort extends ClusterCommand.WithAdmin {
     PerName.run(
         ids,
         id -> {
-          // Kafka's brokers would make a new id of one that they do not know.
+          // Checks that the id exists: Kafka's brokers would create an unknown id.
           var _ = TransactionErrors.describe(admin, id);
           Cluster.await(admin.forceTerminateTransaction(id).result());
           print(out, "transaction", id, "Aborted the transaction of " + id + ".");

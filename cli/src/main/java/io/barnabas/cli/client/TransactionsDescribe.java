@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas transactions describe}. */
 @Command(
     name = "describe",
-    description = "Show transactions: their producers, partitions and what they hold up.")
+    description = "Show transactions: their producers, their partitions and the held-up records.")
 final class TransactionsDescribe extends ClusterCommand.WithAdmin {
   @Parameters(paramLabel = "TRANSACTION", arity = "1..*", description = "The transactional ids.")
   private List<String> ids = List.of();

@@ -17,9 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     description = {
-      "List the open transactions, the oldest first, with the partitions that they hold up:"
-          + " readers",
-      "of committed records read on there when the transaction ends."
+      "List the open transactions, the oldest first, with the partitions that they hold up.",
+      "Consumers of committed records wait in these partitions until the transaction ends."
     })
 final class TransactionsList extends ClusterCommand.WithAdmin {
   @Option(names = "--all", description = "Also the transactional ids without an open transaction.")

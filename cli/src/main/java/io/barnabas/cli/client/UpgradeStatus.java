@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Shows how far a cluster is on its way to a newer release. */
+/** Shows the progress of a cluster's upgrade. */
 final class UpgradeStatus {
   private static final int MS_PER_MINUTE = 60_000;
 
   private UpgradeStatus() {}
 
-  /** For a person. */
+  /** The progress as a sentence. */
   static String sentence(UpgradeProgress progress) {
     String now = "The cluster is at barnabas.version %s.".formatted(progress.level());
     if (progress.level() >= progress.newest()) {
@@ -35,7 +35,7 @@ final class UpgradeStatus {
         : "%s h %s min".formatted(minutes / 60, minutes % 60);
   }
 
-  /** For programs; nothing is known of a cluster of the first release. */
+  /** Adds the progress for programs. All values are null for a cluster of the first release. */
   static void addTo(Map<String, @Nullable Object> json, Optional<UpgradeProgress> progress) {
     json.put("barnabasVersion", progress.map(each -> (int) each.level()).orElse(null));
     json.put("newestBarnabasVersion", progress.map(each -> (int) each.newest()).orElse(null));

@@ -8,11 +8,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** The options of commands that can show the same again and again. */
+/** The options of commands that can repeat their output. */
 final class Watch {
   @Option(
       names = {"-w", "--watch"},
-      description = "Show it again and again, until Ctrl-C.")
+      description = "Repeat the output until Ctrl-C.")
   private boolean isWanted;
 
   @Option(
@@ -23,8 +23,9 @@ final class Watch {
   private int seconds;
 
   /**
-   * Shows something once, or until the process is ended or nobody reads any more. Once it has been
-   * shown, a failure is shown in its place and does not end it: nodes go and come back.
+   * Shows a view once, or repeats it until the process ends or the output is closed. After the
+   * first view, a failure is printed in place of the view and does not end the command: nodes go
+   * and come back.
    */
   void run(Output out, Runnable view) {
     if (seconds < 1) {
@@ -74,7 +75,7 @@ final class Watch {
     try {
       Thread.sleep(millis);
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts this", e);
+      throw new IllegalStateException("the program never interrupts a thread", e);
     }
   }
 }

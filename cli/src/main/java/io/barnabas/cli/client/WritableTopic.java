@@ -15,15 +15,12 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Says why a topic takes no records, where a producer would only say that its time ran out. Not for
- * several threads.
- */
+/** Says why a topic takes no records. A producer would only report a time-out. Not thread-safe. */
 final class WritableTopic {
-  /** A leader that has failed has a successor sooner. */
+  /** A failed leader usually has a successor within this time. */
   private static final long USUAL_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Where there is no successor, a node may be restarting. */
+  /** Without a successor, the command waits this long for a node that may be restarting. */
   private static final long LEADER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long PAUSE_MS = 200;
@@ -127,7 +124,7 @@ final class WritableTopic {
               .formatted(failure.line(), leaderless(failure.partition()));
         }
       } catch (ApiException | CliException e) {
-        // The cluster does not tell now: what the producer said must do.
+        // The cluster does not answer now, so the producer's error is the only explanation.
         return failure.sentence();
       }
     }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     description = {
-      "Show what becomes of each line of a file with settings, such as Apache Kafka's"
+      "Show the effect of each line of a file with settings, such as Apache Kafka's"
           + " server.properties.",
       "The exit code is 0 if a node starts with the file, 1 if not."
     })
@@ -47,7 +47,7 @@ final class ConfigCheck implements Callable<Integer> {
   /**
    * One line of the file.
    *
-   * @param number 0 if it is not known which
+   * @param number 0 if the line is unknown
    */
   private record Line(int number, GivenSetting setting) {}
 
@@ -97,7 +97,7 @@ final class ConfigCheck implements Callable<Integer> {
     for (Entry entry : entries) {
       int other = last.getOrDefault(entry.name(), entry.line());
       if (other != entry.line()) {
-        String sentence = "Line %s says it again, and goes before this one.".formatted(other);
+        String sentence = "Line %s sets it again, and overrides this line.".formatted(other);
         lines.add(new Line(entry.line(), new GivenSetting(entry.name(), Use.LEFT_OVER, sentence)));
       }
     }
@@ -125,7 +125,7 @@ final class ConfigCheck implements Callable<Integer> {
 
   private static String heading(Use use) {
     return switch (use) {
-      case WRONG -> "Refused: the name is unknown, or the value cannot be";
+      case WRONG -> "Refused: the name is unknown, or the value is invalid";
       case NOT_HERE -> "Refused: you may rely on it, and it is not here";
       case LEFT_OVER -> "Changes nothing: left over, or true anyway";
       case WITHOUT_EFFECT -> "Changes nothing: it tunes Apache Kafka";

@@ -17,11 +17,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The settings of a file and of the prompt together, and the lines at which they were written. */
+/** The settings of a file and of the command line together, with their line numbers. */
 public final class StartSettings {
   private static final Logger LOG = LoggerFactory.getLogger(StartSettings.class);
 
-  /** Three brokers with a file of old would be three clusters now. */
+  /** With a file from the time of ZooKeeper, three brokers would found three separate clusters. */
   private static final String OLD_CLUSTER = "zookeeper.connect";
 
   private final Optional<Path> file;
@@ -35,7 +35,7 @@ public final class StartSettings {
   /**
    * Reads the file.
    *
-   * @param prompt goes before what the file says
+   * @param prompt the settings of the command line, which override the file
    * @throws CliException if the file cannot be read
    */
   public static StartSettings of(Optional<Path> file, Map<String, String> prompt) {
@@ -53,9 +53,9 @@ public final class StartSettings {
   }
 
   /**
-   * What a node goes by. Warns once of everything that changes nothing.
+   * The settings for the node. Logs one warning about all settings without effect.
    *
-   * @throws CliException with a line for each setting that cannot be
+   * @throws CliException with a line for each invalid setting
    */
   public NodeSettings read() {
     try {
@@ -74,7 +74,7 @@ public final class StartSettings {
             .map(one -> place(one.name()) + one.refusal())
             .collect(Collectors.joining("\n"));
     return file.isPresent() && refused.refused().size() > 1
-        ? all + "\n" + advice(file.get()) + " says what becomes of each line."
+        ? all + "\n" + advice(file.get()) + " shows the effect of each line."
         : all;
   }
 
@@ -88,7 +88,7 @@ public final class StartSettings {
     return "./barnabas config check " + file;
   }
 
-  /** One line about all that a person might take for being in effect. */
+  /** One line about all settings that do not have the effect that the user may expect. */
   Optional<String> warning(List<GivenSetting> given) {
     String nothing = names(given, Use.WITHOUT_EFFECT, Use.LEFT_OVER);
     String others =

@@ -1,10 +1,10 @@
 /**
- * The settings with which a node is started: read from a file and from the prompt, and sorted for a
- * person.
+ * The settings with which a node starts: read from a file and from the command line, and sorted for
+ * the user.
  *
- * <p>Owns what is said of them, with the line of the file that it is about; the server's settings
- * decide what can be. Promises that a person hears of everything that is wrong at once. Start at
- * {@link io.barnabas.cli.config.StartSettings}.
+ * <p>Owns the messages about settings, with their line numbers. The server's settings decide which
+ * values are valid. Promises to report all mistakes at once. Start at {@link
+ * io.barnabas.cli.config.StartSettings}.
  */
 @NullMarked
 package io.barnabas.cli.config;

@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The running nodes, and the lines that say how they are. */
+/** Runs the nodes, and prints a line when the state of one changes. */
 final class DevCluster {
   private static final int STOPPED = 0;
   private static final int FAILED = 1;
 
-  /** The exit code of a process that was killed is this and the number of the signal. */
+  /** The exit code of a killed process is this number plus the number of the signal. */
   private static final int KILLED = 128;
 
   private final List<DevMember> members;
@@ -28,7 +28,7 @@ final class DevCluster {
   private final List<DevNode> nodes = new CopyOnWriteArrayList<>();
   private final AtomicInteger ready = new AtomicInteger();
 
-  /** Nodes that run; none as soon as one of them could not start. */
+  /** Counts the running nodes. Drops to zero as soon as one node could not start. */
   private final CountDownLatch running;
 
   private volatile boolean stopping;
@@ -42,8 +42,8 @@ final class DevCluster {
   }
 
   /**
-   * Starts all nodes and waits until none is left, or one could not start. Whatever ends this
-   * process before that stops them first.
+   * Starts all nodes and waits until none is left, or one could not start. If this process ends
+   * earlier, it stops the nodes first.
    *
    * @return the exit code
    */
@@ -56,7 +56,7 @@ final class DevCluster {
     try {
       running.await();
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts this", e);
+      throw new IllegalStateException("the program never interrupts a thread", e);
     }
     if (!stopping) {
       exitCode = FAILED;
@@ -106,7 +106,7 @@ final class DevCluster {
     out.flush();
   }
 
-  /** One after the other, so that each can hand over to those that are left. */
+  /** Stops one node after the other, so that each can hand its work over to the remaining ones. */
   private void stop() {
     stopping = true;
     for (DevNode node : nodes) {

@@ -17,13 +17,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code barnabas dev}: a cluster on this machine for as long as the process lives. */
+/** {@code barnabas dev}: runs a cluster on this machine until the process ends. */
 @Command(
     name = "dev",
     description = {
       "Run a cluster on this machine, to try things, until it is told to stop (Ctrl-C, SIGTERM).",
-      "With --dir it is kept: settings, data and log output of each node are there, and the same"
-          + " cluster is started again next time."
+      "With --dir the directory keeps each node's settings, data and log output. The"
+          + " same command then starts the same cluster again."
     })
 public final class DevCommand implements Callable<Integer> {
   @SuppressWarnings("unused") // The parser acts on it.
@@ -37,15 +37,15 @@ public final class DevCommand implements Callable<Integer> {
   @Option(
       names = {"-d", "--dir"},
       paramLabel = "DIRECTORY",
-      description = "Where everything is. Default: a temporary one, deleted at the end.")
+      description = "The cluster's directory. Default: a temporary one, deleted at the end.")
   private @Nullable Path directory;
 
   @Option(
       names = {"-p", "--port"},
       paramLabel = "PORT",
       description = {
-        "Of the first node; the others have those that follow, and then come as many for what nodes"
-            + " agree on among themselves.",
+        "The first node's port for clients. The other nodes get the next ports. The"
+            + " ports for the quorum and for metrics follow.",
         "Default: from 9092 on if these are free, else any."
       })
   private @Nullable Integer port;

@@ -13,12 +13,12 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What the nodes of a cluster find on disk: a settings file for each, with ports that stay. */
+/** The files of a cluster on disk: one settings file for each node, with fixed ports. */
 final class DevLayout {
   static final int DEFAULT_NODES = 3;
   static final int MAX_NODES = 5;
 
-  /** The file by which a data directory is known. */
+  /** The file that marks a data directory. */
   private static final String DATA_MARK = "meta.properties";
 
   private static final String HOST = "127.0.0.1";
@@ -31,11 +31,11 @@ final class DevLayout {
   private DevLayout() {}
 
   /**
-   * The nodes of a directory: those that are there, or new ones.
+   * The nodes of a directory: the existing ones, or new ones.
    *
-   * @param nodes how many; empty means as many as there are, or {@link #DEFAULT_NODES}
-   * @param port of the first new node, the others have those that follow; empty means the usual
-   *     ones if they are free, else any
+   * @param nodes how many; empty means the existing number, or {@link #DEFAULT_NODES}
+   * @param port of the first new node; the other nodes get the next ports. Empty means the usual
+   *     ports if they are free, else any.
    */
   static List<DevMember> open(Path directory, OptionalInt nodes, OptionalInt port)
       throws IOException {
@@ -85,7 +85,7 @@ final class DevLayout {
             .mapToObj(i -> "%s@%s:%s".formatted(i + 1, HOST, quorum.get(i)))
             .collect(Collectors.joining(","));
     Files.createDirectories(directory);
-    // The last first, so that a directory in which this was cut short counts as a new one.
+    // Writes the first node's file last, so that a half-written directory counts as new.
     for (int id = nodes; id >= 1; id--) {
       List<String> lines = new ArrayList<>();
       lines.add("node.id=" + id);
@@ -105,7 +105,7 @@ final class DevLayout {
     return members(directory, nodes);
   }
 
-  /** As properties files want it. */
+  /** Escapes a path for a properties file. */
   private static String escaped(Path path) {
     return path.toString().replace("\\", "\\\\");
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The process of one node: the same program on the same JVM with the same options. */
 final class DevNode {
-  /** The system property by which a node is told to stop when its standard input ends. */
+  /** The system property that tells a node to stop when its standard input ends. */
   private static final String STOPS_WITH_INPUT = "-Dbarnabas.stops.with.input=true";
 
   private static final long STOP_LIMIT_SECONDS = 20;
@@ -27,8 +27,8 @@ final class DevNode {
   }
 
   /**
-   * Starts it. Its standard input is a pipe from this process, so that it ends when this one does,
-   * however that happens.
+   * Starts the node. Its standard input is a pipe from this process, so the node ends whenever this
+   * process ends.
    */
   static DevNode start(DevMember member) throws IOException {
     Process process =
@@ -38,7 +38,10 @@ final class DevNode {
     return new DevNode(member, process);
   }
 
-  /** A Ctrl-C goes to all processes of the terminal; nodes leave it to this one to stop them. */
+  /**
+   * Ctrl-C reaches all processes of the terminal. The nodes ignore it, because this process stops
+   * them.
+   */
   private static List<String> command(DevMember member) {
     List<String> command = new ArrayList<>(List.of("sh", "-c", "trap '' INT; exec \"$0\" \"$@\""));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -62,7 +65,7 @@ final class DevNode {
 
   /** Waits for its first line of output; false if it ends without one. */
   boolean awaitReady() {
-    // Not closed: the node would get an error for the next thing that it prints.
+    // The stream stays open: otherwise the node's next output would fail.
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     try {
       return output.readLine() != null;
@@ -91,9 +94,9 @@ final class DevNode {
   }
 
   /**
-   * Has it stop in good order, and waits for that.
+   * Stops the node cleanly, and waits for its end.
    *
-   * @return false if it took too long, and was killed
+   * @return false if the node took too long and was killed
    */
   boolean stop() {
     process.destroy();
@@ -102,7 +105,7 @@ final class DevNode {
         return true;
       }
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts this", e);
+      throw new IllegalStateException("the program never interrupts a thread", e);
     }
     process.destroyForcibly();
     process.onExit().join();

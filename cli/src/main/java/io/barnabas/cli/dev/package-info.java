@@ -1,7 +1,7 @@
 /**
  * A cluster on this machine for people to try, in one command.
  *
- * <p>Owns the nodes' settings files, their processes, and what is said of them. Promises that no
+ * <p>Owns the nodes' settings files, their processes, and the messages about them. Promises that no
  * process of a node outlives the command, and that a cluster whose directory was named can be
  * started again. Start at {@link io.barnabas.cli.dev.DevCommand}.
  */

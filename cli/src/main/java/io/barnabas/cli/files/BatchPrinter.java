@@ -36,7 +36,7 @@ final class BatchPrinter {
     this.out = out;
   }
 
-  /** Whether nobody reads what is printed. */
+  /** Whether the output is closed. */
   boolean isUnread() {
     return isUnread;
   }

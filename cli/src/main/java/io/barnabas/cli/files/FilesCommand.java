@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What all commands that look at files have in common. */
+/** The base of all commands that read a log's files. */
 abstract class FilesCommand implements Callable<Integer> {
   private static final int DAMAGED = 1;
   private static final Pattern PARTITION = Pattern.compile(".+-\\d{1,10}");
@@ -33,8 +33,8 @@ abstract class FilesCommand implements Callable<Integer> {
       paramLabel = "FILE",
       arity = "1..*",
       description =
-          "Files of a log; or folders with such files: a partition's, or a data directory, of"
-              + " which all partitions are taken.")
+          "Files of a log, folders of partitions, or data directories. A data directory"
+              + " stands for all its partitions.")
   private List<Path> paths = List.of();
 
   @Option(names = "--json", description = "Print JSON, for programs.")
@@ -46,7 +46,7 @@ abstract class FilesCommand implements Callable<Integer> {
 
   private final Disk disk = RealWorld.create().disk();
 
-  /** Does it; whether everything was good. */
+  /** Carries out the command. Returns whether the files were undamaged. */
   abstract boolean run(List<Path> named, Output out) throws IOException;
 
   @Override
@@ -69,7 +69,7 @@ abstract class FilesCommand implements Callable<Integer> {
     return disk;
   }
 
-  /** What a file that a person named holds. */
+  /** The kind of a file that the user named. */
   private FileKind kind(Path file) throws NoSuchFileException {
     if (!disk.exists(file)) {
       throw new NoSuchFileException(file.toString());
@@ -83,7 +83,7 @@ abstract class FilesCommand implements Callable<Integer> {
                         + " leader-epoch-checkpoint, partition.metadata."));
   }
 
-  /** The files and folders as they were named, with a data directory's partitions behind it. */
+  /** The named files and folders. Each data directory is followed by its partitions. */
   final List<Path> expanded(List<Path> named) throws IOException {
     List<Path> all = new ArrayList<>();
     for (Path path : named) {
@@ -115,7 +115,7 @@ abstract class FilesCommand implements Callable<Integer> {
     return disk.list(folder).stream().anyMatch(name -> FileKind.of(name).isPresent());
   }
 
-  /** The files of some kinds among those that were named, and in the folders. */
+  /** The files of these kinds, among the named files and in the named folders. */
   final List<Path> files(List<Path> named, Predicate<FileKind> wanted) throws IOException {
     List<Path> files = new ArrayList<>();
     for (Path path : expanded(named)) {

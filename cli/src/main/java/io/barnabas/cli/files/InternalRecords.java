@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How records of groups, offsets and transactions are shown. */
+/** Formats the records of groups, offsets and transactions. */
 final class InternalRecords {
   private InternalRecords() {}
 
-  /** In words, on one line. */
+  /** The record in words, on one line. */
   static String text(InternalRecord record) {
     String value = record.value().map(InternalRecords::fields).orElse("is gone");
     return "%s of %s: %s".formatted(words(record.kind()), fields(record.key()), value);
@@ -37,12 +37,12 @@ final class InternalRecords {
     };
   }
 
-  /** A name that is written together, as words. */
+  /** Splits a name in camel case into words. */
   private static String words(String name) {
     return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
   }
 
-  /** For programs. */
+  /** The record for programs. */
   static Map<String, @Nullable Object> json(InternalRecord record) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("kind", record.kind());

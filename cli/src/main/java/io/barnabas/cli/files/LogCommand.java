@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
     name = "log",
     description = {
       "Look at a log's files: no node is needed, and nothing is changed.",
-      "Of a running node the newest file may end in the middle of a batch."
+      "While a node runs, its newest file may end in the middle of a batch."
     },
     subcommands = {LogDump.class, LogVerify.class, LogOffsets.class})
 public final class LogCommand extends Group {}

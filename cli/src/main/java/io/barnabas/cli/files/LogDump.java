@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "dump",
     description = {
-      "Show what is in the files: the batches of a log, the entries of its other files.",
-      "Damaged bytes are shown as such, and the exit code is 1 then."
+      "Show the batches of a log, and the entries of its other files.",
+      "Damaged bytes are marked, and make the exit code 1."
     })
 final class LogDump extends FilesCommand {
   @Option(
@@ -185,7 +185,7 @@ final class LogDump extends FilesCommand {
     }
   }
 
-  /** One entry: for a person its names and values, for a program with the file and what it is. */
+  /** Prints one entry: its names and values for people, and also its file and kind for programs. */
   @SafeVarargs
   private static void line(
       Path file, Output out, String type, Map.Entry<String, ?>... namesAndValues) {

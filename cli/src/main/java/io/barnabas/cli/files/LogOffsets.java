@@ -40,7 +40,7 @@ final class LogOffsets extends FilesCommand {
 
   @ArgGroup private @Nullable Wanted wanted;
 
-  /** What is looked for. */
+  /** The offset or the time to search for. */
   static final class Wanted {
     @Option(
         names = "--offset",
@@ -58,7 +58,7 @@ final class LogOffsets extends FilesCommand {
                 + " 2026-11-21T13:00:00Z or a number of milliseconds since 1970.")
     private @Nullable String time;
 
-    /** Whether a later file in the same folder begins at or before what is looked for. */
+    /** Whether a later file in the same folder begins at or before the wanted offset. */
     private boolean isBehind(Path later) {
       return offset != null && FileKind.baseOffset(later).orElse(Long.MAX_VALUE) <= offset;
     }

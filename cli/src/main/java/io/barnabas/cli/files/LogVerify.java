@@ -15,9 +15,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "verify",
     description = {
-      "Read all of the files, compare them with their checksums and with each other, and say what"
-          + " is damaged.",
-      "The exit code is 0 if nothing is, else 1."
+      "Compare the files with their checksums and with each other, and name the"
+          + " damaged parts.",
+      "The exit code is 0 if nothing is damaged, else 1."
     })
 final class LogVerify extends FilesCommand {
   @Override

@@ -7,7 +7,7 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** A logger whose level can change; another one writes. Thread-safe. */
+/** A logger whose level can change. It passes its messages on to another logger. Thread-safe. */
 final class NodeLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1L;
 
@@ -15,9 +15,9 @@ final class NodeLogger extends LegacyAbstractLogger {
   private transient volatile Threshold threshold;
 
   /**
-   * Before another one.
+   * Wraps another logger.
    *
-   * @param written writes all that it gets
+   * @param written writes every message that it gets
    */
   NodeLogger(Logger written, Threshold threshold) {
     this.written = written;

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.simple.SimpleLoggerFactory;
 
 /**
- * The program's loggers, whose levels can be changed while it runs. A logger without a level of its
- * own has that of the longest name that is the beginning of its own, as with slf4j-simple, else the
- * root's. Thread-safe.
+ * The program's loggers. Their levels can change while the program runs. As in slf4j-simple, a
+ * logger without a level of its own inherits from the longest prefix of its name, or from the root.
+ * Thread-safe.
  */
 public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
   private static final String DEFAULT_LEVEL = "INFO";
@@ -23,11 +23,11 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
   private final ConcurrentMap<String, NodeLogger> loggers = new ConcurrentHashMap<>();
   private final ReentrantLock changing = new ReentrantLock();
 
-  /** Of those that have one; under the lock. */
+  /** The levels of the loggers that have their own. Under the lock. */
   private final Map<String, String> own = new TreeMap<>();
 
   /**
-   * With these levels to begin with.
+   * Begins with these levels.
    *
    * @param levels by the name of a logger, {@link #ROOT} for the root
    */

@@ -11,8 +11,8 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * What slf4j finds loggers with, when the system property {@code slf4j.provider} names it. Levels
- * come from the properties of slf4j-simple, which writes.
+ * Gives slf4j its loggers, if the system property {@code slf4j.provider} names this class. The
+ * levels come from the properties of slf4j-simple, which writes the lines.
  */
 public final class NodeLoggingProvider implements SLF4JServiceProvider {
   private static final String API_VERSION = "2.0.99";
@@ -24,7 +24,7 @@ public final class NodeLoggingProvider implements SLF4JServiceProvider {
   private final IMarkerFactory markers = new BasicMarkerFactory();
   private final MDCAdapter context = new NOPMDCAdapter();
 
-  /** Takes over the levels, so that slf4j-simple writes all that it gets. */
+  /** Takes over the levels, so that slf4j-simple writes every message that it gets. */
   public NodeLoggingProvider() {
     Map<String, String> levels = new TreeMap<>();
     for (String name : System.getProperties().stringPropertyNames()) {
@@ -62,6 +62,6 @@ public final class NodeLoggingProvider implements SLF4JServiceProvider {
 
   @Override
   public void initialize() {
-    // All is made with the object.
+    // The constructor has done all the work.
   }
 }

@@ -18,7 +18,7 @@ enum Threshold {
     this.least = least;
   }
 
-  /** That of a level; there is no message more important than an error. */
+  /** The threshold of a level. No message is more important than an error. */
   static Threshold of(String level) {
     return switch (level.toUpperCase(Locale.ROOT)) {
       case "TRACE" -> TRACE;

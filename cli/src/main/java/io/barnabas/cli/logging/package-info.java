@@ -1,6 +1,6 @@
 /**
- * What the program logs with: slf4j-simple writes, and levels can be changed while the program
- * runs. Owns the levels of loggers. Start at {@link io.barnabas.cli.logging.NodeLoggers}.
+ * The program's loggers. Their levels can change while the program runs, and slf4j-simple writes
+ * the lines. Start at {@link io.barnabas.cli.logging.NodeLoggers}.
  */
 @NullMarked
 package io.barnabas.cli.logging;

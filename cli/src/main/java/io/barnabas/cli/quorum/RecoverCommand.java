@@ -35,10 +35,10 @@ import picocli.CommandLine.Option;
       "Bring a cluster back when most of its controllers are lost for good.",
       "",
       "Run it on a controller that still has its data, while that node is stopped, with the"
-          + " settings that it starts with. Without --give-up it changes nothing, and says what"
-          + " this node has and what may be lost. If several controllers still have their data,"
-          + " compare their last changes, and go on with the newest: the one of the highest epoch,"
-          + " and there the highest entry.",
+          + " settings that it starts with. Without --give-up it changes nothing, and shows this"
+          + " node's metadata and the possible losses. If several controllers still have their"
+          + " data, go on with the one whose last change is the newest. Compare the epochs first,"
+          + " then the entries.",
       "",
       "Afterwards start this node first, then the others: they join it, whatever is on their"
           + " disks."
@@ -55,7 +55,7 @@ public final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--setting"},
       paramLabel = "NAME=VALUE",
-      description = "A setting; goes before the file's. May be repeated.")
+      description = "A setting, which overrides the file. May be repeated.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(
@@ -63,8 +63,8 @@ public final class RecoverCommand implements Callable<Integer> {
       paramLabel = "ID",
       split = ",",
       description =
-          "Go on without what these controllers decided last, and found the cluster anew. All"
-              + " other controllers have to be named, such as 2,3.")
+          "Give up these controllers and their last decisions, and found the cluster"
+              + " anew. Name all other controllers, such as 2,3.")
   private List<Integer> givenUp = List.of();
 
   @Option(names = "--json", description = "Print JSON, for programs.")

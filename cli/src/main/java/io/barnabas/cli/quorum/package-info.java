@@ -1,6 +1,6 @@
 /**
- * What an operator does to the cluster's controllers while one of them does not run. Works on its
- * data directory. Start at {@link io.barnabas.cli.quorum.RecoverCommand}.
+ * The commands that repair the quorum. They work on the data directory of a stopped controller.
+ * Start at {@link io.barnabas.cli.quorum.RecoverCommand}.
  */
 @NullMarked
 package io.barnabas.cli.quorum;

@@ -10,7 +10,7 @@ public final class Amounts {
 
   private Amounts() {}
 
-  /** A count with its thousands apart, such as {@code 12,345}. */
+  /** A count with thousands separators, such as {@code 12,345}. */
   public static String count(long count) {
     return String.format(Locale.ROOT, "%,d", count);
   }

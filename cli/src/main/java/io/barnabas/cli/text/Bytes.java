@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that are text most of the time. */
+/** Formats bytes that are usually text. */
 public final class Bytes {
   private Bytes() {}
 
-  /** The text, if they are UTF-8. */
+  /** The bytes as text, if they are UTF-8. */
   private static Optional<String> decode(byte[] bytes) {
     try {
       return Optional.of(
@@ -23,7 +23,9 @@ public final class Bytes {
     }
   }
 
-  /** JSON has no bytes: what is not UTF-8 goes in base 64 under a name that says so. */
+  /**
+   * JSON has no bytes. Bytes that are not UTF-8 are written in base 64, under a name that says so.
+   */
   public static void put(Map<String, @Nullable Object> json, String name, byte @Nullable [] bytes) {
     Optional<String> text = bytes == null ? Optional.empty() : decode(bytes);
     if (bytes == null || text.isPresent()) {
@@ -34,8 +36,8 @@ public final class Bytes {
   }
 
   /**
-   * For a person, on one line: text in quotation marks, or {@code 0x} and hexadecimal digits where
-   * it is none; {@code null} without any.
+   * Bytes for people, on one line: text in quotation marks, other bytes as {@code 0x} and
+   * hexadecimal digits, and absent bytes as {@code null}.
    */
   public static String quoted(byte @Nullable [] bytes) {
     if (bytes == null) {
@@ -47,7 +49,7 @@ public final class Bytes {
         .orElseGet(() -> "0x" + HexFormat.of().formatHex(bytes));
   }
 
-  /** Whether it is none of what text has. */
+  /** Whether this is a control character that does not occur in text. */
   private static boolean isInvisible(int codePoint) {
     return Character.isISOControl(codePoint)
         && codePoint != '\n'

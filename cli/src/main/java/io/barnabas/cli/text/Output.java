@@ -14,9 +14,9 @@ public final class Output {
   private final boolean isJson;
 
   /**
-   * Output to a stream that is not closed by this.
+   * Writes to a stream, which the caller closes.
    *
-   * @param isJson whether a program reads it
+   * @param isJson whether a program reads the output
    */
   public Output(OutputStream stream, boolean isJson) {
     this.out =
@@ -25,7 +25,7 @@ public final class Output {
     this.isJson = isJson;
   }
 
-  /** Whether a program reads it. */
+  /** Whether a program reads the output. */
   public boolean isJson() {
     return isJson;
   }
@@ -41,7 +41,7 @@ public final class Output {
     line(Json.of(value));
   }
 
-  /** Makes room: on a terminal what comes next takes the place of what there is. */
+  /** Clears the screen, if the output is a terminal. */
   public void clear() {
     if (Progress.isOutTerminal()) {
       out.print("\033[H\033[2J");
@@ -54,9 +54,9 @@ public final class Output {
   }
 
   /**
-   * Hands everything on to whoever reads.
+   * Writes out the buffer.
    *
-   * @return false when nobody reads any more
+   * @return false if the output is closed
    */
   public boolean flush() {
     return !out.checkError();

@@ -3,14 +3,14 @@ package io.barnabas.cli.text;
 import java.io.PrintStream;
 
 /**
- * How far long work is: one line on standard error that is written over again and again, and only
- * if a person looks at it. Not for several threads.
+ * Shows the progress of long work in one line on standard error, which it overwrites again and
+ * again. Shows nothing unless standard error is a terminal. Not thread-safe.
  */
 public final class Progress {
   private static final long PAUSE_NANOS = 200_000_000;
   private static final int LOOK_EVERY = 256;
 
-  /** The system properties by which the launcher tells what is a terminal. */
+  /** The launcher sets these system properties for the streams that are terminals. */
   private static final String ERR_IS_TERMINAL = "barnabas.stderr.terminal";
 
   private static final String OUT_IS_TERMINAL = "barnabas.stdout.terminal";
@@ -28,22 +28,22 @@ public final class Progress {
     this.isShown = isShown;
   }
 
-  /** Progress on standard error if that is a terminal, else none that is seen. */
+  /** Progress on standard error. It is invisible unless standard error is a terminal. */
   public static Progress onTerminal() {
     return new Progress(System.err, Boolean.getBoolean(ERR_IS_TERMINAL));
   }
 
-  /** The same, but not seen where the work itself is printed to a terminal. */
+  /** The same, but also invisible if the records themselves are printed to a terminal. */
   public static Progress besideOutput() {
     return new Progress(System.err, Boolean.getBoolean(ERR_IS_TERMINAL) && !isOutTerminal());
   }
 
-  /** Whether a person looks at standard output. */
+  /** Whether standard output is a terminal. */
   static boolean isOutTerminal() {
     return Boolean.getBoolean(OUT_IS_TERMINAL);
   }
 
-  /** One more record is done. */
+  /** Counts one more record. */
   public void add(long recordBytes) {
     records++;
     bytes += recordBytes;
@@ -62,7 +62,7 @@ public final class Progress {
     }
   }
 
-  /** Takes the line away again. */
+  /** Erases the line. */
   public void end() {
     if (hasShown) {
       hasShown = false;
@@ -76,12 +76,12 @@ public final class Progress {
     return records;
   }
 
-  /** How many bytes of keys and values they had. */
+  /** The bytes of their keys and values. */
   public long bytes() {
     return bytes;
   }
 
-  /** How long it has taken so far. */
+  /** The time that the work has taken so far. */
   public long elapsedNanos() {
     return System.nanoTime() - startNanos;
   }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Rows under a line of headings, in aligned columns. A heading that begins with {@code >} is that
- * of a column of numbers, whose ends are aligned.
+ * Rows under a line of headings, in aligned columns. A heading that begins with {@code >} marks a
+ * column of numbers, which is aligned to the right.
  */
 public final class Table {
   private static final String GAP = "  ";

@@ -14,14 +14,17 @@ import java.util.function.Function;
 public final class Times {
   private Times() {}
 
-  /** A date or time, of this machine's zone if it names none; nothing if it is neither. */
+  /** Parses a date or time, by default in this machine's zone; empty if the text is neither. */
   public static Optional<Instant> parse(String text) {
     return attempt(text, t -> OffsetDateTime.parse(t).toInstant())
         .or(() -> attempt(text, t -> LocalDateTime.parse(t).atZone(zone()).toInstant()))
         .or(() -> attempt(text, t -> LocalDate.parse(t).atStartOfDay(zone()).toInstant()));
   }
 
-  /** A duration such as 30m, 1h30m, 7d or PT1H30M; nothing if it is none, or is not positive. */
+  /**
+   * Parses a duration such as 30m, 1h30m, 7d or PT1H30M; empty unless the text is a positive
+   * duration.
+   */
   public static Optional<Duration> duration(String text) {
     int days = text.indexOf('d') + 1;
     String time = days == text.length() ? "" : "T" + text.substring(days);
@@ -35,7 +38,7 @@ public final class Times {
     return ZoneId.systemDefault();
   }
 
-  /** What a parser makes of a text; nothing if it refuses it. */
+  /** The parser's result; empty if the parser refuses the text. */
   private static <T> Optional<T> attempt(String text, Function<String, T> parser) {
     try {
       return Optional.of(parser.apply(text));

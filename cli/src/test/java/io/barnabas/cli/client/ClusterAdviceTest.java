@@ -93,6 +93,31 @@ class ClusterAdviceTest {
   }
 
   @Test
+  void frozenNodesAreNamedAlthoughTheAskedNodeStillReachesThem() {
+    Member[] members = {
+      member(1, Member.State.OK), member(2, Member.State.SILENT), member(3, Member.State.SILENT)
+    };
+    assertThat(ClusterAdvice.of(view(quorum(State.LEADERLESS, 3), topic("t", 2), members)))
+        .containsExactly(
+            WAIT,
+            "This machine gets no answer from node 2. See the log output there, and restart a node"
+                + " that hangs.");
+  }
+
+  @Test
+  void brokersThatAreKnownToBeAwayAreNotAsked() {
+    List<Node> brokers =
+        IntStream.rangeClosed(1, 4).mapToObj(id -> new Node(id, "h", id, null, id == 4)).toList();
+    assertThat(ClusterView.worthAsking(brokers, quorum(State.LEADERLESS, 2, 3)))
+        .extracting(Node::id)
+        .containsExactly(1);
+    // An active controller fences a broker that is away, so the others may still serve clients.
+    assertThat(ClusterView.worthAsking(brokers, quorum(State.LED, 3)))
+        .extracting(Node::id)
+        .containsExactly(1, 2, 3);
+  }
+
+  @Test
   void topicsOfANodeThatWasAloneAreNamedOnceItHasCompany() {
     QuorumView quorum = quorum(State.LED);
     Member first = member(1, Member.State.OK);
@@ -101,7 +126,7 @@ class ClusterAdviceTest {
     assertThat(ClusterAdvice.of(view(quorum, topic("t", 2), first, second))).isEmpty();
     assertThat(ClusterAdvice.of(view(quorum, topic("t", 1), first, second)))
         .containsExactly(
-            "Give 1 topic a second replica, with 'barnabas topics replicas': what is on one disk"
-                + " only is lost with it (t).");
+            "Give 1 topic a second replica, with 'barnabas topics replicas': a single replica"
+                + " is lost with its disk (t).");
   }
 }

@@ -21,7 +21,7 @@ public final class Reply {
   /** There is no page at this path. */
   public static final String NOT_FOUND = "404 Not Found";
 
-  /** The node cannot do now what the path stands for. */
+  /** The node is not ready for clients. */
   public static final String UNAVAILABLE = "503 Service Unavailable";
 
   static final String BAD_REQUEST = "400 Bad Request";

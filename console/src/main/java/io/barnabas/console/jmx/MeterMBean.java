@@ -8,7 +8,7 @@ public interface MeterMBean {
   /** The count since the node's start. */
   long getCount();
 
-  /** What is counted. */
+  /** The kind of event that is counted. */
   String getEventType();
 
   /** The time that the rates are for. */

@@ -24,7 +24,7 @@ public sealed interface BeanKind {
   /**
    * An MBean with a count and its rates.
    *
-   * @param eventType the attribute EventType: what is counted
+   * @param eventType the attribute EventType: the kind of event
    * @param rateUnit the attribute RateUnit: the time that the rates are for
    * @param count the present count, which only grows; never waits
    */

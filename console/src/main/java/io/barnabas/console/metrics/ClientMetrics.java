@@ -18,15 +18,20 @@ import org.apache.kafka.common.Uuid;
 
 /** The metrics that clients have pushed to this node, until the clients are gone. Thread-safe. */
 public final class ClientMetrics implements ClientMetricsReceiver {
-  /** The most values that are read of a push. A producer with all of its metrics has some 300. */
+  /**
+   * The most values that the node reads from one push. A producer with all of its metrics has some
+   * 300.
+   */
   static final int MAX_SAMPLES = 1_000;
 
   private static final int MAX_BYTES = 16 << 20;
 
-  /** Counted for each client, as one that pushes no values takes memory, too. */
+  /** Counted for each client, because a client without values takes memory, too. */
   static final int CLIENT_BYTES = 1_000;
 
-  /** Space, number and line break of a sample; some have fewer. */
+  /**
+   * The bytes for the space, the number and the line break of a sample. Some samples need fewer.
+   */
   private static final int NUMBER_BYTES = 24;
 
   /** A metric of one client. */

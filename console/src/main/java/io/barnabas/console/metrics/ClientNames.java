@@ -29,7 +29,7 @@ final class ClientNames {
     return labels;
   }
 
-  /** These and the attributes of one value. */
+  /** These labels plus the attributes of one value. */
   static Map<String, String> labels(Map<String, String> ofClient, Map<String, String> attributes) {
     Map<String, String> all = new LinkedHashMap<>(ofClient);
     attributes.forEach(

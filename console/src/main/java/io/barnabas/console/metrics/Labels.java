@@ -36,7 +36,10 @@ final class Labels {
     return new Labels(text.append('}').toString());
   }
 
-  /** These, of which there is at least one, and another with a number. Makes little garbage. */
+  /**
+   * These labels plus one label with a number. There must be at least one label already. Makes
+   * little garbage.
+   */
   Labels and(String name, int number) {
     byte[] more = ("," + name + "=\"" + number + "\"}").getBytes(UTF_8);
     int end = bytes.length - 1;
@@ -54,7 +57,7 @@ final class Labels {
     return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
   }
 
-  /** Not to be changed. */
+  /** The caller must not change the result. */
   byte[] bytes() {
     return bytes;
   }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * The metrics of partitions. What concerns a whole partition comes from its leader alone, so that
- * each partition counts once in the cluster.
+ * The metrics of partitions. Only the leader reports the metrics of a whole partition, so that each
+ * partition counts once in the cluster.
  */
 final class PartitionMetrics {
   private interface Labelled {

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** Reads what Linux tells of this process. Other systems tell nothing. */
+/** Reads Linux's figures about this process. Other systems give none. */
 final class ProcessFiles {
   private static final Path IO = Path.of("/proc/self/io");
   private static final Path STATUS = Path.of("/proc/self/status");

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What clients take of their quotas, and how fast they open connections. Quotas have the names that
+ * The clients' use of their quotas, and how fast they open connections. Quotas have the names that
  * the usual rules of jmx_exporter make of Kafka's MBeans.
  */
 final class QuotaMetrics {

@@ -22,7 +22,10 @@ final class RequestMetrics {
   private final LongSupplier clock;
   private final Map<Counters.Name, Recent<long[]>> recent = new HashMap<>();
 
-  /** The times of the first scrape are since the node's start, later ones of the last minutes. */
+  /**
+   * The first scrape has the times since the node's start. Later scrapes have those of the last
+   * minutes.
+   */
   RequestMetrics(Counters counters, LongSupplier clock) {
     this.counters = counters;
     this.clock = clock;
@@ -48,12 +51,12 @@ final class RequestMetrics {
         text,
         "localtimems",
         "request-local-time",
-        "Milliseconds of these until the request's thread could go on.");
+        "Milliseconds of a request's total time until its thread could go on.");
     times(
         text,
         "remotetimems",
         "request-remote-time",
-        "Milliseconds of these after that: the wait for disks, other nodes, records and earlier"
+        "Milliseconds that a request waited for disks, other nodes, records and earlier"
             + " answers.");
   }
 

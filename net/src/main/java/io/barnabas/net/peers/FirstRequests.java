@@ -30,7 +30,7 @@ final class FirstRequests {
     return parse(exchange, body);
   }
 
-  /** Whatever listens at the peer's address may have written the bytes. */
+  /** The bytes may come from any program that listens at the peer's address. */
   private static ApiMessage parse(Exchange exchange, ByteBuffer body) throws IOException {
     try {
       return exchange.read(body);

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection whose login ends at some time. Its user must open another one before: the peer would
- * close this one at the next request.
+ * A connection whose login ends at some time. The caller must open another connection before then:
+ * the peer would close this one at the next request.
  *
  * @param endsNanos by the world's clock
  */

@@ -32,7 +32,7 @@ public final class Peers implements AutoCloseable {
   // Under the monitor.
   private final Map<InetSocketAddress, PeerConnection> connections = new HashMap<>();
 
-  /** Connections that others have replaced. They only wait for their last replies. */
+  /** Connections that newer ones have replaced. They only wait for their last replies. */
   private final Set<PeerConnection> replaced = new HashSet<>();
 
   private boolean closed;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class SaslNetwork implements Network {
   private static final Logger LOG = LoggerFactory.getLogger(SaslNetwork.class);
 
-  /** The first version that has a login's lifetime in its answer, and any version before it. */
+  /** The first version whose answer has the login's lifetime. */
   private static final short VERSION = 1;
 
   private static final String CLIENT_ID = "barnabas-login";

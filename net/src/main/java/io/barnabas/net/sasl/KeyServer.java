@@ -16,8 +16,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
- * The keys of tokens at a server with HTTP or HTTPS. Each read has a client of its own, which costs
- * little because reads are rare, and takes changed certificates up.
+ * Reads the keys of tokens from a server with HTTP or HTTPS. Each read makes a new client, so that
+ * changed certificates take effect. This costs little, because reads are rare.
  */
 final class KeyServer implements KeySource {
   /** A server that takes longer counts as down. */

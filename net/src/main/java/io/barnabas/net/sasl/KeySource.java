@@ -3,9 +3,9 @@ package io.barnabas.net.sasl;
 import io.barnabas.world.World;
 import java.io.IOException;
 
-/** Where the keys of tokens are read. For one thread at a time. */
+/** A file or server with the keys of tokens. For one thread at a time. */
 interface KeySource {
-  /** More than any issuer has. */
+  /** No issuer's keys are this long. */
   int MAX_BYTES = 1 << 20;
 
   /** Reads all keys, as text in the format JWKS of at most {@link #MAX_BYTES}. */

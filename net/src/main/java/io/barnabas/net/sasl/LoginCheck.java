@@ -8,8 +8,8 @@ import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 
 /**
- * Answers the questions of one login's SASL mechanism, and notes why the login fails: the mechanism
- * itself tells nobody. For one thread.
+ * Answers the questions of one login's SASL mechanism, and notes why the login fails. The mechanism
+ * itself does not report the reason. For one thread.
  */
 interface LoginCheck extends AuthenticateCallbackHandler {
   /**
@@ -20,16 +20,16 @@ interface LoginCheck extends AuthenticateCallbackHandler {
    */
   void begin(int requestBytes);
 
-  /** Why the login has failed, if what the client has shown is the cause. */
+  /** Why the login has failed, if the client's password or token is the cause. */
   Optional<String> reason();
 
-  /** For how long what the client has shown proves its identity; empty if that has no end. */
+  /** How long the client's password or token proves its identity; empty if there is no limit. */
   OptionalLong lifetimeMs();
 
   @Override
   default void configure(
       Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
-    // This node's settings are read before.
+    // The node has already read its settings.
   }
 
   @Override

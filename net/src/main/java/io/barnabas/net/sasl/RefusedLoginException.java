@@ -10,7 +10,7 @@ public final class RefusedLoginException extends Exception {
    * Without a stack trace, because any client can cause it.
    *
    * @param message for the client; the same for an unknown user and for a wrong password
-   * @param reason for the log, such as which of both it was
+   * @param reason for the log, where the two cases differ
    */
   public RefusedLoginException(String message, String reason) {
     super(message, null, false, false);

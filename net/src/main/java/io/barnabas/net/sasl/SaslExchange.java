@@ -7,7 +7,9 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 
 /** One login of one client, on this node's side. For one thread. */
 public final class SaslExchange {
-  /** How the SCRAM mechanism begins the message of a client that repeats its nonce wrongly. */
+  /**
+   * The start of the SCRAM mechanism's error message about a client that repeats its nonce wrongly.
+   */
   private static final String WRONG_NONCE = "Invalid client nonce";
 
   private final SaslServer server;
@@ -31,7 +33,8 @@ public final class SaslExchange {
     try {
       byte[] answer = server.evaluateResponse(token);
       if (mechanism().equals(SaslServers.OAUTHBEARER) && !isComplete()) {
-        // A client would have to ask for this error, and some hang up instead.
+        // Fails at once. Otherwise the client would have to ask for the error, and some clients
+        // hang up instead.
         throw new SaslAuthenticationException(new String(answer, StandardCharsets.UTF_8));
       }
       return answer == null ? new byte[0] : answer;
@@ -40,7 +43,7 @@ public final class SaslExchange {
     } catch (SaslException | RuntimeException e) {
       throw refused(invalid(), e);
     } catch (StackOverflowError e) {
-      // The library's regular expressions take stack for each letter.
+      // The library's regular expressions use stack space for each letter.
       throw new RefusedLoginException(
           invalid(), "its token of %s bytes is too long to be read".formatted(token.length));
     }

@@ -34,7 +34,7 @@ public final class SaslServers {
    * Checks SCRAM users against the credentials, tokens with the keys, and others against the
    * settings.
    *
-   * @param keys gives those of an issuer; called for each login with a token
+   * @param keys gives the keys of an issuer; called for each login with a token
    */
   public SaslServers(
       SaslSettings settings,

@@ -32,7 +32,7 @@ public record SaslSettings(List<Mechanism> mechanisms, int maxTokenBytes) {
       users = Map.copyOf(users);
     }
 
-    /** One for names and passwords. */
+    /** A mechanism that uses names and passwords. */
     public Mechanism(String name, Map<String, Password> users, long maxSessionMs) {
       this(name, users, Optional.empty(), maxSessionMs);
     }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 
 /**
- * The user as which this node logs in at others.
+ * The user as which this node logs in at other nodes.
  *
  * @param mechanism PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512
  */

@@ -1,6 +1,6 @@
 package io.barnabas.net.sasl;
 
-/** Text of a client as a log line can have it: a client may send anything. */
+/** Makes a client's text safe for a log line: a client may send anything. */
 final class Shown {
   private static final int MAX_LENGTH = 100;
 

@@ -26,11 +26,11 @@ import org.jose4j.keys.resolvers.VerificationKeyResolver;
 import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 
-/** Checks the token of one login: its signature, its times, and for whom and by whom it is. */
+/** Checks the token of one login: its signature, its times, its audience and its issuer. */
 final class TokenCheck implements LoginCheck {
   /**
-   * A login with a longer request does not wait for an unknown key: it has a part of the bound on
-   * long requests meanwhile, which others need.
+   * A login with a longer request does not wait for an unknown key. It would hold a part of the
+   * bound on long requests, which other requests need.
    */
   private static final int MAX_HELD_BYTES = 32 * 1024;
 
@@ -50,7 +50,9 @@ final class TokenCheck implements LoginCheck {
     this.requestBytes = requestBytes;
   }
 
-  /** Takes no extensions, which the mechanism then leaves out: no part of this node reads them. */
+  /**
+   * Accepts no extensions, because no part of this node reads them. The mechanism leaves them out.
+   */
   @Override
   public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
     for (Callback callback : callbacks) {
@@ -64,19 +66,20 @@ final class TokenCheck implements LoginCheck {
 
   private void check(OAuthBearerValidatorCallback asked) {
     if (requestBytes <= MAX_HELD_BYTES) {
-      // Nothing of the token is kept meanwhile but its text: parsed, it can be 100 times as large.
+      // The wait keeps only the token's text: the parsed token can be 100 times as large.
       keys.await(requestBytes, known -> !lacksKey(asked.tokenValue(), known));
     }
     long nowMs = keys.world().clock().wallTimeMillis();
     try {
       OAuthBearerToken token = read(asked.tokenValue(), nowMs);
-      // An expired token counts for as long as clocks may differ, and then for one request.
+      // An expired token is accepted within the allowed clock skew. Its login lasts for one
+      // request.
       lifetimeMs = OptionalLong.of(Math.max(1, token.lifetimeMs() - nowMs));
       asked.token(token);
     } catch (InvalidJwtException e) {
       refuse(asked, TokenRefusals.sentence(e, expected));
     } catch (MalformedClaimException | JwtValidatorException e) {
-      refuse(asked, "its token has a claim that cannot be: " + Shown.of("" + e.getMessage()));
+      refuse(asked, "its token has an invalid claim: " + Shown.of("" + e.getMessage()));
     }
   }
 
@@ -91,7 +94,7 @@ final class TokenCheck implements LoginCheck {
     } catch (UnresolvableKeyException e) {
       return true;
     } catch (JoseException e) {
-      // The check that follows says what is wrong.
+      // The next check reports the fault.
       return false;
     }
   }

@@ -28,28 +28,31 @@ import org.slf4j.LoggerFactory;
 public final class TokenKeys implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TokenKeys.class);
 
-  /** Tokens with unknown keys cause no more reads than this allows. */
+  /** The shortest pause between two reads that tokens with unknown keys cause. */
   private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A file costs nothing to read, and its changes should soon count. */
+  /** Reading a file is cheap, and its changes should soon take effect. */
   private static final long MAX_FILE_PAUSE_MS = 30_000;
 
   /** A login waits this long for an unknown key. */
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(12);
 
-  /** However long the settings want the thread to rest. */
+  /** The longest pause between two reads, even if the settings ask for a longer one. */
   private static final long MAX_PAUSE_MS = TimeUnit.DAYS.toMillis(1);
 
   private static final int MAX_DOUBLINGS = 30;
 
-  /** Shorter requests take nothing of the memory that all requests share. */
+  /** Shorter requests do not use the memory that all requests share. */
   private static final int SMALL_BYTES = 4 * 1024;
 
-  /** The longer requests of all logins that wait: anybody can send some, and others need room. */
+  /**
+   * The most bytes in the longer requests of all waiting logins. Any client can send such requests,
+   * and other requests need the memory, too.
+   */
   static final int MAX_WAITING_BYTES = 4 << 20;
 
   /**
-   * What a read has found.
+   * The result of a read.
    *
    * @param read the number of that read
    * @param text the keys as they were read
@@ -149,7 +152,9 @@ public final class TokenKeys implements AutoCloseable {
               + " that of sasl.oauthbearer.jwks.endpoint.url.",
           settings.address(),
           reason,
-          isFirst ? "Until then no client can log in with a token." : "The previous ones count.");
+          isFirst
+              ? "Until then no client can log in with a token."
+              : "The previous keys stay in use.");
     }
     problem = reason;
   }
@@ -201,7 +206,7 @@ public final class TokenKeys implements AutoCloseable {
   }
 
   private void awaitRead(Found first, Predicate<VerificationKeyResolver> isGood) {
-    // Before the thread wakes, so that the read it begins then counts.
+    // Takes the number before the thread wakes, so that the read after the wake-up counts.
     long last = nextRead();
     signal.wake();
     long deadlineNanos = world.clock().nanoTime() + MAX_WAIT_NANOS;
@@ -244,7 +249,7 @@ public final class TokenKeys implements AutoCloseable {
     }
   }
 
-  /** What the next read finds; the same as before if it does not end in time. */
+  /** The result of the next read; the previous result if that read does not end in time. */
   private Found after(Found tried, long deadlineNanos) {
     monitor.lock();
     try {

@@ -33,7 +33,7 @@ final class TokenRefusals {
             + " sasl.oauthbearer.jwks.endpoint.url";
       }
     }
-    // Not the exception's own message, which has the whole token.
+    // Avoids the exception's own message, which contains the whole token.
     return refusal.getErrorDetails().stream()
         .findFirst()
         .map(

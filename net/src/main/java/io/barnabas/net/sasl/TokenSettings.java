@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How the tokens of clients are checked that log in with OAUTHBEARER.
+ * The rules for the tokens of clients that log in with OAUTHBEARER.
  *
- * @param claims what each token must say
- * @param keys where the keys are that the tokens are signed with
+ * @param claims the required claims of each token
+ * @param keys the source of the keys that sign the tokens
  */
 public record TokenSettings(Claims claims, Keys keys) {
   /**
-   * What a token must say.
+   * The required claims of a token.
    *
    * @param issuer the only issuer whose tokens count
    * @param audiences a token must be for one of these; at least one
@@ -35,8 +35,8 @@ public record TokenSettings(Claims claims, Keys keys) {
    * @param refreshMs the pause between two reads
    * @param retryMs the pause after the first failed read; it doubles with each further one
    * @param maxRetryMs the longest such pause
-   * @param tls Kafka's {@code ssl.} settings for the server; without any, the certificates count
-   *     that the JDK trusts
+   * @param tls Kafka's {@code ssl.} settings for the server; without any, the node trusts the same
+   *     certificates as the JDK
    */
   public record Keys(
       URI address, long refreshMs, long retryMs, long maxRetryMs, Map<String, String> tls) {

@@ -45,7 +45,7 @@ final class UserCheck implements LoginCheck {
       return false;
     }
     reason = Optional.of("the password of the user %s is wrong".formatted(shown()));
-    // Takes the same time wherever the two differ.
+    // The comparison takes the same time wherever the passwords differ.
     return MessageDigest.isEqual(
         given.getBytes(StandardCharsets.UTF_8), expected.value().getBytes(StandardCharsets.UTF_8));
   }

@@ -58,7 +58,8 @@ final class PacketReader {
             return false;
           }
         }
-        case BUFFER_OVERFLOW -> throw new SSLException("it sent what is no part of a handshake");
+        case BUFFER_OVERFLOW ->
+            throw new SSLException("it sent bytes that are no part of a handshake");
         case CLOSED -> throw new SSLException("it does not want to go on");
       }
     }
