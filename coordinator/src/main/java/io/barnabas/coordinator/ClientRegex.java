@@ -9,11 +9,11 @@ public final class ClientRegex {
   private ClientRegex() {}
 
   /**
-   * Makes a regular expression, of a kind that takes no more time than its size times that of what
-   * is matched.
+   * Compiles a regular expression. A match takes time in proportion to the expression's size times
+   * the input's length.
    *
    * @param field of the request, for the error message
-   * @throws InvalidRegularExpression if it is none, or too large
+   * @throws InvalidRegularExpression if the expression is invalid or too large
    */
   public static Pattern compile(String field, String regex) {
     if (!RegexSize.isSmall(regex)) {

@@ -46,7 +46,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
   private @Nullable TopicImage topic;
   private boolean closed;
 
-  /** Written under the lock, after the shards know it. */
+  /** Written under the lock, after the shards have the image. */
   private volatile ClusterImage newest = ClusterImage.empty("");
 
   /** Runs a state machine without tasks on other nodes. Has nothing until {@link #accept}. */
@@ -59,7 +59,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
     this(world, replicas, nodeId, new CoordinatorLogic<>(machine, RemoteTasks.none()), options);
   }
 
-  /** Has nothing until {@link #accept}. */
+  /** Coordinates no partition until {@link #accept}. */
   public Coordinator(
       World world,
       Replicas replicas,
@@ -128,7 +128,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
                 }));
   }
 
-  /** The deleted topics, including those whose name another topic has now. */
+  /** The deleted topics, including those whose name belongs to a new topic now. */
   private static Set<NamedTopic> deletedBetween(PMap<String, Uuid> before, PMap<String, Uuid> now) {
     Set<NamedTopic> deleted = new HashSet<>();
     if (before != now) {
@@ -220,7 +220,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
         .orElseGet(() -> CompletableFuture.failedFuture(notCoordinator("partition " + partition)));
   }
 
-  /** Has a command decided by each partition that this node coordinates, each for itself. */
+  /** Submits a command to each partition that this node coordinates. Each decides it separately. */
   @SuppressWarnings("unchecked") // As above.
   public <A> List<CompletableFuture<A>> submitToAll(C command) {
     return all().stream().map(shard -> (CompletableFuture<A>) shard.submit(command)).toList();
@@ -260,14 +260,14 @@ public final class Coordinator<S, C> implements AutoCloseable {
     return results;
   }
 
-  /** The same, without partitions that do not answer. */
+  /** Like {@link #readAll}, but skips partitions that do not answer. */
   public <R> List<R> readLoaded(Function<S, R> reader) {
     List<R> results = new ArrayList<>();
     for (Shard<S, C> shard : all()) {
       try {
         shard.readUnlessEnded(reader).ifPresent(results::add);
       } catch (ApiException e) {
-        // It is being loaded, or has a defect.
+        // The partition is being loaded, or has a defect.
       }
     }
     return results;

@@ -1,7 +1,7 @@
 package io.barnabas.coordinator;
 
 /**
- * What a coordinator runs for each partition that it leads.
+ * The state machine and the tasks that a coordinator runs for each partition that it leads.
  *
  * @param machine decides
  * @param tasks on other nodes

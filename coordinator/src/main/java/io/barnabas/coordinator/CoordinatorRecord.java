@@ -21,7 +21,7 @@ public record CoordinatorRecord(Bytes key, Optional<Bytes> value) {
         read.hasValue() ? Optional.of(Bytes.of(Utils.toArray(read.value()))) : Optional.empty());
   }
 
-  /** The most bytes that it can take in a batch. */
+  /** The most bytes that the record can take in a batch. */
   public int maxBytes() {
     return OVERHEAD_BYTES + key.size() + value.map(Bytes::size).orElse(0);
   }

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a state machine decided.
+ * The result of one step of a state machine.
  *
  * @param records to be appended, all of them or none
  * @param transaction in which the records are written, if they are in one. They count when {@link
  *     StateMachine#ended} says so
- * @param state after that. Replaying the records gives the same lasting part
+ * @param state after the step. Replaying the records gives the same lasting part
  * @param effects in order, once the records are appended
  * @param <S> the state
  * @param <T> names the timers

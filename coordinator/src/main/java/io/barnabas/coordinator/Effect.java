@@ -1,14 +1,13 @@
 package io.barnabas.coordinator;
 
 /**
- * What follows from a decision besides records and the new state.
+ * An action that follows from a decision, besides its records and the new state.
  *
  * @param <T> names the timers of the state machine
  */
 public sealed interface Effect<T> {
   /**
-   * Answers a command, this one or an earlier one, once all that was decided until now is
-   * replicated.
+   * Answers this command or an earlier one, once all decisions until now are replicated.
    *
    * @param waiter the number that came with the command
    */

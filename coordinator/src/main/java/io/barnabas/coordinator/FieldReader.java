@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /**
  * Reads fields of a message, in the compact encoding or the one before it. Throws a {@link
- * RuntimeException} where there are fewer bytes than they should be.
+ * RuntimeException} if the bytes end too early.
  */
 public final class FieldReader {
   private final ByteBufferAccessor in;
@@ -90,7 +90,7 @@ public final class FieldReader {
     return count;
   }
 
-  /** Takes each tagged field, none of which there are before the compact encoding. */
+  /** Passes each tagged field to the reader. Only the compact encoding has tagged fields. */
   public void tagged(Tagged reader) {
     if (!compact) {
       return;
@@ -108,7 +108,7 @@ public final class FieldReader {
     tagged((tag, value) -> {});
   }
 
-  /** What becomes of a tagged field. */
+  /** Reads one tagged field. */
   @FunctionalInterface
   public interface Tagged {
     /** Takes the value of a field. */

@@ -6,7 +6,10 @@ import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** Writes fields in Kafka's encodings; those that are not called compact in the older one. */
+/**
+ * Writes fields in Kafka's encodings. Methods without "compact" in their names use the older
+ * encoding.
+ */
 public final class FieldWriter {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -44,7 +47,7 @@ public final class FieldWriter {
     return this;
   }
 
-  /** A text, or that it is missing. */
+  /** Writes a text, or the mark of a missing text. */
   public FieldWriter optional(Optional<String> value) {
     return value.map(this::string).orElseGet(() -> int16(-1));
   }
@@ -75,7 +78,7 @@ public final class FieldWriter {
     return this;
   }
 
-  /** A text of any length, or that it is missing. */
+  /** Writes a text of any length, or the mark of a missing text. */
   public FieldWriter compactOptional(Optional<String> value) {
     return value.map(this::compactString).orElseGet(() -> varint(0));
   }
@@ -97,7 +100,7 @@ public final class FieldWriter {
     return int64(value.getMostSignificantBits()).int64(value.getLeastSignificantBits());
   }
 
-  /** What was written elsewhere, as the only tagged field. */
+  /** Writes bytes that are encoded already as the only tagged field. */
   public FieldWriter onlyTagged(int tag, Bytes value) {
     varint(1).varint(tag).varint(value.size());
     out.writeBytes(value.array());

@@ -87,14 +87,15 @@ record LedPartition(Replica replica, int leaderEpoch) {
     return replica.log().view().logEndOffset();
   }
 
-  /** All below it is replicated; -1 if this node leads no more. */
+  /** All records below this offset are replicated; -1 if this node no longer leads. */
   long highWatermark() {
     long highWatermark = replica.highWatermark();
-    // In this order: another leader's may be higher, with other records below it.
+    // Checked after the read: under another leader the high watermark may be higher, with other
+    // records below it.
     return isLed() ? highWatermark : -1;
   }
 
-  /** Whether this node leads it still, even if it stands aside. */
+  /** Whether this node still leads the partition, even if it stands aside. */
   boolean isLed() {
     return (replica.isLeader() || replica.standsAside()) && replica.leaderEpoch() == leaderEpoch;
   }

@@ -3,8 +3,8 @@ package io.barnabas.coordinator;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What kept a shard from being served lately. Says how long the next load waits after a defect, and
- * which obstacles the node's log has already. For one thread at a time.
+ * The recent failures of a shard. Says how long the next load waits after a defect, and whether a
+ * failure was logged already. For one thread at a time.
  */
 final class Obstacles {
   /** The pause after the first defect in a state that was served. */

@@ -74,7 +74,10 @@ final class PartitionReader {
     return next;
   }
 
-  /** One record at a time: those of a small compressed batch may not fit into memory at once. */
+  /**
+   * Reads one record at a time: the records of a small compressed batch may not fit into memory at
+   * once.
+   */
   private void readRecords(RecordBatch batch, long from, BiConsumer<RecordBatch, Record> reader) {
     try (CloseableIterator<Record> records = batch.streamingIterator(unpacking)) {
       while (records.hasNext()) {

@@ -4,25 +4,25 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * How large a regular expression becomes when it is made: each repetition with a count is written
- * out, so that thirty characters may stand for a thousand million. Reads it as RE2 does, which
- * tells whether it is one at all. For one use.
+ * The size of a compiled regular expression. Each repetition with a count is written out, so thirty
+ * characters may stand for a thousand million steps. Reads the syntax as RE2 does, and leaves its
+ * validation to RE2. For one use.
  */
 final class RegexSize {
-  /** Of one expression, in characters, classes and other steps of its program. */
+  /** The limit for one expression, in characters, classes and other steps of its program. */
   static final int MAX_STEPS = 5_000;
 
   /** Groups within groups. */
   private static final int MAX_DEPTH = 100;
 
-  /** Beyond it nothing is counted; small enough for products of two. */
+  /** Counting stops at this size, so that the product of two sizes cannot overflow. */
   private static final long TOO_LARGE = 1L << 30;
 
-  /** What is open, innermost last. */
+  /** A parenthesis that is not closed yet. */
   private static final class Group {
     private long steps;
 
-    /** The last thing in it, which a repetition would be of. */
+    /** The size of the group's last element, to which a repetition would apply. */
     private long last;
 
     void add(long size) {
@@ -44,7 +44,7 @@ final class RegexSize {
     open.push(new Group());
   }
 
-  /** Whether it may be made. */
+  /** Whether the expression is small enough to be compiled. */
   static boolean isSmall(String regex) {
     return regex.length() <= MAX_STEPS && new RegexSize(regex).steps() <= MAX_STEPS;
   }
@@ -87,7 +87,7 @@ final class RegexSize {
     return open.element();
   }
 
-  /** Two more to remember where it was. */
+  /** A group takes two more steps, which remember its position. */
   private void closeGroup() {
     next++;
     if (open.size() > 1) {
@@ -110,7 +110,7 @@ final class RegexSize {
     innermost().add(1);
   }
 
-  /** Past a backslash and what belongs to it. */
+  /** Skips a backslash and the rest of its escape sequence. */
   private void skipEscape() {
     boolean named =
         next + 2 < regex.length()
@@ -154,7 +154,7 @@ final class RegexSize {
     if (both.length == 2) {
       most = both[1].isEmpty() ? most + 1 : Math.max(most, count(both[1]));
     }
-    // Where it need not come that often, each one too many may be left out.
+    // Each repetition gets one more step, because it may be optional.
     innermost().last = Math.min(TOO_LARGE, (innermost().last + 1) * Math.max(1, most));
     next = end + 1;
   }

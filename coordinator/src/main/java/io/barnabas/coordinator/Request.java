@@ -4,7 +4,7 @@ import io.barnabas.log.partition.TransactionEnd;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a shard is asked for.
+ * A request to a shard.
  *
  * @param <C> the commands
  */

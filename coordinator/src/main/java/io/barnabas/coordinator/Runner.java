@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides the commands of one shard and carries out what is decided. The records of several
- * decisions are appended as one batch, and the answers leave when it is replicated. If the batch
- * cannot be appended, nothing of it was decided. A command that a defect keeps from being decided
- * costs only itself. For one thread, but for {@link #replicated} and {@link #newest}.
+ * Decides the commands of one shard and carries out the decisions. The records of several decisions
+ * are appended as one batch, and the answers leave when it is replicated. If the batch cannot be
+ * appended, none of its decisions counts. A defect in the decision of a command fails only this
+ * command. For one thread, but for {@link #replicated} and {@link #newest}.
  *
  * @param <S> the state
  * @param <C> the commands
@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
 final class Runner<S, C, T> {
   private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
 
-  /** Before a timer whose decision could not be appended runs out once more. */
+  /** The pause before a timer runs out again, if its decision could not be appended. */
   private static final long TIMER_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** Before a timer that a defect keeps from being decided runs out once more. */
+  /** The pause before a timer runs out again, if a defect prevented its decision. */
   private static final long DEFECT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** The pause between two log lines about the same defect in commands. */
@@ -51,7 +51,7 @@ final class Runner<S, C, T> {
   private record Asked<C>(C command, long waiter, ClusterImage image) {}
 
   /**
-   * What it works with.
+   * The parts that a runner works with.
    *
    * @param tasks takes each replicated state
    */
@@ -112,7 +112,7 @@ final class Runner<S, C, T> {
     return ready;
   }
 
-  /** When there is something to do without a command. */
+  /** The next time at which the runner has work without a command. */
   OptionalLong nextDeadlineNanos() {
     return LongStream.concat(
             timers.nextDeadlineNanos().stream(), unreplicated.nextDeadlineNanos().stream())
@@ -120,8 +120,7 @@ final class Runner<S, C, T> {
   }
 
   /**
-   * Sends the answers that waited for what is replicated now, and gives up those that waited too
-   * long.
+   * Sends the answers whose records are replicated now, and gives up answers that waited too long.
    *
    * @param image the newest
    */
@@ -149,7 +148,7 @@ final class Runner<S, C, T> {
     }
   }
 
-  /** Goes on, if it has stood aside. */
+  /** Goes on after the node has stood aside. */
   void goOn() {
     asideNanos.ifPresent(since -> timers.delay(world.clock().nanoTime() - since));
     asideNanos = OptionalLong.empty();
@@ -172,7 +171,7 @@ final class Runner<S, C, T> {
       attempt.add(machine.expired(state, timer, nowMs()));
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.error(
-          "A defect: nothing could be decided when {} ran out. It runs out again in {} s",
+          "A defect: the timer {} could not be decided. It runs out again in {} s",
           timer,
           TimeUnit.NANOSECONDS.toSeconds(DEFECT_RETRY_NANOS),
           e);
@@ -190,7 +189,7 @@ final class Runner<S, C, T> {
     try {
       attempt.add(machine.deleted(state, topics, nowMs()));
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
-      LOG.error("A defect: the deletion of {} is taken up with the next load", topics, e);
+      LOG.error("A defect: the deletion of {} is handled only at the next load", topics, e);
       return;
     }
     Optional<ApiException> _ = carryOut(attempt);
@@ -227,7 +226,7 @@ final class Runner<S, C, T> {
     if (decision.isPresent() && !attempt.hasRoomFor(decision.get())) {
       carryOutOrSplit(attempt);
       attempt = new Attempt();
-      // Once more, as the decisions before it may have been refused.
+      // The command is decided again, because the log may have refused the decisions before it.
       decision = decide(asked, attempt);
     }
     if (decision.isPresent()) {
@@ -304,7 +303,7 @@ final class Runner<S, C, T> {
 
   /**
    * Carries out the decisions on commands. If the log refuses their records, each command is
-   * decided alone, so that only the one with the wrong records is refused.
+   * decided alone, so that only the command with the wrong records is refused.
    */
   private void carryOutOrSplit(Attempt attempt) {
     Optional<ApiException> refusal = carryOut(attempt);
@@ -355,8 +354,9 @@ final class Runner<S, C, T> {
       ended =
           machine.ended(state, new Producer(end.producerId(), end.producerEpoch()), end.commits());
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
-      LOG.error("A defect: {} has no marker", end, e);
-      client.completeExceptionally(new UnknownServerException("It could not be decided", e));
+      LOG.error("A defect: the marker of {} was not written", end, e);
+      client.completeExceptionally(
+          new UnknownServerException("The end of the transaction could not be decided", e));
       return;
     }
     try {
@@ -394,7 +394,7 @@ final class Runner<S, C, T> {
         .ifPresent(client -> client.completeExceptionally(reason));
   }
 
-  /** Whether the partition takes no records at all, whatever they are. */
+  /** Whether the refusal concerns the whole partition, and not these records. */
   private static boolean isOfPartition(ApiException reason) {
     return forClients(reason) != reason;
   }

@@ -35,7 +35,7 @@ import org.slf4j.event.Level;
  * again if the log was opened anew, or after a defect. Thread-safe.
  *
  * @param <S> the state
- * @param <C> what can be asked for
+ * @param <C> the commands
  */
 final class Shard<S, C> {
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
@@ -59,22 +59,22 @@ final class Shard<S, C> {
   // Under the monitor.
   private final Queue<Request<C>> queue = new ArrayDeque<>();
 
-  /** True from the beginning: the thread takes a first look at what is loaded. */
+  /** True from the beginning, so that the thread takes a first look at the loaded state. */
   private boolean woken = true;
 
   private boolean ended;
 
-  /** The newest in which this node leads in this epoch. */
+  /** The newest image in which this node leads in this epoch. */
   private ClusterImage image;
 
   /** Topics that were deleted since {@link #image} was taken first. */
   private Set<NamedTopic> deleted = new HashSet<>();
 
-  /** Whether the thread that decides has taken an image, and must hear what is deleted later. */
+  /** Whether the deciding thread has taken an image, and so must hear of later deletions. */
   private boolean looks;
 
   /**
-   * What may be read.
+   * The state that readers may use.
    *
    * @param replica whether this node leads, as far as it knows
    * @param sinceNanos the beginning, by the clock of {@code nanoTime}
@@ -90,10 +90,10 @@ final class Shard<S, C> {
   private volatile @Nullable Serving<S, C> serving;
 
   /**
-   * Where it is.
+   * The shard's partition and replica.
    *
    * @param replica as it is open now
-   * @param leaderEpoch in which this node leads it
+   * @param leaderEpoch in which this node leads the partition
    */
   record Place(TopicPartition partition, Supplier<Optional<Replica>> replica, int leaderEpoch) {}
 
@@ -152,15 +152,16 @@ final class Shard<S, C> {
     try {
       load(threads, replica.get());
     } catch (ApiException e) {
-      // It is led no more, or its disk has failed: the next image says so. Or it is opened anew.
+      // This node no longer leads, or its disk has failed: the next image says so. Or the log is
+      // being opened anew.
       if (obstacles.isNews(e)) {
         LOG.info("{} cannot be loaded for now: {}", partition, e.getMessage());
       }
       world.clock().schedule(RETRY_NANOS, () -> start(threads));
     } catch (IOException e) {
-      // A disk may answer the next time. What is damaged is led elsewhere, or mended here.
+      // A disk may answer the next time. A damaged log gets another leader, or is mended here.
       if (obstacles.isNews(e)) {
-        LOG.error("{} cannot be loaded, which is tried again and again", partition, e);
+        LOG.error("{} cannot be loaded. The node keeps trying", partition, e);
       }
       world.clock().schedule(FAILED_NANOS, () -> start(threads));
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
@@ -173,7 +174,7 @@ final class Shard<S, C> {
     broken = true;
     if (obstacles.isNews(defect)) {
       LOG.error(
-          "A defect: {} cannot be loaded. That is tried again every {} s",
+          "A defect: {} cannot be loaded. The node tries again every {} s",
           partition,
           TimeUnit.NANOSECONDS.toSeconds(Obstacles.MAX_PAUSE_NANOS),
           defect);
@@ -181,7 +182,7 @@ final class Shard<S, C> {
     world.clock().schedule(Obstacles.MAX_PAUSE_NANOS, () -> start(threads));
   }
 
-  /** Of a newer epoch the next image tells. */
+  /** A newer epoch counts, too: the next image reports it. */
   private boolean isLed(Replica replica) {
     return replica.isLeader() && replica.leaderEpoch() >= leaderEpoch();
   }
@@ -243,7 +244,7 @@ final class Shard<S, C> {
     }
     long pauseNanos = obstacles.pauseNanos(world.clock().nanoTime() - served.sinceNanos());
     if (obstacles.isNews(defect)) {
-      LOG.error("A defect: {} is loaded again, more and more rarely", partition, defect);
+      LOG.error("A defect: the node loads {} again, with growing pauses", partition, defect);
     }
     world.clock().schedule(pauseNanos, () -> start(threads));
   }
@@ -275,7 +276,7 @@ final class Shard<S, C> {
       taken.forEach(request -> request.answer().completeExceptionally(loading()));
       return false;
     }
-    // A runner that is not ready compares its state with the image when it is.
+    // A runner that is not ready compares its state with the image once it is ready.
     if (runner.isReady() && !work.deleted().isEmpty()) {
       runner.delete(work.deleted());
     }
@@ -299,7 +300,7 @@ final class Shard<S, C> {
     return true;
   }
 
-  /** Whether its log was closed, and is open once more: what it has may be another state. */
+  /** Whether the log was closed and opened again. It may have other records then. */
   private boolean isOpenedAnew(Replica replica) {
     return !replica.isLeader() && place.replica().get().filter(now -> now != replica).isPresent();
   }
@@ -330,13 +331,13 @@ final class Shard<S, C> {
     return deadlineNanos.isPresent() && world.clock().nanoTime() >= deadlineNanos.getAsLong();
   }
 
-  /** Whether this node leads it no more, or nothing of what others can lead. */
+  /** Whether this node no longer leads the partition, or stands aside. */
   private boolean isAside() {
     Serving<S, C> served = serving;
     return served != null && !served.replica().isLeader();
   }
 
-  /** There is something new; the thread may wait for a disk, and is not waited for. */
+  /** Wakes the shard's thread. Does not wait for it, because it may be waiting for a disk. */
   private void wake() {
     List<Request<C>> refused = List.of();
     monitor.lock();

@@ -16,7 +16,7 @@ public interface StateMachine<S, C, T> {
   /** The state before the first record. */
   S initial();
 
-  /** The state after a record. One that this release does not know changes nothing. */
+  /** The state after a record. A record that this release does not know changes nothing. */
   S replay(S state, CoordinatorRecord record);
 
   /**
@@ -28,15 +28,15 @@ public interface StateMachine<S, C, T> {
   /**
    * The state after the end of a transaction, both when that is replayed and when it is written.
    * The topic may be compacted: of all records with one key, in transactions that commit or in
-   * none, the last one in the log counts, and not the one whose transaction ends last.
+   * none, the last one in the log counts, and not the record whose transaction ends last.
    *
    * @param producer its epoch may be higher than that of the records
    */
   S ended(S state, Producer producer, boolean commits);
 
   /**
-   * What to do when all records are replayed, above all which timers run. Must have no records, as
-   * the log could refuse them.
+   * The first decision after all records are replayed. Above all, it sets the timers. It must have
+   * no records, as the log could refuse them.
    *
    * @param image of the cluster, at least as new as any that the records were decided with
    */
@@ -53,11 +53,12 @@ public interface StateMachine<S, C, T> {
   Decision<S, T> decide(S state, C command, long waiter, ClusterImage image, long nowMs);
 
   /**
-   * What to do when topics were deleted since the partition was loaded. Must have no records, as
-   * the log could refuse them. A timer can write them: it runs out again until they are appended.
+   * Decides on topics that were deleted since the partition was loaded. The decision must have no
+   * records, as the log could refuse them. A timer can write them: it runs out again until they are
+   * appended.
    */
   Decision<S, T> deleted(S state, Set<NamedTopic> topics, long nowMs);
 
-  /** Decides what follows when a timer has run out. The timer is gone unless it is set again. */
+  /** Decides on a timer that has run out. The timer is gone unless it is set again. */
   Decision<S, T> expired(S state, T timer, long nowMs);
 }

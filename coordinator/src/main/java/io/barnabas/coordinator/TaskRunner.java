@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the tasks that the replicated state of a shard asks for, a bounded number at once,
- * the one that has waited longest first. Thread-safe.
+ * Carries out the tasks that the replicated state of a shard asks for, a bounded number at once.
+ * The task that has waited longest starts first. Thread-safe.
  *
  * @param <S> the state
  * @param <C> the commands
@@ -26,7 +26,7 @@ final class TaskRunner<S, C, T> {
   /** The pause before a task that is still due runs again. */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The same after a defect. */
+  /** The pause before a task runs again after a defect. */
   private static final long DEFECT_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final World world;
@@ -67,7 +67,7 @@ final class TaskRunner<S, C, T> {
     try {
       now = tasks.due(replicated);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
-      LOG.error("A defect: the tasks of a state are unknown, and those before it go on", e);
+      LOG.error("A defect: the new tasks could not be found. The earlier tasks go on", e);
       return;
     }
     lock.lock();
@@ -163,7 +163,7 @@ final class TaskRunner<S, C, T> {
     }
   }
 
-  /** Starts no more tasks, and drops the outcomes of those that run. */
+  /** Starts no more tasks, and drops the outcomes of running tasks. */
   void end() {
     lock.lock();
     try {

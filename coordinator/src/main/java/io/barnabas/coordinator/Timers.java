@@ -57,7 +57,7 @@ final class Timers<T> {
     return Optional.of(key);
   }
 
-  /** When the next one runs out. */
+  /** When the next timer runs out. */
   OptionalLong nextDeadlineNanos() {
     return byDeadline.isEmpty()
         ? OptionalLong.empty()

@@ -16,7 +16,7 @@ import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
  * @param <S> the state
  */
 final class UnreplicatedStates<S> {
-  /** What a client is told, and where. */
+  /** An answer, and the future in which its client waits. */
   record Answer(CompletableFuture<Object> client, Object answer) {
     void send() {
       client.complete(answer);
@@ -87,13 +87,13 @@ final class UnreplicatedStates<S> {
     listener.accept(state);
   }
 
-  /** Gives up the answers whose deadline has passed. What was decided may still be replicated. */
+  /** Gives up the answers whose deadline has passed. Their records may still be replicated. */
   void giveUpLate(long nowNanos) {
     for (Waiting<S> each : waiting) {
       if (each.deadlineNanos() <= nowNanos) {
         fail(
             each.answers(),
-            new CoordinatorNotAvailableException("What was decided is not replicated yet"));
+            new CoordinatorNotAvailableException("The decision is not replicated yet"));
       }
     }
   }

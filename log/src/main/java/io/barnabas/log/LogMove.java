@@ -215,7 +215,7 @@ public final class LogMove {
     log.hold(true);
     try {
       while (copy(log, STEP_BYTES) > 0) {
-        LOG.debug("{} gets what came last", id());
+        LOG.debug("The copy of {} gets the last records", id());
       }
       copy.flush();
       align(log);

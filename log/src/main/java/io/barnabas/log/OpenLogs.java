@@ -37,16 +37,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs of a directory that are open, and how logs come and go. An I/O error at that fails the
- * directory, as at everything else that is done to it: it would not be tried again, and the node
- * would go on as the leader of what it does not serve, or what stays would be in the way of a new
- * topic of that name. Thread-safe.
+ * The open logs of a directory. Opens, closes and deletes them. An I/O error there fails the
+ * directory, like any other. The step would not be tried again: the node would lead a partition
+ * that it does not serve, or leftover files would block a new topic of that name. Thread-safe.
  */
 final class OpenLogs {
   private static final Logger LOG = LoggerFactory.getLogger(OpenLogs.class);
   private static final String DELETED = "-delete";
 
-  /** After so long it is tried again to delete what could not be looked into. */
+  /** The pause before a deletion is tried again, if too many files were open. */
   private static final long RETRY_MS = 1_000;
 
   /** More than are opened at a time, so that hardly any two that are wait for each other. */
@@ -57,10 +56,10 @@ final class OpenLogs {
   private final DirectoryFiles files;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentHashMap<>();
 
-  /** Shared by those who open logs; everything else is done alone. */
+  /** Threads that open logs share this lock. All other work holds it alone. */
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-  /** By partition: one of them at a time is opened. */
+  /** Locks by partition, so that only one thread at a time opens a partition. */
   private final List<ReentrantLock> opening =
       Stream.generate(ReentrantLock::new).limit(OPENING).toList();
 
@@ -78,12 +77,12 @@ final class OpenLogs {
     files = directory.files();
   }
 
-  /** Those that are open, as they come and go. */
+  /** A live view of the open logs. */
   Collection<PartitionLog> all() {
     return Collections.unmodifiableCollection(logs.values());
   }
 
-  /** The same, for the cleaner. */
+  /** A live view of the open logs' parts, for the cleaner. */
   Iterable<LogParts> parts() {
     return () -> logs.values().stream().map(PartitionLog::parts).iterator();
   }
@@ -93,7 +92,7 @@ final class OpenLogs {
     return () -> logs.values().stream().<Checkpointed>map(log -> log.parts().flushes()).iterator();
   }
 
-  /** The topics of which a crash may lose what was acknowledged. */
+  /** The topics that may lose acknowledged records in a crash. */
   Set<Uuid> unforcedTopics() {
     return logs.values().stream()
         .filter(log -> log.config().flushMessages() != 1)
@@ -124,7 +123,7 @@ final class OpenLogs {
     }
   }
 
-  /** As {@link #under}, for a log that may have no room now; what was begun can be begun again. */
+  /** Like {@link #under}, for a log that may have no room now. The caller may try again later. */
   private <T> T opened(TopicIdPartition id, Lock held, Work<T> opening) throws IOException {
     try {
       return under(held, opening);
@@ -177,7 +176,8 @@ final class OpenLogs {
             logs.remove(id);
             throw new KafkaStorageException("The copy of " + id + " could not be forced");
           }
-          // So that it is opened without being read, and with what clients have seen of it.
+          // So that the log is opened without being read, and with the high watermark that clients
+          // have seen.
           files.watermarks().write(List.of(log.parts().flushes()));
           directory.checkpoint();
           logs.remove(id);
@@ -219,7 +219,7 @@ final class OpenLogs {
         () -> {
           List<Path> unusable = files.folders().unusableFutures();
           for (Path folder : unusable) {
-            LOG.info("{} does not say what it is a copy of, and is removed", folder);
+            LOG.info("{} does not name the partition that it copies, and is removed", folder);
             files.folders().remove(folder);
           }
           return unusable;
@@ -259,7 +259,7 @@ final class OpenLogs {
       checkOwner(folder, id);
     }
     OffsetCheckpoints.Bounds bounds = files.bounds().of(id.topicPartition());
-    // Of a topic that is not forced a crash may take a lot, and the cluster does not rely on it.
+    // A topic that is not forced may lose much in a crash, and the cluster does not rely on it.
     boolean gapIsDamage = isCopied && !files.unforced().mayLack(id.topicId());
     LogLoader.Known known =
         new LogLoader.Known(
@@ -269,7 +269,7 @@ final class OpenLogs {
             gapIsDamage,
             files.failure().isFound());
     PartitionLog log = new PartitionLog(directory, id, folder, config, known);
-    // It may have lost its end, or be of a topic that was not there when that was written.
+    // The log may have lost its end, or the checkpoints may be from an earlier topic of this name.
     try {
       files.watermarks().cut(id.topicPartition(), log.view().logEndOffset());
       files.cleaned().cut(id.topicPartition(), log.view().logEndOffset());
@@ -303,9 +303,10 @@ final class OpenLogs {
     if (files.disk().isDirectory(folder)
         && files.disk().list(folder).stream().anyMatch(name -> name.toString().endsWith(".log"))) {
       throw new ForeignFilesException(
-          folder + " has data but no partition.metadata that says whose it is");
+          folder + " has data but no partition.metadata that names its topic");
     }
-    // They may be left from a topic of the same name, and would speak of records that were there.
+    // The bounds may be left from an earlier topic of the same name, and would describe its
+    // records.
     if (files.bounds().forget(id.topicPartition())) {
       directory.checkpoint();
     }
@@ -320,7 +321,7 @@ final class OpenLogs {
     files.folders().mark(folder, id);
   }
 
-  /** Has no replay write into a folder what an earlier log of that name had. */
+  /** Keeps a replay from writing the records of an earlier log of this name into the folder. */
   private void forgetJournal(TopicIdPartition id, Path folder) throws IOException {
     JournalledLog earlier = journalled(id, folder);
     directory.journal().forget(earlier, Long.MAX_VALUE, 0);
@@ -341,7 +342,7 @@ final class OpenLogs {
         });
   }
 
-  /** Whether that is done; else it is tried again, as who wants it gone does not ask twice. */
+  /** Returns false if the deletion has to be tried again. The caller does not ask twice. */
   private boolean deleteClosed(TopicIdPartition id, long delayMs) throws IOException {
     try {
       Path damaged = files.folders().damaged(id);
@@ -425,7 +426,7 @@ final class OpenLogs {
     rename(stored.folder(), files.folders().aside(stored.folder(), drawn()));
   }
 
-  /** Removes what was deleted before the directory was opened. */
+  /** Removes the folders that were deleted before the directory was opened. */
   void removeDeletedFolders() throws IOException {
     for (Path name : files.disk().list(directory.path())) {
       if (name.toString().endsWith(DELETED)) {
@@ -434,7 +435,7 @@ final class OpenLogs {
     }
   }
 
-  /** Once: none is opened any more, and this is done; who comes meanwhile waits. */
+  /** Runs the task once, and opens no more logs afterwards. Other threads wait meanwhile. */
   void end(Housekeeper.Task closing) throws IOException {
     lock.writeLock().lock();
     try {

@@ -35,9 +35,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
-/**
- * One partition on disk. Thread-safe: one lock serialises what changes it; reading takes no lock.
- */
+/** One partition on disk. Thread-safe: one lock serialises changes, and reading takes no lock. */
 public final class PartitionLog {
   private final LogParts parts;
 
@@ -76,8 +74,8 @@ public final class PartitionLog {
   /**
    * The first step before a transactional batch is appended.
    *
-   * @return what the append must bring. It says whether the transaction's coordinator must confirm
-   *     the partition before
+   * @return the guard that the append must bring. It says whether the transaction's coordinator
+   *     must confirm the partition before
    * @throws org.apache.kafka.common.errors.InvalidProducerEpochException if a later epoch is known
    */
   public VerificationGuard guard(TransactionStart start) {
@@ -120,8 +118,8 @@ public final class PartitionLog {
   }
 
   /**
-   * Brings to the disk what was appended to some logs and has to be there to be acknowledged, on
-   * this thread as far as that is not slower. It must be a platform thread.
+   * Brings the records of some logs to the disk, as far as their acknowledgement needs that. Works
+   * on this thread unless that is slower. It must be a platform thread.
    */
   public static void makeSafe(List<PartitionLog> logs) {
     for (int i = 0; i < logs.size(); i++) {
@@ -135,7 +133,8 @@ public final class PartitionLog {
   }
 
   /**
-   * Has other threads bring to the disk what was appended and has to be there to be acknowledged.
+   * Has other threads bring the appended records to the disk, as far as their acknowledgement needs
+   * that.
    */
   public void makeSafeSoon() {
     parts.flushes().makeSafeSoon();
@@ -209,8 +208,8 @@ public final class PartitionLog {
   }
 
   /**
-   * Sets the listener, of which there is one. It is called without the lock after the acknowledged
-   * end has advanced, and when the log is no longer {@link #isUsable}.
+   * Sets the only listener. It is called without the lock after the acknowledged end has advanced,
+   * and when the log is no longer {@link #isUsable}.
    */
   public void onFlushed(LongConsumer listener) {
     parts.flushes().onFlushed(listener);

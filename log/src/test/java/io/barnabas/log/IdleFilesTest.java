@@ -128,7 +128,7 @@ class IdleFilesTest {
           Samples.overwrite(world, Samples.log(0), "something else");
           assertThatThrownBy(() -> log.append(batch("value-3"), CLIENT))
               .isInstanceOf(KafkaStorageException.class)
-              .hasMessageContaining("was changed by somebody else");
+              .hasMessageContaining("was changed by another program");
           assertThatThrownBy(() -> log.read(0, 3, 1_000, true)).isInstanceOf(IOException.class);
           assertThatThrownBy(() -> log.verify(0, 1_000)).isInstanceOf(DamagedLogException.class);
           assertThat(logs.failure()).isEmpty();

@@ -72,7 +72,7 @@ record AclIndex(
         : prefixLengths.plus(pattern.resourceType(), after);
   }
 
-  /** The patterns that fit a resource and have rules, for whatever principal. */
+  /** The patterns that fit a resource and have rules for any principal. */
   List<ResourcePattern> patternsOf(ResourceType type, String name) {
     List<ResourcePattern> found = new ArrayList<>(2);
     Consumer<ResourcePattern> add =

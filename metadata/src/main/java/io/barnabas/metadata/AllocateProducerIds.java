@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Gives a broker a block of producer ids that nobody else gets. */
+/** Gives a broker a block of producer ids that no other broker gets. */
 public record AllocateProducerIds(int brokerId, long brokerEpoch)
     implements Command<AllocateProducerIds.Block> {
   /** How many ids one block has. */

@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * Sets and removes the quotas of users, clients and addresses. Each entity is for itself, but its
- * quotas are changed all or none.
+ * Sets and removes the quotas of users, clients and addresses. Each entity is decided separately.
+ * Its quotas are changed all or none.
  *
  * <p>Where Kafka carries out the first of two alterations of one entity and answers that it was
  * refused, none is carried out here. Names of hosts are not looked up.
@@ -85,7 +85,7 @@ public record AlterClientQuotas(List<Alteration> alterations, boolean validateOn
   public record Op(String key, Optional<Double> value) {}
 
   /**
-   * What became of one entity.
+   * The result for one entity.
    *
    * @param message why it was refused
    */

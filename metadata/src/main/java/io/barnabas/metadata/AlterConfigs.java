@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives resources all their settings anew: what a request does not name gets its default again.
- * Each resource is for itself, but the changes of one resource are made all or none.
+ * Replaces all settings of resources: a setting that the request does not name gets its default
+ * again. Each resource is decided separately. The changes of one resource are made all or none.
  *
  * @param changes every operation of them sets a value
  * @param validateOnly whether to answer only, and change nothing
  * @param topicDefaults values of topics' settings where a topic has none
- * @param brokerSettings what can be changed of brokers while they run
+ * @param brokerSettings the settings that can be changed while brokers run
  * @param groupBounds of the settings of groups
  */
 public record AlterConfigs(

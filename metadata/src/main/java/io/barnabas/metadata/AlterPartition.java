@@ -12,16 +12,16 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A leader says which replicas are in sync. Each partition is for itself. May complete a
- * reassignment. What is accepted moves the partition epoch even if it is what is so already: a
- * leader that does not know what became of an earlier proposal knows then that it will not be
- * carried out any more.
+ * A leader says which replicas are in sync. Each partition is decided separately. May complete a
+ * reassignment. An accepted change raises the partition epoch even if it changes nothing else. So a
+ * leader that missed the answer to an earlier proposal knows that this proposal can no longer take
+ * effect.
  *
  * @param brokerEpoch of the leading broker
  */
 public record AlterPartition(int brokerId, long brokerEpoch, List<Change> changes)
     implements Command<List<AlterPartition.Result>> {
-  /** The epoch of a broker of which the leader does not know it. */
+  /** In place of a broker epoch that the leader does not know. */
   public static final long UNKNOWN_EPOCH = -1;
 
   /** Copies the list. */
@@ -38,7 +38,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
    * One result for each change, in their order.
    *
    * @throws org.apache.kafka.common.errors.StaleBrokerEpochException if the broker has been
-   *     registered again since, or is none
+   *     registered again since, or is not registered
    */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
@@ -117,7 +117,8 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
       boolean known =
           broker != null && (member.epoch() == UNKNOWN_EPOCH || member.epoch() == broker.epoch());
       Uuid directory = partition.directoryOf(member.broker());
-      // Who is in sync already may be about to stop: as long as there is no other, it leads.
+      // A replica that is in sync already may be about to stop: it leads as long as there is no
+      // other.
       boolean eligible =
           partition.isr().contains(member.broker())
               ? elections.isThere(member.broker(), directory)
@@ -130,11 +131,11 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
   }
 
   /**
-   * What a leader wants of one partition.
+   * A leader's proposal for one partition.
    *
    * @param leaderEpoch that it leads in
    * @param partitionEpoch of the state that it knows
-   * @param isr who is in sync, the leader included
+   * @param isr the replicas in sync, the leader included
    * @param recovering whether the leader still recovers from an unclean election, which no leader
    *     here does
    */
@@ -163,7 +164,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
   public record Member(int broker, long epoch) {}
 
   /**
-   * What became of one partition.
+   * The result for one partition.
    *
    * @param state as it is now; empty if refused
    */

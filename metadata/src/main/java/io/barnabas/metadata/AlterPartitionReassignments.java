@@ -6,8 +6,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Moves partitions to other brokers, or stops that, each for itself. What moves has the replicas
- * that it had and those that it is to have, until the latter are all in sync.
+ * Moves partitions to other brokers, or cancels moves. Each partition is decided separately. A
+ * moving partition has both its old and its new replicas, until the new ones are all in sync.
  *
  * @param allowReplicationFactorChange whether a partition may get more or fewer replicas than it
  *     has
@@ -35,7 +35,7 @@ public record AlterPartitionReassignments(
   public record Target(TopicPartition partition, Optional<List<Integer>> replicas) {}
 
   /**
-   * What became of one target.
+   * The result for one target.
    *
    * @param message why it was refused
    */

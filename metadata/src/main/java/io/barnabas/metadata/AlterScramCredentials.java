@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
 /**
- * Sets and removes what users prove themselves with. Each user is for itself, and one request
- * changes one credential of each at most.
+ * Sets and removes users' SCRAM credentials. Each user is decided separately. One request changes
+ * at most one credential of a user.
  */
 public record AlterScramCredentials(List<Upsertion> upsertions, List<ScramUser> deletions)
     implements Command<List<AlterScramCredentials.UserResult>> {
@@ -112,7 +112,7 @@ public record AlterScramCredentials(List<Upsertion> upsertions, List<ScramUser> 
    */
   public record Upsertion(ScramUser user, int iterations, Secret salt, Secret saltedPassword) {
 
-    /** What is kept of it, which tells nothing of the password. */
+    /** The stored form of the credential, which does not reveal the password. */
     StoredScramCredential credential() {
       if (saltedPassword.bytes().length == 0) {
         throw new UnacceptableCredentialException("The salted password must not be empty");
@@ -152,7 +152,7 @@ public record AlterScramCredentials(List<Upsertion> upsertions, List<ScramUser> 
   }
 
   /**
-   * What became of one user.
+   * The result for one user.
    *
    * @param message why it was refused
    */

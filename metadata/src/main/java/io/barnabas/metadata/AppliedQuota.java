@@ -19,8 +19,8 @@ public record AppliedQuota(
     String key, double value, Optional<String> user, Optional<String> clientId) {
 
   /**
-   * Finds it, in Kafka's order: what is for the user goes before what is for users without a quota
-   * of their own, and that before what is for anybody; in each of these the same for client ids.
+   * Finds the quota in Kafka's order: first the user's own, then the default for users, then a
+   * quota that names no user. Within each of these, client ids have the same order.
    */
   public static Optional<AppliedQuota> find(
       SecurityImage security, String key, String user, String clientId) {

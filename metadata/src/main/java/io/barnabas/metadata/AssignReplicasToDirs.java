@@ -31,7 +31,7 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
    * One result for each assignment, in their order.
    *
    * @throws org.apache.kafka.common.errors.StaleBrokerEpochException if the broker has been
-   *     registered again since, or is none
+   *     registered again since, or is not registered
    */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
@@ -75,8 +75,8 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
     if (!partition.replicas().contains(brokerId)) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    // What the cluster relies on is gone with its directory, or damaged: older files must not take
-    // its place.
+    // The cluster relies on this replica, and its files are damaged or gone with their directory.
+    // Older files must not take their place.
     boolean isReliedOn = partition.isr().contains(brokerId) || partition.elr().contains(brokerId);
     return isReliedOn
             && (isGone(image, each) || partition.isLost(brokerId))
@@ -86,8 +86,9 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
   }
 
   /**
-   * Whether the replica was in a directory that is gone. Its files may have left that before: a
-   * broker that is relied on for them makes no new ones, so what it has now it has found.
+   * Whether the replica was in a directory that is gone. Its files may have moved out before. A
+   * broker makes no new files for a replica that the cluster relies on, so the reported files are
+   * files that it found.
    */
   private boolean isGone(ClusterImage image, Assignment each) {
     BrokerImage broker = image.broker(brokerId).orElseThrow();
@@ -100,7 +101,7 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
         && !broker.directories().contains(before);
   }
 
-  /** Whether files in the directory may be from before those that the broker had last. */
+  /** Whether the files in the directory may be older than the broker's last files. */
   private boolean mayBeOlder(ClusterImage image, Assignment each) {
     return image.broker(brokerId).orElseThrow().former().stream()
         .anyMatch(former -> former.id().equals(each.directory()));
@@ -109,6 +110,6 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
   /** A replica is in this directory. */
   public record Assignment(Uuid topicId, int partition, Uuid directory) {}
 
-  /** What became of one assignment. */
+  /** The result for one assignment. */
   public record Result(Assignment assignment, Errors error) {}
 }

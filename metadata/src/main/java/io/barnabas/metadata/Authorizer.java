@@ -14,8 +14,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Decides what a client may do, as Apache Kafka's StandardAuthorizer does: super users may do
- * everything, one rule that denies goes before all that allow, and nothing is allowed without a
+ * Decides a client's rights as Apache Kafka's StandardAuthorizer does. Super users may do
+ * everything. One rule that denies goes before all rules that allow. Nothing is allowed without a
  * rule. A pure function of the access rules.
  *
  * @param superUsers principals such as User:admin
@@ -64,7 +64,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
     }
   }
 
-  /** What a decision is based on. */
+  /** The basis of a decision. */
   public enum Reason {
     /** The client is a super user. */
     SUPER_USER,

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
-/** What each broker has while a balance is planned. For use by one thread. */
+/** The replicas and leaders of each broker while a balance is planned. For use by one thread. */
 final class BalanceCounts {
   private static final Comparator<TopicPartition> BY_NAME =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
@@ -48,7 +48,7 @@ final class BalanceCounts {
     ledBy(replicas.getFirst()).remove(id);
   }
 
-  /** All that have a replica on a broker, by name. */
+  /** The partitions that have a replica on a broker, by name. */
   NavigableSet<TopicPartition> on(int broker) {
     return on.getOrDefault(broker, Collections.emptyNavigableSet());
   }
@@ -61,7 +61,7 @@ final class BalanceCounts {
     return on(broker).size();
   }
 
-  /** Of how many partitions a broker is the preferred leader. */
+  /** The number of partitions that prefer this broker as their leader. */
   int leaders(int broker) {
     return ledBy(broker).size();
   }
@@ -114,7 +114,7 @@ final class BalanceCounts {
         .sum();
   }
 
-  /** The active broker that is best put in the place of one of the replicas. */
+  /** The best active broker to replace one of the replicas. */
   Optional<Integer> emptiestFor(List<Integer> replicas, int old) {
     List<Integer> others = replicas.stream().filter(id -> id != old).toList();
     return brokers.keySet().stream()
@@ -128,7 +128,7 @@ final class BalanceCounts {
   /**
    * A way to make leaders more even.
    *
-   * @param brokers from the one that gives to the one that gets
+   * @param brokers from the broker that gives to the broker that gets
    * @param partitions one between each two of them: led by the former, with a replica on the latter
    */
   record Chain(List<Integer> brokers, List<TopicPartition> partitions) {

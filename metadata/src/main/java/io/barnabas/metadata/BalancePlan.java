@@ -10,9 +10,9 @@ import org.apache.kafka.common.TopicPartition;
  * replicas as any other and leads about as many partitions, and no partition has more replicas in a
  * rack than it must. The same input gives the same plan, whatever its order.
  *
- * @param moves what to change, in the order in which it was found worthwhile
- * @param before what each broker has now, by id
- * @param after what each broker has when all moves are made, by id
+ * @param moves the changes, in the order in which they were found
+ * @param before each broker's load now, by id
+ * @param after each broker's load when all moves are made, by id
  * @param isWhole whether nothing remains to be evened out after these moves; otherwise the limit
  *     was reached
  */
@@ -27,8 +27,8 @@ public record BalancePlan(List<Move> moves, List<Load> before, List<Load> after,
   /**
    * Plans.
    *
-   * @param partitions all of the cluster; one that is on its way counts where it goes, and is left
-   *     alone
+   * @param partitions all partitions of the cluster. A moving partition counts at its destination,
+   *     and is left alone
    * @param maxMoves at most so many partitions change
    */
   public static BalancePlan of(
@@ -39,7 +39,7 @@ public record BalancePlan(List<Move> moves, List<Load> before, List<Load> after,
   /**
    * A broker that is a member.
    *
-   * @param isActive whether it can be given replicas; what it has stays on it if it cannot
+   * @param isActive whether it can be given replicas. If it cannot, it keeps its present replicas
    */
   public record Broker(int id, Optional<String> rack, boolean isActive) {}
 
@@ -81,9 +81,9 @@ public record BalancePlan(List<Move> moves, List<Load> before, List<Load> after,
   }
 
   /**
-   * What a broker has.
+   * A broker's share of the replicas and leaders.
    *
-   * @param leaders of how many partitions it is the preferred leader
+   * @param leaders the number of partitions that prefer it as their leader
    */
   public record Load(int broker, Optional<String> rack, int replicas, int leaders) {}
 }

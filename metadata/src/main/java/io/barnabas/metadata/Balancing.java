@@ -168,8 +168,8 @@ final class Balancing {
   }
 
   /**
-   * Of the topic that is the least even on the two, and rather a follower than a leader; if the
-   * limit is reached, only of those that change anyway, as far as there are any.
+   * Picks a partition of the topic that is least even on the two brokers, and rather a follower
+   * than a leader. At the limit of moves, it prefers partitions that change anyway.
    */
   private Optional<TopicPartition> bestToMove(int full, int empty) {
     Comparator<TopicPartition> worthwhile =

@@ -7,9 +7,10 @@ final class BrokerEpochs {
   private BrokerEpochs() {}
 
   /**
-   * Checks it.
+   * Checks a broker's epoch.
    *
-   * @throws StaleBrokerEpochException if it does not, with a sentence for the broker
+   * @throws StaleBrokerEpochException if the broker is unknown or has another epoch, with a
+   *     sentence for the broker
    */
   static void check(ClusterImage image, int id, long epoch) {
     Fact.BrokerImage broker = image.brokers().get(id);

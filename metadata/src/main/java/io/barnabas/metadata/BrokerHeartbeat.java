@@ -10,15 +10,16 @@ import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.StaleBrokerEpochException;
 
 /**
- * A broker says how it is and what it wants: to take part, to be left out, or to stop.
+ * A broker reports its state and its wish: to take part, to be left out, or to stop.
  *
  * @param appliedVersion the version of the newest image that it has
- * @param wantFence whether it wants to lead nothing for now; it goes on leading what no other can,
- *     and then it is not fenced
+ * @param wantFence whether it wants to lead nothing for now; it goes on leading partitions that no
+ *     other broker can lead, and then it is not fenced
  * @param wantShutDown whether it wants to stop once it leads nothing
- * @param offlineDirectories those of its log directories that have failed
- * @param cordonedDirectories those that take no new replicas; empty if it does not say
- * @param fullDirectories those that have no room for more records: others are to lead what is there
+ * @param offlineDirectories its log directories that have failed
+ * @param cordonedDirectories its directories that take no new replicas; empty if it does not say
+ * @param fullDirectories its directories without room for more records. Other brokers are to lead
+ *     the partitions there
  */
 public record BrokerHeartbeat(
     int id,
@@ -122,8 +123,8 @@ public record BrokerHeartbeat(
   }
 
   /**
-   * The same broker without the directories that have failed, which may come back. One without any
-   * keeps the list: none at all would mean that they are not known.
+   * The same broker without its failed directories, which may come back. If all have failed, the
+   * broker keeps its list: an empty list would mean that its directories are unknown.
    */
   private BrokerImage withoutOffline(BrokerImage broker) {
     if (hasNoDirectoryLeft(broker)

@@ -9,13 +9,13 @@ import org.apache.kafka.common.config.ConfigDef;
 /**
  * The settings of brokers, as far as the cluster has a say in them.
  *
- * @param changeable what can be changed while brokers run
- * @param atStart the names of the others
+ * @param changeable the settings that can be changed while brokers run
+ * @param atStart the names of all other settings
  */
 public record BrokerSettings(ConfigDef changeable, Set<String> atStart) {
   private static final String LISTENER = "listener.name.";
 
-  /** Of more settings than that, an answer says only how many there are. */
+  /** An answer names at most so many settings, and only counts the rest. */
   private static final int MAX_NAMED = 5;
 
   /** Copies the names. */
@@ -30,8 +30,8 @@ public record BrokerSettings(ConfigDef changeable, Set<String> atStart) {
   }
 
   /**
-   * Why these cannot be changed, none of which is among the changeable. Names a few of them: a
-   * request can have any number, and the controller's other work waits meanwhile.
+   * The reason why these settings cannot be changed. Names only a few of them: a request can have
+   * any number, and the controller's other work waits meanwhile.
    */
   String refusal(Set<String> names) {
     Set<String> all = new TreeSet<>(atStart);

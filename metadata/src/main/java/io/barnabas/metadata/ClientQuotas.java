@@ -36,7 +36,7 @@ public final class ClientQuotas {
 
   private ClientQuotas() {}
 
-  /** What kind of number a quota is. */
+  /** The number type of a quota. */
   enum Type {
     INT,
     LONG,

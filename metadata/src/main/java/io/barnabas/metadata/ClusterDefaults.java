@@ -6,12 +6,12 @@ import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What holds for all nodes of a cluster alike where nobody said otherwise: once it has three
- * brokers, a record is on two of three before it is acknowledged.
+ * The defaults for all nodes of a cluster. Once it has three brokers, a record is on two of three
+ * before it is acknowledged.
  *
- * <p>How many replicas must be in sync is a setting of the cluster rather than of a node's file, as
- * the controller must know what leaders go by: while fewer are in sync, those that left stay
- * eligible to lead.
+ * <p>The minimum of replicas in sync is a setting of the cluster, not of a node's file, because the
+ * controller must use the same number as the leaders. While fewer are in sync, the replicas that
+ * left stay eligible to lead.
  */
 public final class ClusterDefaults {
   private static final int ENOUGH_BROKERS = 3;
@@ -23,10 +23,10 @@ public final class ClusterDefaults {
   private ClusterDefaults() {}
 
   /**
-   * What an active controller decides first.
+   * The first facts of a new active controller.
    *
-   * @param minInsyncReplicas what the controller's own file says, if it does; it counts only as
-   *     long as the cluster has no such setting
+   * @param minInsyncReplicas the value in the controller's own file, if it has one. It counts only
+   *     as long as the cluster has no such setting
    * @param unclean whether elections may be unclean, in the same way
    */
   public static List<Fact> atActivation(
@@ -43,7 +43,7 @@ public final class ClusterDefaults {
     return facts;
   }
 
-  /** What changes because there are these brokers. */
+  /** The defaults that change because the cluster has enough brokers now. */
   static List<Fact> ofBrokers(ClusterImage image) {
     return hasEnoughBrokers(image) && !isSet(image)
         ? List.of(changed(Elections.MIN_INSYNC_REPLICAS, MIN_INSYNC_REPLICAS))
@@ -67,7 +67,7 @@ public final class ClusterDefaults {
     return image.brokers().size() >= ENOUGH_BROKERS;
   }
 
-  /** How many replicas a new topic gets, whatever its brokers do at the moment. */
+  /** How many replicas a new topic gets. Fenced brokers count, too. */
   public static int replicationFactor(ClusterImage image) {
     return hasEnoughBrokers(image) ? REPLICATION_FACTOR : 1;
   }

@@ -10,10 +10,10 @@ import org.pcollections.PMap;
 
 /**
  * All that the cluster has agreed on, at one version. Immutable, and cheap to change: a new image
- * shares what did not change with the old one.
+ * shares its unchanged parts with the old one.
  *
  * @param version how many batches of facts were applied
- * @param lastBrokerEpoch the highest that any broker had, so that none has it again
+ * @param lastBrokerEpoch the highest that any broker had, so that no epoch is given out twice
  * @param controllers the nodes that may decide
  * @param activeController which of them decided last
  * @param nextProducerId the first producer id not given out yet
@@ -36,13 +36,13 @@ public record ClusterImage(
     long digest) {
 
   /**
-   * Who decides.
+   * The controller that decides.
    *
    * @param id the node, -1 before the first
    * @param epoch the quorum's; only grows
    */
   public record ActiveController(int id, int epoch) {
-    /** Nobody has decided anything yet. */
+    /** Before the first controller has decided anything. */
     public static final ActiveController NONE = new ActiveController(-1, 0);
   }
 
@@ -104,7 +104,7 @@ public record ClusterImage(
    * This image after a batch of facts, one version on.
    *
    * @throws IllegalStateException if a fact speaks of a topic, partition or broker that is not
-   *     there, or creates one that is
+   *     there, or creates one that exists
    */
   public ClusterImage apply(List<Fact> facts) {
     ImageChange change = new ImageChange(this, digest);

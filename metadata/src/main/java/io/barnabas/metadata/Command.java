@@ -1,6 +1,6 @@
 package io.barnabas.metadata;
 
-/** Something that the controller is asked to change, and how it answers. */
+/** A request to the controller, and its decision. */
 @FunctionalInterface
 public interface Command<A> {
   /**

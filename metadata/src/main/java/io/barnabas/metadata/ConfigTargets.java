@@ -15,10 +15,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Finds out what settings a resource can have, in one image.
+ * Finds the settings that a resource can have, in one image.
  *
  * @param topicDefaults values of topics' settings where a topic has none
- * @param brokerSettings what can be changed of brokers while they run
+ * @param brokerSettings the settings that can be changed while brokers run
  * @param groupBounds of the settings of groups
  */
 record ConfigTargets(
@@ -29,7 +29,10 @@ record ConfigTargets(
 
   private static final String MIN_INSYNC_REPLICAS = Elections.MIN_INSYNC_REPLICAS;
 
-  /** Who decides by them changes: any controller, and any broker that coordinates a group. */
+  /**
+   * These settings must be alike on all brokers: any controller, or any broker that coordinates a
+   * group, may have to apply them.
+   */
   private static final List<String> ALIKE =
       List.of(Elections.UNCLEAN, "group.consumer.assignment.interval.ms");
 
@@ -75,7 +78,7 @@ record ConfigTargets(
     if (!name.isEmpty()) {
       try {
         int id = Integer.parseInt(name);
-        // What is set for broker 01 would never be found for broker 1.
+        // A setting for broker 01 would never be found for broker 1.
         if (!image.brokers().containsKey(id) || !Integer.toString(id).equals(name)) {
           throw new InvalidRequestException("No broker with id %s is registered.".formatted(name));
         }
@@ -134,7 +137,7 @@ record ConfigTargets(
       return own.getOrDefault(name, "");
     }
 
-    /** What an older release allowed to be set can stay, and be deleted. */
+    /** A setting that an older release allowed can stay, and can be deleted. */
     @Override
     public void validate(Map<String, String> own, Set<String> changed) {
       Set<String> others = new TreeSet<>(changed);
@@ -168,7 +171,7 @@ record ConfigTargets(
       }
     }
 
-    /** As in Kafka, nothing is twice in a broker's list, where a topic's may repeat itself. */
+    /** As in Kafka, a broker's list must not repeat an element. A topic's list may. */
     private void checkElements(String name, String list) {
       List<String> elements = Arrays.stream(list.split(",", -1)).map(String::trim).toList();
       if (isList(name) && elements.stream().distinct().count() < elements.size()) {
@@ -178,7 +181,7 @@ record ConfigTargets(
     }
   }
 
-  /** As in Kafka, there is no adding to lists of groups and of clients' metrics. */
+  /** As in Kafka, the lists of groups and of clients' metrics take no added elements. */
   private record OfGroup(GroupBounds bounds) implements ConfigTarget {
     @Override
     public boolean isList(String name) {

@@ -16,7 +16,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Adds access rules, each for itself. One that is there already is there once.
+ * Adds access rules, each separately. A rule that exists already is not added again.
  *
  * @param newIds an id for each new rule
  */
@@ -71,7 +71,7 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
   }
 
   /**
-   * What became of one rule.
+   * The result for one rule.
    *
    * @param message why it was refused
    */

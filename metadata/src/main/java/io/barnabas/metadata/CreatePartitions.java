@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Gives topics more partitions, each for itself: one that cannot be does not stop the others.
+ * Gives topics more partitions. A refused topic does not stop the others.
  *
  * @param validateOnly whether to answer only, and change nothing
  * @param quota of the client
@@ -38,7 +38,7 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly, Partit
   public record Growth(String topic, int partitions, Optional<List<List<Integer>>> assignments) {}
 
   /**
-   * What became of one topic.
+   * The result for one topic.
    *
    * @param message why it was refused
    */

@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Creates topics, each for itself: one that cannot be does not stop the others.
+ * Creates topics. A refused topic does not stop the others.
  *
  * @param validateOnly whether to answer only, and change nothing
  * @param ids where ids of new topics come from; ids that mean something in the protocol are skipped
@@ -68,7 +68,7 @@ public record CreateTopics(
   }
 
   /**
-   * What became of one topic.
+   * The result for one topic.
    *
    * @param id empty if refused, or only validated
    * @param message why it was refused

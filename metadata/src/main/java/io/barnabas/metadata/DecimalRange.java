@@ -5,7 +5,7 @@ import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * What a setting of the type DOUBLE may be. The library's ranges let NaN through, which is neither
+ * The range of a setting of the type DOUBLE. The library's ranges let NaN through, which is neither
  * below nor above their ends.
  */
 public final class DecimalRange implements Validator {

@@ -53,7 +53,7 @@ public record DeleteAcls(List<AclBindingFilter> filters)
   }
 
   /**
-   * What one filter has removed.
+   * The result for one filter, with the rules that it removed.
    *
    * @param message why it was refused
    */

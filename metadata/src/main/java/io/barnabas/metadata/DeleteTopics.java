@@ -6,7 +6,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Deletes topics, each for itself: one that cannot be does not stop the others.
+ * Deletes topics. A refused topic does not stop the others.
  *
  * @param quota of the client
  */
@@ -46,7 +46,7 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
   }
 
   /**
-   * What became of one topic.
+   * The result for one topic.
    *
    * @param name empty if asked by an id that is unknown
    * @param id {@link Uuid#ZERO_UUID} if asked by a name that is unknown

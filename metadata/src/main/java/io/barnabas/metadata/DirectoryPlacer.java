@@ -10,15 +10,15 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in which of its log directories a broker has a new replica: the one with the fewest, of
- * those that take any and, if possible, have room. The controller says so and not the broker, so
- * that it is known from the first record on what is lost with a directory. For one use by one
- * thread.
+ * Chooses the log directory for a broker's new replica. Of the directories that take replicas and,
+ * if possible, have room, it takes the one with the fewest. The controller chooses and not the
+ * broker, so that the cluster knows from the first record on which replicas are lost with a
+ * directory. For one use by one thread.
  */
 final class DirectoryPlacer {
   private final ClusterImage image;
 
-  /** Replicas of each directory, counted when it matters first. */
+  /** The number of replicas in each directory, counted at the first use. */
   private @Nullable Map<Uuid, Integer> counts;
 
   DirectoryPlacer(ClusterImage image) {

@@ -16,8 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
  * partitions without a leader, which may lose acknowledged records.
  *
  * @param partitions empty for all partitions
- * @param newest of partitions without a leader the replicas that lose the least, as far as that is
- *     known
+ * @param newest for partitions without a leader, the replicas that lose the fewest records, as far
+ *     as these are known
  */
 public record ElectLeaders(
     ElectionType type,
@@ -30,12 +30,15 @@ public record ElectLeaders(
     newest = Map.copyOf(newest);
   }
 
-  /** Of replicas of which nothing is known. */
+  /** An election without any knowledge of the replicas' logs. */
   public ElectLeaders(ElectionType type, Optional<List<TopicPartition>> partitions) {
     this(type, partitions, Map.of());
   }
 
-  /** One result for each partition; of all partitions, only for those that need an election. */
+  /**
+   * One result for each partition. A request for all partitions gets results only for partitions
+   * that need an election.
+   */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
     Elections elections = new Elections(image);
@@ -115,7 +118,7 @@ public record ElectLeaders(
   }
 
   /**
-   * What became of one partition.
+   * The result for one partition.
    *
    * @param message why there was no election
    */

@@ -63,9 +63,9 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   }
 
   /**
-   * The brokers whose newest files of a partition have all acknowledged records. Only people give
-   * them up: they unregister the broker, or mark its older files as restored. A disk that failed,
-   * or was not mounted, or is the wrong one, is awaited.
+   * The brokers whose newest files of a partition have all acknowledged records. Only an operator
+   * gives them up: by unregistering the broker, or by marking its older files as restored. A disk
+   * that failed, or was not mounted, or is the wrong one, is awaited.
    */
   public static List<Integer> awaited(
       ClusterImage image, PartitionImage partition, Set<Integer> restored) {
@@ -83,8 +83,8 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   }
 
   /**
-   * Whether a broker had a directory that it has no longer, or may have good files again in place
-   * of damaged ones. What it had before it was unregistered does not count.
+   * Whether a broker's lost directory may come back, or good files may replace its damaged ones.
+   * Directories from before the broker was unregistered do not count.
    */
   private static boolean mayComeBack(ClusterImage image, PartitionImage partition, int broker) {
     BrokerImage found = image.brokers().get(broker);

@@ -15,8 +15,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Who may lead, and what becomes of partitions when brokers come and go. Made of the image in which
- * the brokers are already as they will be. For one use by one thread.
+ * Says which replicas may lead, and changes partitions when brokers come and go. Its image must
+ * have the brokers in their new states already. For one use by one thread.
  */
 final class Elections {
   static final String UNCLEAN = "unclean.leader.election.enable";
@@ -33,7 +33,7 @@ final class Elections {
     placer = new DirectoryPlacer(image);
   }
 
-  /** What a topic's settings say about elections. */
+  /** A topic's settings for elections. */
   record Rules(int minInsyncReplicas, boolean unclean) {}
 
   /** The topic's own setting, or the cluster's, or the default. */
@@ -69,15 +69,15 @@ final class Elections {
     return found != null && !found.fenced() && !isGone(directory, found.directories());
   }
 
-  /** Whether a replica can take records, as far as it is known whether its directory has room. */
+  /** Whether a replica can take records: its directory is not known to be full. */
   boolean hasRoom(int broker, Uuid directory) {
     BrokerImage found = image.brokers().get(broker);
     return found != null && found.hasRoomIn(directory);
   }
 
   /**
-   * Those of the replicas that can lead which can take records, too; all of them if none can. So
-   * leadership never goes from one without room to another, nor round and round.
+   * The online replicas that have room for records; all online replicas if none has room. So
+   * leadership never goes from one full directory to another, and never in circles.
    */
   List<Integer> withRoomIfAny(List<Integer> online, IntFunction<Uuid> directoryOf) {
     List<Integer> roomy =
@@ -102,8 +102,8 @@ final class Elections {
   }
 
   /**
-   * What changes because these brokers are active no longer: they leave the in-sync replicas, and
-   * others lead.
+   * The changes when these brokers are no longer active: they leave the in-sync replicas, and other
+   * brokers lead.
    */
   List<Fact> without(Set<Integer> brokers) {
     List<Fact> facts = new ArrayList<>();
@@ -117,17 +117,17 @@ final class Elections {
   }
 
   /**
-   * As {@link #without}, for a broker that lost what was not yet forced to its disk, or its
-   * directories: it is no eligible leader of what may have suffered. What was in a directory that
-   * it has no longer it leads again only when that is back; in which one its replicas are from now
-   * on it tells bit by bit, as there may be a hundred thousand of them. Nor does an old one lead
-   * what is in no other, unless by an unclean election; after a crash one does: it may lack only
-   * what its topic does not have forced before it is acknowledged.
+   * Like {@link #without}, for a broker that lost unforced data or directories. It is no eligible
+   * leader of partitions that may have lost records. It leads the replicas of a lost directory
+   * again only when that directory is back. It reports the new places of its replicas bit by bit,
+   * as there may be a hundred thousand. A replica with old files leads only by an unclean election,
+   * even if no other replica is in sync. After a crash such a last replica does lead: it can lack
+   * only records that its topic acknowledges before they are forced.
    *
-   * @param directories those that it still has; empty if that is not known
-   * @param isOld whether the files in a directory are older than what the broker has done since
-   * @param crashed whether they may lack what was only in its memory
-   * @param unforced the topics of which that may have been acknowledged; empty if it can be any
+   * @param directories the directories that it still has; empty if that is not known
+   * @param isOld whether the files in a directory are older than the broker's last run
+   * @param crashed whether the files may lack data that was only in memory
+   * @param unforced the topics that may have acknowledged such data; empty if any topic may have
    */
   List<Fact> withDoubtsAbout(
       int broker,
@@ -150,8 +150,8 @@ final class Elections {
           if (torn || gone) {
             change.doubting(broker);
           }
-          // What is gone leads nothing as it is; what comes back for it is looked at then. What was
-          // damaged may come back in the same place.
+          // A replica that is gone cannot lead anyway, and its files are judged when they come
+          // back. A damaged replica may come back in the same directory.
           boolean here = !gone || partition.isLost(broker);
           if (here && isOld.test(partition.directoryOf(broker))) {
             change.distrusting(broker);
@@ -170,8 +170,8 @@ final class Elections {
   }
 
   /**
-   * What changes because a broker, or some of its directories, came or went: leaders for partitions
-   * that had none, and others for what it can lead no longer.
+   * The changes when a broker, or some of its directories, came or went. Partitions without a
+   * leader get one. Partitions that the broker can no longer lead get another leader.
    */
   List<Fact> after(int broker) {
     List<Fact> facts = new ArrayList<>();
@@ -201,9 +201,9 @@ final class Elections {
   }
 
   /**
-   * What changes because of new settings: replicas are eligible no longer where records can be
-   * acknowledged without them from now on, partitions without a leader get one where that may be
-   * unclean now, and reassignments are complete where enough replicas are in sync now.
+   * The changes that follow from new settings. Replicas are no longer eligible where records can
+   * now be acknowledged without them. Partitions without a leader get one where unclean elections
+   * are now allowed. Reassignments are complete where enough replicas are in sync now.
    */
   static List<Fact> afterSettings(ClusterImage before, List<Fact> settings) {
     if (settings.stream().noneMatch(Elections::isAboutElections)) {
@@ -227,7 +227,10 @@ final class Elections {
         && (changed.name().equals(MIN_INSYNC_REPLICAS) || changed.name().equals(UNCLEAN));
   }
 
-  /** The same in fewer bytes: one fact for all partitions of a topic of which only that changes. */
+  /**
+   * The same changes in fewer bytes: one fact for all partitions of a topic in which only the
+   * leadership changes.
+   */
   List<Fact> inShort(List<Fact> facts) {
     List<Fact> all = new ArrayList<>();
     Map<Uuid, List<Fact.LeaderAndIsr>> led = new LinkedHashMap<>();
@@ -262,7 +265,7 @@ final class Elections {
         && after.removingReplicas().equals(before.removingReplicas());
   }
 
-  /** Whether a broker leads anything. */
+  /** Whether a broker leads any partition. */
   static boolean leadsAny(ClusterImage image, int broker) {
     return image.topics().values().stream()
         .anyMatch(
@@ -296,14 +299,14 @@ final class Elections {
             false));
   }
 
-  /** One of each broker; no list at all if none is known. */
+  /** One directory for each broker; an empty list if no directory is known. */
   private static List<Uuid> known(Collection<Uuid> directories) {
     return directories.stream().allMatch(PartitionImage.UNASSIGNED::equals)
         ? List.of()
         : List.copyOf(directories);
   }
 
-  /** Where a new replica on this broker is to be. */
+  /** The directory for a new replica on this broker. */
   Uuid newDirectory(int broker) {
     return placer.place(broker);
   }
@@ -312,7 +315,7 @@ final class Elections {
     void visit(TopicImage topic, int number, PartitionImage partition);
   }
 
-  /** In an order that depends on the image alone. */
+  /** Visits all partitions, in an order that depends on the image alone. */
   private void forEach(PartitionVisitor visitor) {
     for (TopicImage topic : image.topics().values()) {
       topic.partitions().forEach((number, partition) -> visitor.visit(topic, number, partition));

@@ -20,8 +20,9 @@ public sealed interface Fact {
   record PartitionChanged(Uuid topicId, int partition, PartitionImage state) implements Fact {}
 
   /**
-   * Existing partitions of a topic are led like this from now on, all else staying as it is: in
-   * short, as a broker that comes or goes may change a hundred thousand of them at once.
+   * Existing partitions of a topic are led like this from now on, and nothing else changes. This
+   * form is short, because a broker that comes or goes may change a hundred thousand partitions at
+   * once.
    */
   record LeadersChanged(Uuid topicId, List<LeaderAndIsr> partitions) implements Fact {
     /** Copies the list. */
@@ -53,7 +54,8 @@ public sealed interface Fact {
   record BrokerUnregistered(int id, long epoch) implements Fact {}
 
   /**
-   * Epochs up to this one have been given to brokers, some of which may be no members any longer.
+   * Epochs up to this one have been given to brokers. Some of these brokers may have left the
+   * cluster.
    */
   record BrokerEpochsUsed(long last) implements Fact {}
 
@@ -93,18 +95,18 @@ public sealed interface Fact {
   /**
    * A broker as the cluster knows it.
    *
-   * @param epoch what it proves itself with; grows with each registration
+   * @param epoch identifies its registration in requests; grows with each registration
    * @param incarnation drawn anew at each start
    * @param directories the ids of its log directories
-   * @param former those that it had before and has no longer; and as long as a replica's newest
-   *     files are missing, those of the directories that may have older ones
+   * @param former the directories that it no longer has. While a replica's newest files are
+   *     missing, also the directories that may have older files
    * @param features the levels of features that it supports
    * @param fenced whether clients are not told of it and it leads nothing
    * @param inControlledShutdown whether it is handing over its leaderships to stop, or has done so
-   * @param hangs whether its disk does not answer, so that it leads only what no other can; never
-   *     while it is fenced
-   * @param cordoned those of its log directories that take no new replicas
-   * @param full those that have no room for more records, so that what is there leads only what no
+   * @param hangs whether its disk does not answer, so that it leads only partitions that no other
+   *     broker can lead; never while it is fenced
+   * @param cordoned its log directories that take no new replicas
+   * @param full its directories without room for more records. A replica there leads only if no
    *     other replica can
    */
   record BrokerImage(
@@ -182,7 +184,7 @@ public sealed interface Fact {
           full);
     }
 
-    /** The same, with these log directories left, and those that it had. */
+    /** The same broker, with these remaining and these former log directories. */
     BrokerImage in(List<Uuid> remaining, List<FormerDirectory> gone) {
       return new BrokerImage(
           id,

@@ -10,9 +10,9 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
  * Facts as bytes, for the quorum. Each fact carries its kind, the version of that kind's layout,
- * and its length. Kinds and layouts are never reused, so that what any release wrote stays
- * readable; one that this release does not know is refused, never skipped. {@link FactLayouts} says
- * from when on each is written.
+ * and its length. Kinds and layouts are never reused, so that the facts of every release stay
+ * readable. A kind or layout that this release does not know is refused, never skipped. {@link
+ * FactLayouts} says from when on each is written.
  */
 public final class FactCodec {
   private static final int FORMAT = 2;
@@ -86,8 +86,8 @@ public final class FactCodec {
   }
 
   /**
-   * What tells a fact from every other, and no more. Nodes of all releases compare digests of these
-   * bytes, so later layouts do not change them.
+   * Writes only the fields that tell a fact from every other. Nodes of all releases compare digests
+   * of these bytes, so later layouts do not change them.
    */
   static void writeContent(FactOutput out, Fact fact) {
     out.count(writeBody(out, fact, FactLayouts::first));

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
-/** Reads what {@link FactOutput} wrote. Nothing is allocated beyond the bytes that are there. */
+/** Reads the format of {@link FactOutput}. Allocates no more than the input's bytes can fill. */
 final class FactInput {
   private final ByteBuffer bytes;
 
@@ -18,7 +18,7 @@ final class FactInput {
   }
 
   /**
-   * What {@code body} reads from the bytes, all of which it must use.
+   * Reads a value with {@code body}, which must use all bytes.
    *
    * @throws UnreadableFactException if they end too early or too late
    */

@@ -7,15 +7,16 @@ import java.util.List;
  * release must read all that is written until the cluster has left its level. All layouts up to the
  * newest one are read at any level.
  *
- * @param newer what came after the first release; a new kind of facts has layout 0 here
+ * @param newer the layouts that came after the first release; a new kind of facts has layout 0 here
  */
 record FactLayouts(List<Since> newer) {
   /** Kinds from 1 to this one are of the first release. */
   private static final int LAST_FIRST_KIND = 19;
 
   /**
-   * What this release writes. Add a row for each new kind and each new layout, with the level from
-   * which on it is written. {@link FactCodec} must leave the new fields out of older layouts.
+   * The layouts that this release writes. Add a row for each new kind and each new layout, with the
+   * level from which on it is written. {@link FactCodec} must leave the new fields out of older
+   * layouts.
    */
   static final FactLayouts ALL = new FactLayouts(List.of());
 
@@ -68,8 +69,8 @@ record FactLayouts(List<Since> newer) {
 
   private static int ofFirstRelease(int kind) {
     return switch (kind) {
-      // Since layout 1 they tell of disks: whether one hangs, and which there were; since layout 2
-      // which take no new replicas; since layout 3 which have no room.
+      // Since layout 1 these facts say whether a disk hangs, and name former directories. Since
+      // layout 2 they name cordoned directories, and since layout 3 full directories.
       case FactCodec.BROKER_REGISTERED -> 3;
       case FactCodec.BROKER_CHANGED -> 1;
       default -> kind >= 1 && kind <= LAST_FIRST_KIND ? 0 : -1;

@@ -18,12 +18,12 @@ final class FactOutput {
     return Arrays.copyOf(bytes, length);
   }
 
-  /** Forgets what was written. */
+  /** Forgets the written bytes. */
   void clear() {
     length = 0;
   }
 
-  /** Of all that was written; see {@link Hash64}. */
+  /** The hash of all written bytes; see {@link Hash64}. */
   long hash() {
     return Hash64.of(bytes, length);
   }
@@ -73,7 +73,7 @@ final class FactOutput {
     writeAll(value, value.length);
   }
 
-  /** All that another one has, as {@link #blob(byte[])} writes it. */
+  /** Writes the bytes of another output, as {@link #blob(byte[])} does. */
   void blob(FactOutput value) {
     count(value.length);
     writeAll(value.bytes, value.length);

@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Whether nodes can take part in what the cluster uses. */
+/** Checks whether nodes support the features that the cluster uses. */
 final class FeatureLevels {
   private FeatureLevels() {}
 
   /**
-   * Checks that a node supports all features that the cluster uses, of those that it names; one
-   * that says nothing about a feature does not know it.
+   * Checks that a node supports all features that the cluster uses, if it names its features. A
+   * feature that it leaves out is unknown to it.
    *
    * @param kind of node, for the sentence
-   * @param ranges what it supports; empty if it did not say
+   * @param ranges the levels that it supports; empty if it did not say
    * @throws UnsupportedVersionException with a sentence for its operator
    */
   static void checkSupport(String kind, Map<String, Short> used, List<FeatureRange> ranges) {

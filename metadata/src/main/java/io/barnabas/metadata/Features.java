@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * The features that this release knows, by Kafka's names, and at which levels.
  *
- * <p>A level is a promise: clients, tools and frameworks change what they do with what the cluster
- * says. So {@code share.version} and {@code streams.version} are not known here as long as these
+ * <p>A level is a promise: clients, tools and frameworks behave by the levels that the cluster
+ * names. So {@code share.version} and {@code streams.version} are not known here as long as these
  * groups are not served. A release that serves them names them here. New clusters begin with them,
  * and others raise them by UpdateFeatures once all their nodes run it.
  *
@@ -23,22 +23,22 @@ import java.util.Optional;
  * with the level of {@code barnabas.version} that allows transactions.
  *
  * <p>{@code group.version} 1 is that of groups of the consumer protocol (KIP-848), which are
- * refused where it is 0. What else is known has one level, which cannot be lowered: nodes have no
- * other way to work. {@code metadata.version} 33 is that of Kafka 4.4, {@code
+ * refused where it is 0. Each other known feature has one level, which cannot be lowered: nodes
+ * have no other way to work. {@code metadata.version} 33 is that of Kafka 4.4, {@code
  * eligible.leader.replicas.version} 1 that replicas may lead which were in sync last (KIP-966),
  * {@code kraft.version} 1 that voters can be added and removed.
  */
 public final class Features {
-  /** The one that every cluster has, as Kafka names it. */
+  /** The feature that every cluster has, as Kafka names it. */
   public static final String METADATA_VERSION = "metadata.version";
 
-  /** The one that says whether there are groups of the consumer protocol. */
+  /** The feature that says whether there are groups of the consumer protocol. */
   public static final String GROUP_VERSION = "group.version";
 
-  /** The one that says how clients end transactions. */
+  /** The feature that says how clients end transactions. */
   public static final String TRANSACTION_VERSION = "transaction.version";
 
-  /** The one that says which releases' nodes may be in the cluster. */
+  /** The feature that says which releases' nodes may be in the cluster. */
   public static final String RELEASE = "barnabas.version";
 
   private static final List<FeatureRange> SUPPORTED =
@@ -52,12 +52,12 @@ public final class Features {
 
   private Features() {}
 
-  /** What this release supports; what a node says of itself when it joins. */
+  /** The levels that this release supports. A node reports them when it joins. */
   public static List<FeatureRange> supported() {
     return SUPPORTED;
   }
 
-  /** The level of {@code barnabas.version} that a cluster has: what its nodes write goes by it. */
+  /** The cluster's level of {@code barnabas.version}. It decides which formats the nodes write. */
   public static short release(ClusterImage image) {
     return image.features().getOrDefault(RELEASE, (short) 0);
   }
@@ -103,8 +103,8 @@ public final class Features {
   }
 
   /**
-   * The newest level of each feature, for a cluster that has none yet: what its first controller
-   * decides before anything else. Nothing for any other cluster.
+   * The newest level of each feature, for a cluster that has no levels yet. Its first controller
+   * decides these facts before all others. Empty for any other cluster.
    */
   public static List<Fact> founding(ClusterImage image) {
     List<Fact> facts = new ArrayList<>();

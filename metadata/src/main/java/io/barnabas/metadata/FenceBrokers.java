@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Takes brokers that are gone out of the cluster's work: they lead nothing, and others lead what
- * they led. Incarnations that are not the newest, or fenced already, are passed over.
+ * Fences brokers that are gone: other brokers lead their partitions. Skips incarnations that are
+ * not the newest, or are fenced already.
  */
 public record FenceBrokers(List<Incarnation> brokers) implements Command<List<Integer>> {
   /** Copies the list. */
@@ -20,7 +20,7 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
     return true;
   }
 
-  /** Answers with those that were fenced. */
+  /** Answers with the brokers that were fenced. */
   @Override
   public Decision<List<Integer>> decide(ClusterImage image, long nowMs) {
     List<Fact> facts = new ArrayList<>();

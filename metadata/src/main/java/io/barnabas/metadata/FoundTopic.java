@@ -12,18 +12,17 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * A topic of which only the partitions' files are left, on a node that is alone. Its settings are
- * gone.
+ * A topic on a node that is alone, with only its partitions' files left. Its settings are gone.
  *
  * @param lastLeaderEpochs by partition; -1 where none is known
  */
 public record FoundTopic(String name, Uuid id, Map<Integer, Integer> lastLeaderEpochs) {
-  /** Whatever the cluster's defaults are, no record is deleted until the retention is set. */
+  /** No record is deleted until the retention is set, regardless of the cluster's defaults. */
   private static final Map<String, String> KEEPS_ALL =
       new TreeMap<>(
           Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
 
-  /** Their coordinators read the last record of each key. */
+  /** The coordinators of these topics read the last record of each key. */
   private static final Set<String> COMPACTED =
       Set.of(Topic.GROUP_METADATA_TOPIC_NAME, TransactionTopic.NAME);
 
@@ -43,8 +42,8 @@ public record FoundTopic(String name, Uuid id, Map<Integer, Integer> lastLeaderE
   }
 
   /**
-   * What has to be decided so that the node serves it again. Numbers that may have been given out
-   * are skipped, as in {@link SkippedNumbers}.
+   * The facts that let the node serve the topic again. Numbers that may have been given out are
+   * skipped, as in {@link SkippedNumbers}.
    */
   public List<Fact> facts(ClusterImage image, int broker) {
     List<Fact> facts = new ArrayList<>();

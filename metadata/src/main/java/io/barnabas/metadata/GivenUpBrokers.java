@@ -9,28 +9,28 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The brokers of a cluster that is founded anew. None takes part before it says so itself: else
- * those whose disks are lost would pass for alive, and take the place of the one that is left.
+ * The brokers of a cluster that is founded anew. No broker takes part before it reports itself.
+ * Otherwise brokers with lost disks would pass for alive, and take the place of the surviving
+ * broker.
  *
- * <p>Those on the nodes that were given up are awaited only for what was in sync with them alone.
- * They may come back with records that no other replica has. Once each of them has come back
- * without its disk, or was unregistered, the newest records that are left go on, by {@link
- * ElectNewest}.
+ * <p>A partition waits for brokers that were given up only if no other replica was in sync. They
+ * may come back with records that no other replica has. Once each of them has come back without its
+ * disk, or was unregistered, the newest records that are left go on, by {@link ElectNewest}.
  */
 public final class GivenUpBrokers {
   private GivenUpBrokers() {}
 
   /**
-   * What is decided first in such a cluster.
+   * The first facts of such a cluster.
    *
-   * @param givenUp brokers, and perhaps nodes that are none
+   * @param givenUp brokers, and perhaps nodes that are no brokers
    */
   public static List<Fact> facts(ClusterImage image, Set<Integer> givenUp) {
     List<Fact> facts = new ArrayList<>();
     for (BrokerImage broker : new TreeMap<>(image.brokers()).values()) {
       BrokerImage away =
           broker.as(new Fact.BrokerChanged(broker.id(), broker.epoch(), true, false, false));
-      // Of a directory that is not known here nobody expects that it comes back.
+      // The cluster does not wait for a directory that the image does not name.
       facts.add(
           new Fact.BrokerRegistered(
               givenUp.contains(broker.id()) ? away.in(List.of(), List.of()) : away));
@@ -69,8 +69,8 @@ public final class GivenUpBrokers {
   }
 
   /**
-   * What follows for partitions that waited for a broker, now that it is back or unregistered:
-   * where nobody is left to wait for, the other replicas are compared.
+   * The changes for partitions that waited for a broker, now that it is back or unregistered. If a
+   * partition has no broker left to wait for, its other replicas are compared.
    *
    * @param after with the broker as it is now
    */

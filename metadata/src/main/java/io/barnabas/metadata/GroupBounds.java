@@ -1,8 +1,8 @@
 package io.barnabas.metadata;
 
 /**
- * What the settings of groups of the consumer protocol may be, by the settings of the node that
- * decides, and what holds where a group has none of its own. All in milliseconds, all included.
+ * The bounds and defaults for the settings of groups of the consumer protocol, from the settings of
+ * the deciding node. All values are in milliseconds. The bounds are inclusive.
  *
  * @param minSessionTimeoutMs group.consumer.min.session.timeout.ms
  * @param maxSessionTimeoutMs group.consumer.max.session.timeout.ms
@@ -18,7 +18,7 @@ public record GroupBounds(
     int minHeartbeatIntervalMs,
     int maxHeartbeatIntervalMs,
     int heartbeatIntervalMs) {
-  /** Those of a node that is not told otherwise. */
+  /** The bounds of a node with default settings. */
   public static final GroupBounds DEFAULTS =
       new GroupBounds(45_000, 60_000, 45_000, 5_000, 15_000, 5_000);
 }

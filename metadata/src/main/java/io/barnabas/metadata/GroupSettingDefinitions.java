@@ -18,7 +18,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
 
-/** What each setting of a group means. */
+/** The definitions of the settings of a group. */
 final class GroupSettingDefinitions {
   private static final String NOT_YET = " Stored only: these groups are not served yet.";
   private static final String BY_DURATION = "by_duration:";
@@ -31,7 +31,9 @@ final class GroupSettingDefinitions {
   static final String SESSION = "consumer.session.timeout.ms";
   static final String HEARTBEAT = "consumer.heartbeat.interval.ms";
 
-  /** What Kafka's brokers allow unless they are set otherwise, but for what bounds say. */
+  /**
+   * The default ranges of Kafka's brokers, for settings that {@link GroupBounds} does not cover.
+   */
   private static final Map<String, Range> RANGES =
       Map.ofEntries(
           Map.entry("share.session.timeout.ms", SESSION_MS),
@@ -93,7 +95,7 @@ final class GroupSettingDefinitions {
 
   private static void timing(ConfigDef d, String kind) {
     String notYet = kind.equals("consumer") ? "" : NOT_YET;
-    // In the order in which Kafka finds something wrong with them.
+    // Defined in the order in which Kafka checks them.
     d.define(
         kind + ".heartbeat.interval.ms",
         INT,
@@ -261,6 +263,6 @@ final class GroupSettingDefinitions {
         false,
         null,
         MEDIUM,
-        "Whether the whole record goes there, or only what tells which it was." + NOT_YET);
+        "Whether the whole record goes there, or only a reference to it." + NOT_YET);
   }
 }

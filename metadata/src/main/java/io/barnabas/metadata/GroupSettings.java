@@ -11,7 +11,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /**
  * The settings that a group can have of its own, under Kafka's names, whether or not the group is
- * there yet. {@link GroupSettingDefinitions} says what each means.
+ * there yet. {@link GroupSettingDefinitions} defines them.
  */
 public final class GroupSettings {
   private static final String SESSION = GroupSettingDefinitions.SESSION;
@@ -26,8 +26,8 @@ public final class GroupSettings {
   private GroupSettings() {}
 
   /**
-   * Names, types, defaults, bounds and meanings. Those that Kafka keeps to itself unless they are
-   * set are marked as internal.
+   * Names, types, defaults, bounds and meanings. Settings that Kafka hides unless they are set are
+   * marked as internal.
    */
   public static ConfigDef definitions() {
     return new ConfigDef(DEFINITIONS);
@@ -46,13 +46,13 @@ public final class GroupSettings {
   }
 
   /**
-   * Checks the settings of a group, all of them: one that is stored and can no longer be, as the
-   * bounds were changed, has to be changed or taken away together with whatever else changes.
+   * Checks all settings of a group. If changed bounds exclude a stored setting, the next change of
+   * the group must correct or remove it.
    *
    * @param own the group's settings
-   * @param bounds of those that have bounds of the node's
-   * @throws InvalidConfigurationException if one is unknown or its value cannot be, with a sentence
-   *     for the client
+   * @param bounds the node's bounds
+   * @throws InvalidConfigurationException if a setting is unknown or its value is invalid, with a
+   *     sentence for the client
    */
   public static void validate(Map<String, String> own, GroupBounds bounds) {
     for (String name : new TreeMap<>(own).keySet()) {

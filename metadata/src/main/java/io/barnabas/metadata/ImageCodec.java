@@ -14,8 +14,8 @@ import org.pcollections.PMap;
 
 /**
  * A whole image as bytes, for snapshots: its version, the cluster's id, and the facts that lead to
- * it from an empty one, so that what makes facts readable for later releases holds for snapshots
- * too. The same image always gives the same bytes.
+ * it from an empty image. So later releases can read snapshots just as they read facts. The same
+ * image always gives the same bytes.
  */
 public final class ImageCodec {
   private static final int FORMAT = 1;
@@ -59,7 +59,7 @@ public final class ImageCodec {
     }
   }
 
-  /** What leads to an image from an empty one, one fact for each thing there is. */
+  /** The facts that lead from an empty image to this one, one for each of its objects. */
   static List<Fact> facts(ClusterImage image) {
     List<Fact> facts = new ArrayList<>();
     new TreeMap<>(image.features())
@@ -128,7 +128,7 @@ public final class ImageCodec {
                         entry.getKey(), Optional.of(entry.getValue()))));
   }
 
-  /** With a marker for the default entity, whose name is null, that no name begins with. */
+  /** The default entity's name is null. It gets a marker with which no real name begins. */
   private static Map<String, String> named(ClientQuotaEntity entity) {
     Map<String, String> named = new HashMap<>();
     entity.entries().forEach((type, name) -> named.put(type, name == null ? "\0" : "=" + name));

@@ -3,10 +3,9 @@ package io.barnabas.metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One number for all that an image holds, its version left out: the sum of the hashes of the facts
- * that lead to it from nothing, one for each thing there is, and of the cluster's id. So it does
- * not depend on how the image came about, and a change costs no more than what changed. For use by
- * one thread.
+ * One number for an image's content without its version. It is the sum of the hashes of the
+ * cluster's id and of the facts that lead to the image, one for each object. So it does not depend
+ * on the image's history, and an update costs only as much as has changed. For use by one thread.
  */
 final class ImageDigest {
   /**

@@ -9,11 +9,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Changes settings of topics, brokers, groups and subscriptions to clients' metrics. Each resource
- * is for itself, but the changes of one resource are made all or none.
+ * is decided separately. The changes of one resource are made all or none.
  *
  * @param validateOnly whether to answer only, and change nothing
  * @param topicDefaults values of topics' settings where a topic has none, for appending to them
- * @param brokerSettings what can be changed of brokers while they run
+ * @param brokerSettings the settings that can be changed while brokers run
  * @param groupBounds of the settings of groups
  */
 public record IncrementalAlterConfigs(
@@ -57,7 +57,7 @@ public record IncrementalAlterConfigs(
   }
 
   /**
-   * What became of one resource.
+   * The result for one resource.
    *
    * @param message why it was refused
    */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 
-/** Checks what a client says about where replicas go. */
+/** Checks the places of replicas that a client asks for. */
 final class ManualAssignment {
   private ManualAssignment() {}
 
@@ -51,8 +51,8 @@ final class ManualAssignment {
   }
 
   /**
-   * A new partition on these brokers, all that are active in sync since it is empty, the first of
-   * them leading.
+   * A new partition on these brokers. It is empty, so all active brokers are in sync. The first of
+   * these leads.
    *
    * @throws InvalidReplicaAssignmentException if none is active, with a sentence for the client
    */

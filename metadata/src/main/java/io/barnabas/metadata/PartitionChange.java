@@ -12,27 +12,28 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * A partition on its way to its next state: the one place where partitions change, so that these
- * rules hold whatever changes them.
+ * rules hold for every change.
  *
  * <ul>
- *   <li>The leader is in the in-sync replicas and online, or there is none. Who leads goes on
- *       leading while that is so; else the first assigned replica that is in sync and online; else
- *       one in sync that should lead nothing but still can, as its broker is about to stop or has a
- *       disk that hangs; else the first eligible one (KIP-966), which is then alone in sync; else,
- *       if the topic allows unclean elections, the first one that is online of those that were in
- *       sync last, or else of all, which may lack acknowledged records. Not so after a restore of
- *       the cluster metadata: then all replicas are compared first.
- *   <li>A replica whose directory is full leads nothing that one in sync with room can lead: not
- *       even what it leads already, or is preferred for.
- *   <li>Where one leads that is online, all in-sync replicas are. Where nobody can, they stay as
- *       they are: they are never empty. Only if all of them are in doubt, and others are eligible,
- *       those are in sync instead. If there are no others, the doubt stays as long as nobody leads.
+ *   <li>The leader is in the in-sync replicas and online, or there is none. A leader goes on
+ *       leading while that is so. Otherwise the first assigned replica leads that is in sync and
+ *       online. Next comes a replica in sync whose broker is about to stop or has a hung disk. Next
+ *       comes the first eligible replica (KIP-966), which is then alone in sync. Last, if the topic
+ *       allows unclean elections, comes the first online replica among those last in sync, or else
+ *       among all. That replica may lack acknowledged records. After a restore of the cluster
+ *       metadata, all replicas are compared first.
+ *   <li>A replica whose directory is full does not lead if a replica in sync has room. That holds
+ *       even if it leads already, or is preferred.
+ *   <li>If the leader is online, all in-sync replicas are online. If no replica can lead, the
+ *       in-sync replicas stay as they are: their list is never empty. If all of them are in doubt,
+ *       the eligible replicas are in sync instead. Without eligible replicas, the doubt stays as
+ *       long as there is no leader.
  *   <li>While fewer replicas are in sync than {@code min.insync.replicas} asks for, nothing is
- *       acknowledged, so those that were in sync before still hold all that was: they are the
- *       eligible ones.
+ *       acknowledged. So the replicas that were in sync before still have all acknowledged records:
+ *       they are the eligible replicas.
  *   <li>The partition epoch grows with each change, and with each proposal of a leader; the leader
- *       epoch with each change of the leader, when an assigned replica goes, and when one is
- *       damaged, so that no leader goes by how far it was.
+ *       epoch with each change of the leader, when an assigned replica goes, and when a replica is
+ *       damaged, so that no leader relies on that replica's earlier position.
  *   <li>A replica whose data was found damaged is neither in sync nor eligible if another one is,
  *       and leads nothing, not even uncleanly.
  *   <li>A reassignment is complete when all added replicas are in sync, and as many of those that
@@ -49,7 +50,10 @@ final class PartitionChange {
     ANY,
     /** The preferred leader leads if it can, else as {@link #ANY}. */
     PREFERRED,
-    /** As {@link #ANY}, and one that may lack acknowledged records if there is no other. */
+    /**
+     * Like {@link #ANY}. If no other replica can lead, takes one that may lack acknowledged
+     * records.
+     */
     UNCLEAN
   }
 
@@ -152,13 +156,17 @@ final class PartitionChange {
     return this;
   }
 
-  /** What this replica holds is not known, so it is not eligible, nor in sync if another one is. */
+  /**
+   * This replica's records are in doubt. It is not eligible, and not in sync if another replica is.
+   */
   PartitionChange doubting(int broker) {
     doubtful.add(broker);
     return this;
   }
 
-  /** As {@link #doubting}, and until an unclean election it leads nothing that is in no other. */
+  /**
+   * Like {@link #doubting}. Even as the last replica in sync, it leads only by an unclean election.
+   */
   PartitionChange distrusting(int broker) {
     distrusted.add(broker);
     return doubting(broker);
@@ -168,7 +176,7 @@ final class PartitionChange {
    * This replica has the newest records of all that are left: it leads if it can, and nothing is
    * known of the others.
    *
-   * @param epoch of its last record, which may be newer than what the cluster metadata knows
+   * @param epoch of its last record, which may be newer than the epoch in the cluster metadata
    */
   PartitionChange continuingFrom(int broker, int epoch) {
     before.isr().forEach(this::doubting);
@@ -189,7 +197,7 @@ final class PartitionChange {
         : Optional.of(new Fact.PartitionChanged(topic.id(), number, next));
   }
 
-  /** As {@link #fact}, but only if somebody leads afterwards who did not before. */
+  /** Like {@link #fact}, but only if the partition gets a new leader. */
   Optional<Fact> electedFact() {
     PartitionImage next = next();
     return next.leader() == before.leader() || next.leader() == PartitionImage.NO_LEADER
@@ -249,9 +257,9 @@ final class PartitionChange {
   }
 
   /**
-   * Where all in-sync replicas are in doubt, those that are eligible take their place: they hold
-   * all that was acknowledged, and are waited for. Else the doubt would be forgotten with this
-   * change, and the next one would elect who may lack records.
+   * If all in-sync replicas are in doubt, the eligible replicas take their place. These have all
+   * acknowledged records, and the partition waits for them. Otherwise this change would forget the
+   * doubt, and the next change would elect a replica that may lack records.
    */
   private Result withoutLeader(List<Integer> known, List<Integer> eligible) {
     return known.stream().allMatch(this::isDoubtful) && !eligible.isEmpty()
@@ -295,7 +303,7 @@ final class PartitionChange {
         || (elections.rules(topic).unclean() && !RestoredMetadata.isWaiting(before));
   }
 
-  /** Who holds all that was acknowledged without being in sync, if these are in sync. */
+  /** The replicas that have all acknowledged records, beside these replicas in sync. */
   private List<Integer> eligible(List<Integer> inSync) {
     int minimum = elections.rules(topic).minInsyncReplicas();
     if (inSync.size() >= PartitionImage.enoughInSync(minimum, replicas, adding)) {
@@ -315,7 +323,7 @@ final class PartitionChange {
     }
     List<Integer> target = those(replicas, broker -> !removing.contains(broker));
     List<Integer> inSync = those(isr, target::contains);
-    // With fewer replicas than before, one that is down would leave too few in sync.
+    // With fewer replicas than before, a replica that is down would leave too few in sync.
     boolean fewer = target.size() < replicas.size() - adding.size();
     List<Integer> awaited = fewer ? target : those(target, adding::contains);
     int enough =

@@ -14,14 +14,14 @@ import org.apache.kafka.common.Uuid;
  * @param elr the eligible leader replicas (KIP-966): out of the ISR, yet known to hold all that was
  *     acknowledged; none is in the ISR
  * @param lastKnownElr the last leader, kept while ISR and ELR are both gone
- * @param addingReplicas those that a reassignment adds
- * @param removingReplicas those that a reassignment removes when it is complete
+ * @param addingReplicas the replicas that a reassignment adds
+ * @param removingReplicas the replicas that a reassignment removes when it is complete
  * @param leader the leading broker, or {@link #NO_LEADER}
  * @param leaderEpoch grows with each change of the leader, and whenever the leader must begin anew
  * @param partitionEpoch grows with each change
- * @param doubted whether those that were in sync last came back with other files than they are
- *     known to have had, which may lack acknowledged records, so that they lead only by an unclean
- *     election; never while there is a leader
+ * @param doubted whether the replicas last in sync came back with other files, which may lack
+ *     acknowledged records. They lead only by an unclean election. Never true while there is a
+ *     leader
  */
 public record PartitionImage(
     List<Integer> replicas,
@@ -78,8 +78,8 @@ public record PartitionImage(
 
   /**
    * How many replicas must be in sync for records to be acknowledged with acks=all; leaders and the
-   * controller go by the same number. Those that a reassignment adds do not count until it is
-   * complete: a partition would take no records for as long as they copy what it has.
+   * controller go by the same number. Replicas that a reassignment adds do not count until it is
+   * complete. Otherwise a partition would take no records while they copy its log.
    */
   public static int enoughInSync(
       int minInsyncReplicas, List<Integer> replicas, List<Integer> adding) {

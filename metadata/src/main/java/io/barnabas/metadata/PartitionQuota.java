@@ -16,7 +16,7 @@ public interface PartitionQuota {
 
   /**
    * Begins a decision of the request. The controller may have to decide a request again: then this
-   * gives back what the earlier decision took.
+   * gives back the quota that the earlier decision took.
    */
   void begin();
 

@@ -6,13 +6,16 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one form of a setting's value among those that mean the same: {@code 7} for {@code 007}. What
- * programs read is then what they would write.
+ * The canonical form of a setting's value: {@code 7} for {@code 007}. So programs read a value in
+ * the form in which they would write it.
  */
 final class PlainValue {
   private PlainValue() {}
 
-  /** The same text if the setting is unknown or the value cannot be, which others refuse. */
+  /**
+   * Returns the same text if the setting is unknown or the value is invalid. The validation refuses
+   * these.
+   */
   static String of(ConfigDef definitions, String name, String value) {
     ConfigKey key = definitions.configKeys().get(name);
     if (key == null || key.type == ConfigDef.Type.PASSWORD) {

@@ -8,9 +8,10 @@ import java.util.Set;
 /**
  * A partition on its way from some brokers to others. While it is, all of them have replicas.
  *
- * @param replicas all, those that are wanted first and in the wanted order
- * @param adding those that were none before the first reassignment that is still under way
- * @param removing those that are none any longer when it is complete
+ * @param replicas all replicas; the wanted ones come first, in the wanted order
+ * @param adding the brokers that had no replica before the first reassignment that is still under
+ *     way
+ * @param removing the brokers that lose their replica when it is complete
  */
 record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
   /** Copies the lists. */

@@ -91,7 +91,7 @@ final class ReassignmentAlteration {
         .inSync(those(partition.isr(), way.replicas()));
   }
 
-  /** Back to the brokers that it was on. */
+  /** Moves the partition back to its earlier brokers. */
   private static PartitionChange cancel(
       PartitionChange change, PartitionImage partition, TopicPartition name, boolean unclean) {
     if (!partition.isReassigning()) {

@@ -5,7 +5,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** What clients are told when something is refused. */
+/** The texts of refusals for clients. */
 public final class Refusal {
   /** Far less than a string of the protocol can be, however many bytes each character takes. */
   private static final int MAX_CHARACTERS = 1_000;
@@ -15,8 +15,8 @@ public final class Refusal {
   private Refusal() {}
 
   /**
-   * The reason, cut if it is very long: it may repeat what the client sent, of any length. Of a
-   * failed disk no more is said than that, as the reason names files.
+   * The reason, cut if it is very long: it may repeat a client's text of any length. For a failed
+   * disk it gives no details, because they name files.
    *
    * @return null if the exception gives none
    */

@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A broker joins, or joins again after it was started again. It comes fenced; a heartbeat unfences
- * it. What an earlier incarnation led is handed on.
+ * it. The partitions that an earlier incarnation led get other leaders.
  *
  * @param id 0 or more
  * @param incarnation drawn anew at each start of the broker
  * @param directories the ids of its log directories; empty if they have none
  * @param features the levels that it supports
- * @param files how they are, compared to what the broker had when it was last in the cluster
- * @param old those of its log directories whose files are not as the broker had them last, with the
- *     epoch of the registration with which they were used last; -1 if there is none
- * @param unforced the topics of which a crash may have taken what the broker had acknowledged;
- *     empty if it can be any
+ * @param files the state of its files, compared to its last run in the cluster
+ * @param old its log directories whose files are not as the broker had them last, with the epoch of
+ *     the registration with which they were used last; -1 if there is none
+ * @param unforced the topics that may have lost acknowledged records in a crash; empty if any topic
+ *     may have
  * @param earlierIsAlive whether the broker of this id is known to be still there
  * @param alone whether it is the only one, so that it takes part at once
  */
@@ -50,13 +50,13 @@ public record RegisterBroker(
   /** The newest are remembered of a broker that has another disk again and again. */
   private static final int MOST_FORMER = 16;
 
-  /** How the files of a broker that starts are. */
+  /** The state of the files of a broker that starts. */
   public enum Files {
     /** As its last incarnation left them when it stopped by itself. */
     AS_LEFT,
-    /** What its last incarnation had not forced to disk may be lost. */
+    /** The data that the last incarnation had not forced to disk may be lost. */
     CRASHED,
-    /** As an earlier incarnation left them: what the last one wrote is not there. */
+    /** As an earlier incarnation left them: the last incarnation's writes are missing. */
     OLD
   }
 
@@ -100,9 +100,9 @@ public record RegisterBroker(
    *
    * @throws DuplicateBrokerRegistrationException if another broker of this id is alive, or has one
    *     of the directories
-   * @throws InvalidRequestException if the directories cannot be
-   * @throws org.apache.kafka.common.errors.UnsupportedVersionException if it does not support what
-   *     the cluster uses
+   * @throws InvalidRequestException if the directories' ids are invalid
+   * @throws org.apache.kafka.common.errors.UnsupportedVersionException if it does not support the
+   *     cluster's features
    */
   @Override
   public Decision<Registered> decide(ClusterImage image, long nowMs) {
@@ -154,9 +154,9 @@ public record RegisterBroker(
   }
 
   /**
-   * What is known of directories that the broker had and has no longer: they may come back with
-   * what no other replica has, or with files that are old by then. As long as the newest files of a
-   * replica are missing, those that came back are still among them.
+   * The directories that the broker no longer has. They may come back with records that no other
+   * replica has, or with files that are old by then. While the newest files of a replica are
+   * missing, directories that came back stay in this list.
    */
   private List<FormerDirectory> former(ClusterImage image, @Nullable BrokerImage before) {
     Map<Uuid, Long> epochs = suspects(before);
@@ -167,7 +167,7 @@ public record RegisterBroker(
     for (TopicImage topic : image.topics().values()) {
       topic.partitions().values().forEach(partition -> named.add(partition.directoryOf(id)));
     }
-    // What was found damaged is in none, either.
+    // A damaged replica counts as missing, too.
     boolean isAnyMissing =
         named.stream()
             .anyMatch(
@@ -179,12 +179,15 @@ public record RegisterBroker(
             all.add(new FormerDirectory(each, epoch));
           }
         });
-    // Those in which nothing is known to be are forgotten first.
+    // Directories without a known replica are forgotten first.
     all.sort(Comparator.comparing(each -> named.contains(each.id())));
     return all.subList(Math.max(0, all.size() - MOST_FORMER), all.size());
   }
 
-  /** Those that are gone, were gone, or came back as an older copy, with their last uses. */
+  /**
+   * The directories that are gone, were gone, or came back as an older copy, with the epochs of
+   * their last use.
+   */
   private Map<Uuid, Long> suspects(@Nullable BrokerImage before) {
     Map<Uuid, Long> epochs = new LinkedHashMap<>();
     if (before != null) {
@@ -195,7 +198,7 @@ public record RegisterBroker(
     }
     old.forEach(
         (each, epoch) -> {
-          // What is in one that no broker has used, people have put there.
+          // If no broker has used a directory, an operator has put its files there.
           if (epoch >= 0) {
             epochs.putIfAbsent(each, epoch);
           }
@@ -203,7 +206,10 @@ public record RegisterBroker(
     return epochs;
   }
 
-  /** As they were, until the broker says how they are. */
+  /**
+   * The directories of this list that the broker still has. They keep their state until the broker
+   * reports it.
+   */
   private List<Uuid> those(List<Uuid> some) {
     return some.stream().filter(directories::contains).toList();
   }
@@ -212,7 +218,7 @@ public record RegisterBroker(
     return files == Files.OLD || old.containsKey(directory);
   }
 
-  /** Those that were not there last time, and are now as the broker's last use left them. */
+  /** The directories that were missing last time, and are back as the broker last left them. */
   private Set<Uuid> restored(@Nullable BrokerImage before) {
     return before == null
         ? Set.of()
@@ -249,7 +255,7 @@ public record RegisterBroker(
   /**
    * The broker is a member.
    *
-   * @param epoch what it proves itself with from now on
+   * @param epoch identifies this registration in the broker's requests
    */
   public record Registered(long epoch) {}
 }

@@ -2,7 +2,7 @@ package io.barnabas.metadata;
 
 import java.util.List;
 
-/** A node that may become the active controller says where it is reached and what it supports. */
+/** A node that may become the active controller reports its addresses and its features. */
 public record RegisterController(Fact.ControllerImage controller)
     implements Command<RegisterController.Registered> {
 
@@ -14,8 +14,8 @@ public record RegisterController(Fact.ControllerImage controller)
   /**
    * Nothing changes if all of it is known.
    *
-   * @throws org.apache.kafka.common.errors.UnsupportedVersionException if it does not support what
-   *     the cluster uses
+   * @throws org.apache.kafka.common.errors.UnsupportedVersionException if it does not support the
+   *     cluster's features
    */
   @Override
   public Decision<Registered> decide(ClusterImage image, long nowMs) {

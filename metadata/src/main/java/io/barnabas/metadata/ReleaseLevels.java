@@ -7,8 +7,9 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What a cluster keeps out of its metadata until {@code barnabas.version} is at the level of the
- * release that brought it. New kinds and layouts of facts have their levels in {@link FactLayouts}.
+ * The settings that a cluster keeps out of its metadata until {@code barnabas.version} is at the
+ * level of the release that brought them. New kinds and layouts of facts have their levels in
+ * {@link FactLayouts}.
  */
 final class ReleaseLevels {
   /**
@@ -42,7 +43,8 @@ final class ReleaseLevels {
   static Optional<String> obstacleBelow(ClusterImage image, short level) {
     if (FactLayouts.ALL.hasNewerThan(level)) {
       return Optional.of(
-          "The cluster's metadata may have what nodes of level %s cannot read.".formatted(level));
+          "The cluster's metadata may have facts that nodes of level %s cannot read."
+              .formatted(level));
     }
     if (level < 1 && TransactionTopic.find(image).isPresent()) {
       return Optional.of(

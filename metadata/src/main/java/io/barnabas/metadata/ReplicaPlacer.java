@@ -14,15 +14,15 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
  * Says on which brokers new partitions go. Leaders go round all brokers; the replicas of one
  * partition go to as many racks as there are, and no rack has two more of them than another that
  * has room. Brokers without a rack are together in one. Each time round, followers move one broker
- * further, so that what one broker led is shared by many when it fails. Brokers that are about to
- * stop, or whose log directories are all cordoned, get nothing; those that are fenced, or whose
- * disk hangs, lead nothing, and get replicas only where there are too few others.
+ * further, so that many brokers share the leaderships of a broker that fails. Brokers that are
+ * about to stop, or whose log directories are all cordoned, get nothing. Brokers that are fenced,
+ * or whose disk hangs, lead nothing, and get replicas only where there are too few others.
  */
 final class ReplicaPlacer {
-  /** All that are active, of each rack in turn, so that neighbours are in different racks. */
+  /** All active brokers, one of each rack in turn, so that neighbours are in different racks. */
   private final List<BrokerImage> ring;
 
-  /** All others, but for those that get nothing. */
+  /** The other brokers that may get replicas. */
   private final List<BrokerImage> spare;
 
   ReplicaPlacer(Collection<BrokerImage> brokers) {

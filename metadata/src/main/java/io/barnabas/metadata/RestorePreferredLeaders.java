@@ -58,7 +58,7 @@ public record RestorePreferredLeaders(int most)
   }
 
   /**
-   * How far it came.
+   * The progress of the command.
    *
    * @param elected how many partitions have their preferred leader again
    * @param left how many more could have

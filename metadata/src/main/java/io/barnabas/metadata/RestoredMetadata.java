@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is decided first when a cluster goes on with metadata from a backup. Which replicas were in
- * sync then says nothing of the records that came later: so no replica leads before all of them
- * were compared, by {@link ElectNewest}.
+ * The first facts of a cluster that goes on with metadata from a backup. The in-sync replicas in
+ * the backup say nothing about later records. So no replica leads before {@link ElectNewest} has
+ * compared them all.
  */
 public final class RestoredMetadata {
   private RestoredMetadata() {}

@@ -66,20 +66,20 @@ public record SecurityImage(
             .orElseGet(() -> scramCredentials.minus(fact.user())));
   }
 
-  /** What leads to a rule from nothing; null if there is none of this id. */
+  /** The fact that creates a rule; null if no rule has this id. */
   @Nullable Fact aclFact(Uuid id) {
     AclBinding binding = acls.get(id);
     return binding == null ? null : new Fact.AclAdded(id, binding);
   }
 
-  /** What leads to a quota from nothing; null if there is none. */
+  /** The fact that creates a quota; null if there is no such quota. */
   @Nullable Fact quotaFact(ClientQuotaEntity entity, String key) {
     PMap<String, Double> found = quotas.get(entity);
     Double value = found == null ? null : found.get(key);
     return value == null ? null : new Fact.QuotaChanged(entity, key, Optional.of(value));
   }
 
-  /** What leads to a credential from nothing; null if there is none. */
+  /** The fact that creates a credential; null if there is no such credential. */
   @Nullable Fact credentialFact(Fact.ScramUser user) {
     StoredScramCredential credential = scramCredentials.get(user);
     return credential == null
@@ -87,7 +87,7 @@ public record SecurityImage(
         : new Fact.ScramCredentialChanged(user, Optional.of(credential));
   }
 
-  /** What is kept of a password (RFC 5802). Immutable: arrays are copied in and out. */
+  /** The stored form of a password (RFC 5802). Immutable: arrays are copied in and out. */
   public static final class StoredScramCredential {
     private final byte[] salt;
     private final byte[] storedKey;
@@ -106,17 +106,17 @@ public record SecurityImage(
       this.iterations = iterations;
     }
 
-    /** What was added to the password. */
+    /** The random bytes that were hashed with the password. */
     public byte[] salt() {
       return salt.clone();
     }
 
-    /** What the client's proof is checked with. */
+    /** The key that checks the client's proof. */
     public byte[] storedKey() {
       return storedKey.clone();
     }
 
-    /** What the server proves itself with. */
+    /** The key with which the server proves itself. */
     public byte[] serverKey() {
       return serverKey.clone();
     }
@@ -140,7 +140,7 @@ public record SecurityImage(
       return 31 * Arrays.hashCode(salt) + iterations;
     }
 
-    /** Nothing that helps to guess the password. */
+    /** Shows nothing that helps to guess the password. */
     @Override
     public String toString() {
       return "StoredScramCredential[iterations=%s]".formatted(iterations);

@@ -4,28 +4,28 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds what a person meant who wrote a name that there is not. */
+/** Finds the name that a person probably meant by an unknown name. */
 public final class SimilarName {
   /** Names that differ more than that have nothing to do with each other. */
   private static final int MAX_EDITS = 3;
 
   private SimilarName() {}
 
-  /** What is nearest to a name, if anything is near. */
+  /** The nearest known name, if any is near. */
   public static Optional<String> of(String name, Collection<String> known) {
     return of(name, known, MAX_EDITS);
   }
 
-  /** What is nearest to a name, if it takes few enough edits of single letters. */
+  /** The nearest known name, if it takes few enough edits of single letters. */
   public static Optional<String> of(String name, Collection<String> known, int maxEdits) {
     return known.stream()
-        // Each letter more is an edit: a name of any length is compared with few others.
+        // Each extra letter is one edit. So even a very long name is compared with few others.
         .filter(each -> Math.abs(name.length() - each.length()) <= maxEdits)
         .filter(each -> edits(name, each) <= maxEdits)
         .min(Comparator.comparingInt((String each) -> edits(name, each)).thenComparing(e -> e));
   }
 
-  /** A sentence that says there is no setting of that name, and what was perhaps meant. */
+  /** A sentence that says that no setting has this name, and suggests a similar name. */
   public static String noSetting(String name, Collection<String> known) {
     return "There is no setting named %s%s."
         .formatted(name, of(name, known).map(near -> " (" + near + "?)").orElse(""));

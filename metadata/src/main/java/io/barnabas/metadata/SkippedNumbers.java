@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is decided first when a cluster goes on with a copy of its metadata that may lack the last
- * entries. Numbers that were given out in these are skipped, as brokers and clients may still use
- * them: two leaders of one epoch would have followers take the records of the one for those of the
- * other, and two producers of one id would have a partition drop records as repeated.
+ * The first facts of a cluster that goes on with a copy of its metadata, which may lack the last
+ * entries. The numbers that these entries gave out are skipped, because brokers and clients may
+ * still use them. With two leaders of one epoch, followers would confuse their records. With two
+ * producers of one id, a partition would drop records as repeated.
  */
 public final class SkippedNumbers {
   /** More leaders than a partition has between two entries that all controllers have. */
@@ -18,7 +18,7 @@ public final class SkippedNumbers {
 
   private SkippedNumbers() {}
 
-  /** The facts that skip them. Who leads does not change by that. */
+  /** The facts that skip the numbers. They change no leader. */
   public static List<Fact> after(ClusterImage image) {
     List<Fact> facts = new ArrayList<>();
     facts.add(
@@ -38,7 +38,7 @@ public final class SkippedNumbers {
     return new Fact.ProducerIdsAllocated(image.nextProducerId() + PRODUCER_IDS);
   }
 
-  /** One that no leader had, if this is about the last. */
+  /** An epoch that no leader has had, if the known epoch is about the newest. */
   static int leaderEpochAfter(int known) {
     return known + LEADER_EPOCHS;
   }

@@ -36,8 +36,8 @@ final class TopicCreation {
   private static final int MAX_DRAWS = 100;
 
   /**
-   * Topics of coordinators that Barnabas does not have yet. Created by a client they would have a
-   * client's settings, and forget what such a coordinator writes.
+   * Topics of coordinators that Barnabas does not have yet. If a client created them, they would
+   * have the client's settings, and lose such a coordinator's records.
    */
   private static final Map<String, String> OWNERS_TO_COME =
       Map.of(Topic.SHARE_GROUP_STATE_TOPIC_NAME, "the coordinator of share groups");

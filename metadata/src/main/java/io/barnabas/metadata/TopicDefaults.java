@@ -3,7 +3,7 @@ package io.barnabas.metadata;
 import java.util.Map;
 
 /**
- * What a topic gets where it says nothing itself.
+ * The defaults for a topic.
  *
  * @param partitions 1 or more
  * @param replicationFactor 1 or more

@@ -6,13 +6,13 @@ package io.barnabas.metadata;
  * @param source whose value it is
  */
 public record TopicSetting(String name, String value, Source source) {
-  /** Whose value a setting has, the strongest first. */
+  /** The source of a setting's value, the strongest first. */
   public enum Source {
     /** The topic's own. */
     TOPIC,
-    /** What the node or the cluster sets for all topics. */
+    /** The node's or the cluster's value for all topics. */
     NODE,
-    /** Nobody's; what the setting is by itself. */
+    /** The setting's built-in default. */
     DEFAULT
   }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
 
-/** What each topic-level setting means. */
+/** The definitions of the topic-level settings. */
 final class TopicSettingDefinitions {
   private static final int MIB = 1024 * 1024;
   private static final long HOUR_MS = 3_600_000;
@@ -272,7 +272,7 @@ final class TopicSettingDefinitions {
         "The level of %s where compression.type is that: always the usual one.".formatted(type));
   }
 
-  /** Programs set them to what holds without tiered storage. */
+  /** Programs set these settings to the values that hold without tiered storage. */
   private static void tiers(ConfigDef d) {
     noTiers(d, "remote.storage.enable", false);
     noTiers(d, "remote.log.copy.disable", false);

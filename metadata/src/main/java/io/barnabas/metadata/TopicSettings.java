@@ -12,8 +12,8 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * The settings that a topic can have of its own, under Kafka's names: those that are honoured, and
- * no others. {@link TopicSettingDefinitions} says what each means.
+ * The settings that a topic can have of its own, under Kafka's names. The list has only settings
+ * that are honoured. {@link TopicSettingDefinitions} defines them.
  */
 public final class TopicSettings {
   private static final String FLUSH_MESSAGES = "flush.messages";
@@ -55,9 +55,9 @@ public final class TopicSettings {
    * Checks the settings of a topic, each by itself and against each other.
    *
    * @param own the topic's settings
-   * @param inherited what it gets for those that it has not
-   * @throws InvalidConfigurationException if one is unknown or its value cannot be, with a sentence
-   *     for the client
+   * @param inherited the values for settings that the topic does not have
+   * @throws InvalidConfigurationException if a setting is unknown or its value is invalid, with a
+   *     sentence for the client
    */
   public static void validate(Map<String, String> own, Map<String, String> inherited) {
     for (String name : new TreeMap<>(own).keySet()) {
@@ -84,8 +84,9 @@ public final class TopicSettings {
   }
 
   /**
-   * As {@link #validate(Map, Map)}, and what only a topic of this name cannot have: what groups and
-   * transactions were told is on disk, so topics that hold it cannot choose a weaker promise.
+   * Like {@link #validate(Map, Map)}, with the rules for a topic of this name. Groups and
+   * transactions are promised that their records are on disk, so internal topics cannot choose a
+   * weaker promise.
    *
    * @throws InvalidConfigurationException with a sentence for the client
    */
@@ -104,8 +105,8 @@ public final class TopicSettings {
   }
 
   /**
-   * What a topic of this name gets where it has no value of its own: an internal one is forced
-   * before each acknowledgement, whatever others are.
+   * The values that a topic of this name inherits. An internal topic is always forced before each
+   * acknowledgement.
    */
   public static Map<String, String> inheritedBy(String topic, Map<String, String> inherited) {
     if (!Topic.isInternal(topic) || !inherited.containsKey(FLUSH_MESSAGES)) {
@@ -120,7 +121,7 @@ public final class TopicSettings {
    * All settings of a topic as they are in effect, by name.
    *
    * @param own the topic's settings
-   * @param inherited what it gets for those that it has not
+   * @param inherited the values for settings that the topic does not have
    */
   public static List<TopicSetting> effective(
       Map<String, String> own, Map<String, String> inherited) {
@@ -134,7 +135,7 @@ public final class TopicSettings {
       ConfigKey key, Map<String, String> own, Map<String, String> inherited) {
     String value = own.get(key.name);
     if (value != null) {
-      // An earlier release stored what was typed.
+      // An earlier release stored values as they were typed.
       return new TopicSetting(key.name, plain(key.name, value), TopicSetting.Source.TOPIC);
     }
     String otherwise = defaultOf(key);

@@ -21,7 +21,7 @@ public final class TransactionTopic {
 
   private TransactionTopic() {}
 
-  /** Whether a topic with these settings of its own keeps what it is given. */
+  /** Whether a topic with these settings of its own keeps its records. */
   static boolean isFit(Map<String, String> own) {
     return COMPACT.equals(own.get(CLEANUP_POLICY));
   }
@@ -32,8 +32,8 @@ public final class TransactionTopic {
   }
 
   /**
-   * Whether there is a topic of this name that is not fit. In the first release a client's question
-   * could create one. It has never held a transaction.
+   * Whether a topic of this name exists and is not fit. In the first release a client's Metadata
+   * request could create such a topic. It has never held a transaction.
    */
   public static boolean isInTheWay(ClusterImage image) {
     return image.topicByName(NAME).isPresent() && find(image).isEmpty();

@@ -12,7 +12,7 @@ public final class UnreadableFactException extends RuntimeException {
     super(message);
   }
 
-  /** With a message for the operator, and what was found on the way. */
+  /** With a message for the operator, and its cause. */
   public UnreadableFactException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -7,7 +7,7 @@ import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 
 /**
  * Takes a node out of the cluster for good, as a broker and as a controller. Partitions stay
- * assigned to it until they are reassigned. Other brokers lead what it led.
+ * assigned to it until they are reassigned. Other brokers take over its leaderships.
  */
 public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unregistered> {
 

@@ -47,10 +47,10 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
   }
 
   /**
-   * Has {@code transaction.version} come and go with the release that allows transactions, unless
-   * the request says something else about it.
+   * Raises and lowers {@code transaction.version} with the release that allows transactions, unless
+   * the request names this feature itself.
    *
-   * @return why that cannot be
+   * @return the reason if that is not possible
    */
   private Optional<String> addTransactions(ClusterImage image, List<Fact> facts) {
     String feature = Features.TRANSACTION_VERSION;
@@ -144,7 +144,7 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
   public record Update(String feature, short level, UpgradeType type) {}
 
   /**
-   * What became of all of them.
+   * The result for all updates together.
    *
    * @param message why they were refused
    */

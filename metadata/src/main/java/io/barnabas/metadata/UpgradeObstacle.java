@@ -29,7 +29,7 @@ public final class UpgradeObstacle {
         .map("Broker %s is fenced."::formatted);
   }
 
-  /** The registered nodes by their names, controllers first, with what each says it supports. */
+  /** The registered nodes by their names, controllers first, with the levels that each supports. */
   static Map<String, List<FeatureRange>> nodes(ClusterImage image) {
     Map<String, List<FeatureRange>> nodes = new LinkedHashMap<>();
     new TreeMap<>(image.controllers())
@@ -45,8 +45,8 @@ public final class UpgradeObstacle {
   }
 
   /**
-   * The broker's registration tells what such a node supports. The one as a controller may be old:
-   * it stays when a node gives up that role.
+   * The broker's registration has such a node's levels. Its registration as a controller may be
+   * old: it stays when a node gives up that role.
    */
   private static boolean isActiveBroker(ClusterImage image, int node) {
     return image.broker(node).filter(broker -> !broker.fenced()).isPresent();
@@ -57,7 +57,9 @@ public final class UpgradeObstacle {
     return level >= range.minLevel() && level <= range.maxLevel();
   }
 
-  /** The levels of a feature that a node supports. One that says nothing is of this release. */
+  /**
+   * The levels of a feature that a node supports. A node that names no features is of this release.
+   */
   static FeatureRange range(List<FeatureRange> said, String feature) {
     return Features.find(said.isEmpty() ? Features.supported() : said, feature)
         .orElse(new FeatureRange(feature, (short) 0, (short) 0));

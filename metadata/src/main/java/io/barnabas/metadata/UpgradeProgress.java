@@ -8,8 +8,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * How far a cluster is on its way to a newer release. The active controller adds it to what it says
- * of the quorum; Kafka has no such field, and its clients read past it.
+ * How far a cluster is on its way to a newer release. The active controller adds it to its
+ * description of the quorum; Kafka has no such field, and its clients read past it.
  *
  * @param level of {@code barnabas.version} that the cluster has
  * @param newest the level of the active controller's release
@@ -22,7 +22,7 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
   private static final int BYTES = 2 * Short.BYTES + Long.BYTES;
   private static final long NONE = -1;
 
-  /** Adds it to an answer. */
+  /** Adds the progress to an answer. */
   public void addTo(ApiMessage answer) {
     byte[] sentence = obstacle.getBytes(StandardCharsets.UTF_8);
     byte[] bytes =
@@ -35,7 +35,7 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
     answer.unknownTaggedFields().add(new RawTaggedField(TAG, bytes));
   }
 
-  /** What an answer says; nothing if it is from the first release. */
+  /** The progress in an answer; empty if the answer is from the first release. */
   public static Optional<UpgradeProgress> in(ApiMessage answer) {
     return answer.unknownTaggedFields().stream()
         .filter(field -> field.tag() == TAG && field.size() >= BYTES)

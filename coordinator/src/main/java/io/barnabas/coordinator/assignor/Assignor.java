@@ -6,10 +6,10 @@ import java.util.Optional;
 
 /** Shares partitions out. */
 public sealed interface Assignor permits RangeAssignor, UniformAssignor {
-  /** As clients and settings call it. */
+  /** The assignor's name in clients and settings. */
   String name();
 
-  /** What each member is to have; each is in it. */
+  /** The partitions of each member. The result has an entry for every member. */
   Map<String, NavigableSet<PartitionId>> assign(AssignorInput input);
 
   /** The assignor of this name. */

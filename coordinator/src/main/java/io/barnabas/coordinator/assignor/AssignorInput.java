@@ -12,19 +12,19 @@ import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What is to be shared out among whom.
+ * The partitions that are to be shared out, and the members that get them.
  *
  * @param members by id
- * @param partitions how many there are of each topic that somebody has subscribed to
+ * @param partitions the number of partitions of each topic that a member has subscribed to
  */
 public record AssignorInput(
     SortedMap<String, Member> members, SortedMap<Uuid, Integer> partitions) {
   /**
    * A member.
    *
-   * @param instanceId what a static member is known by
-   * @param topics to which it has subscribed, of those that are there
-   * @param before what it was to have until now
+   * @param instanceId the id of a static member
+   * @param topics the existing topics to which it has subscribed
+   * @param before its previous target
    */
   public record Member(
       Optional<String> instanceId, SortedSet<Uuid> topics, NavigableSet<PartitionId> before) {}
@@ -34,7 +34,7 @@ public record AssignorInput(
     return members.values().stream().map(Member::topics).distinct().count() <= 1;
   }
 
-  /** Nothing for each member. */
+  /** An empty share for each member. */
   Map<String, NavigableSet<PartitionId>> emptyShares() {
     Map<String, NavigableSet<PartitionId>> shares = new TreeMap<>();
     members.keySet().forEach(id -> shares.put(id, new TreeSet<>()));

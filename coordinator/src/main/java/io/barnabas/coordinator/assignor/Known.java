@@ -3,7 +3,7 @@ package io.barnabas.coordinator.assignor;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What maps have for keys that are known to be in them. */
+/** Looks up keys that are known to be in a map. */
 final class Known {
   private Known() {}
 

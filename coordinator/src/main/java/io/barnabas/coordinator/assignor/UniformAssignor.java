@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Gives all members as many partitions, to within one where all have subscribed to the same topics,
- * and has them keep what they had as far as that allows it.
+ * Gives all members the same number of partitions, to within one if all have subscribed to the same
+ * topics. Members keep their partitions as far as that allows.
  */
 public final class UniformAssignor implements Assignor {
   static final String NAME = "uniform";
@@ -80,8 +80,8 @@ public final class UniformAssignor implements Assignor {
   // --- members with different subscriptions
 
   /**
-   * Takes time in proportion to the partitions, and to the subscriptions of all members, but for a
-   * logarithm: as many members as a group may have do not hold up others for long.
+   * Takes time in proportion to the partitions and to the subscriptions of all members, times a
+   * logarithm. So even the largest group does not hold up other groups for long.
    */
   private static void shareAsMayBe(
       AssignorInput input,
@@ -96,7 +96,8 @@ public final class UniformAssignor implements Assignor {
                     .topics()
                     .forEach(
                         topic -> readers.computeIfAbsent(topic, _ -> new ArrayList<>()).add(id)));
-    // What few can have first, so that those who can have other things as well are free for them.
+    // Topics with few readers go first, so that members with more choice stay free for these
+    // topics.
     List<Uuid> topics =
         input.partitions().keySet().stream()
             .filter(readers::containsKey)
@@ -125,10 +126,11 @@ public final class UniformAssignor implements Assignor {
   }
 
   /**
-   * Those who read one topic, by how much they have of all topics; while nobody else changes it.
+   * The readers of one topic, ordered by their number of partitions of all topics. Valid as long as
+   * only this object changes their shares.
    */
   private static final class Readers {
-    /** One of them. */
+    /** A reader and its number of partitions. */
     private record Load(int size, String id) {}
 
     private final Map<String, NavigableSet<PartitionId>> shares;

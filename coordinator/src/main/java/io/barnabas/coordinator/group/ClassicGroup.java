@@ -19,20 +19,21 @@ import org.pcollections.TreePMap;
  * A group of the classic protocol, or one that has nothing but offsets. Immutable.
  *
  * <pre>
- *   EMPTY ----- somebody joins -----&gt; PREPARING
- *   PREPARING - all have joined, or it took too long -&gt; COMPLETING, or EMPTY if nobody is left
+ *   EMPTY ----- a member joins -----&gt; PREPARING
+ *   PREPARING - all have joined, or it took too long -&gt; COMPLETING, or EMPTY without members
  *   COMPLETING - the leader brings the assignment ----&gt; STABLE
- *   COMPLETING, STABLE - somebody joins or leaves ----&gt; PREPARING
+ *   COMPLETING, STABLE - a member joins or leaves ----&gt; PREPARING
  * </pre>
  *
- * @param protocolType what the group is for; empty if it has never had members
+ * @param protocolType the group's purpose; empty if it has never had members
  * @param generation how often it has rebalanced
  * @param protocol which of the members' protocols was chosen
  * @param leader the member that assigns
  * @param members by id
  * @param pendingJoin the ids that were given to newcomers which have not come back with them
  * @param pendingSync the members that have not asked for their assignment
- * @param gathering how a group that was empty waits for more; only while it is being prepared
+ * @param gathering the wait of a formerly empty group for more members; only while it is being
+ *     prepared
  * @param stateSinceMs by the wall clock; -1 if it is not known
  */
 record ClassicGroup(
@@ -48,10 +49,10 @@ record ClassicGroup(
     Optional<Gathering> gathering,
     long stateSinceMs)
     implements Group {
-  /** How groups of this protocol are called where groups have types. */
+  /** The type of classic groups in requests and answers. */
   static final String TYPE = "classic";
 
-  /** As the protocol names them. */
+  /** The states, with the protocol's names. */
   enum State {
     EMPTY("Empty"),
     PREPARING("PreparingRebalance"),
@@ -71,11 +72,11 @@ record ClassicGroup(
   }
 
   /**
-   * How long newcomers may still make others wait.
+   * The time for which newcomers may still make other members wait.
    *
    * @param delayMs the wait under way
    * @param leftMs after that
-   * @param hasNewcomers whether somebody came during that wait
+   * @param hasNewcomers whether a member joined during that wait
    */
   record Gathering(int delayMs, int leftMs, boolean hasNewcomers) {}
 
@@ -155,7 +156,7 @@ record ClassicGroup(
     return members.values().stream().mapToInt(ClassicMember::rebalanceTimeoutMs).max().orElse(0);
   }
 
-  /** Whether somebody who can do these could be a member. */
+  /** Whether a client with these protocols could be a member. */
   boolean fits(String type, Collection<Protocol> offered) {
     if (is(State.EMPTY) || members.isEmpty()) {
       return !type.isEmpty() && !offered.isEmpty();
@@ -180,7 +181,7 @@ record ClassicGroup(
     return common;
   }
 
-  /** The protocol that most members like best of those that all know. */
+  /** Of the protocols that all members know, the one that most members prefer. */
   String chooseProtocol() {
     Set<String> common = commonProtocols();
     Map<String, Integer> votes = new HashMap<>();
@@ -197,7 +198,7 @@ record ClassicGroup(
         .getKey();
   }
 
-  /** What is wrong with a request of somebody who says who he is; NONE if nothing is. */
+  /** Checks the ids that a request names. Returns the error, or NONE. */
   Errors check(String memberId, Optional<String> instanceId) {
     if (instanceId.isPresent()) {
       Optional<ClassicMember> known = staticMember(instanceId.get());
@@ -282,12 +283,12 @@ record ClassicGroup(
         stateSinceMs);
   }
 
-  /** With a member changed that it has. */
+  /** The group with one of its members changed. */
   ClassicGroup with(ClassicMember changed) {
     return withMembers(members.plus(changed.id(), changed), leader, protocolType);
   }
 
-  /** With one member more; the first one decides what the group is for, and leads. */
+  /** The group with a new member. The first member sets the protocol type, and leads. */
   ClassicGroup adding(ClassicMember newcomer, String type) {
     return withMembers(
             members.plus(newcomer.id(), newcomer),
@@ -296,7 +297,7 @@ record ClassicGroup(
         .withPendingJoin(pendingJoin.minus(newcomer.id()));
   }
 
-  /** Without a member; another one leads if it did. */
+  /** The group without a member. If that member led, another member leads. */
   ClassicGroup without(String memberId) {
     PSortedMap<String, ClassicMember> left = members.minus(memberId);
     Optional<String> leads = isLeader(memberId) ? left.keySet().stream().findFirst() : leader;
@@ -323,7 +324,7 @@ record ClassicGroup(
     return awaiting(pendingJoin, changed, gathering);
   }
 
-  /** The same with others that it waits for. */
+  /** The same group, waiting for other members. */
   private ClassicGroup awaiting(
       PSet<String> join, PSet<String> sync, Optional<Gathering> newcomers) {
     return new ClassicGroup(
@@ -340,7 +341,7 @@ record ClassicGroup(
         stateSinceMs);
   }
 
-  /** What a member says about the protocol that was chosen. */
+  /** A member's metadata for the chosen protocol. */
   Bytes metadataOf(ClassicMember member) {
     return protocol.map(member::metadata).orElse(Bytes.EMPTY);
   }

@@ -7,14 +7,14 @@ import java.util.Optional;
 /**
  * A member of a group of the classic protocol.
  *
- * @param instanceId what a static member is known by
- * @param rebalanceTimeoutMs how long others wait for it when the group rebalances
+ * @param instanceId the id of a static member
+ * @param rebalanceTimeoutMs how long other members wait for it when the group rebalances
  * @param sessionTimeoutMs how long it may be silent
- * @param protocols what it can do, what it likes best first
- * @param assignment what the leader gave it
+ * @param protocols the protocols that it supports, in its order of preference
+ * @param assignment its share, as the leader wrote it
  * @param isNew whether it has not been part of a generation yet
- * @param joinWaiter the command by which it joins, or {@link #NOBODY}
- * @param syncWaiter the command by which it waits for its assignment, or {@link #NOBODY}
+ * @param joinWaiter the command by which it joins, or {@link #NO_WAITER}
+ * @param syncWaiter the command by which it waits for its assignment, or {@link #NO_WAITER}
  */
 record ClassicMember(
     String id,
@@ -29,14 +29,14 @@ record ClassicMember(
     long joinWaiter,
     long syncWaiter) {
   /** No command waits. */
-  static final long NOBODY = -1;
+  static final long NO_WAITER = -1;
 
-  /** What a small object of a member takes beside its text. */
+  /** The memory that a small object of a member takes beside its text. */
   static final int OBJECT_BYTES = 64;
 
-  /** Something that a member can do, with what it says about it. */
+  /** A protocol that a member supports, with the member's metadata for it. */
   record Protocol(String name, Bytes metadata) {
-    /** About how much memory it takes. */
+    /** About how much memory the protocols take. */
     static long bytes(List<Protocol> protocols) {
       return protocols.stream()
           .mapToLong(each -> OBJECT_BYTES + each.name().length() + each.metadata().size())
@@ -48,7 +48,7 @@ record ClassicMember(
     protocols = List.copyOf(protocols);
   }
 
-  /** About how much memory it takes. */
+  /** About how much memory the member takes. */
   long bytes() {
     return OBJECT_BYTES + Protocol.bytes(protocols) + assignment.size();
   }
@@ -58,18 +58,18 @@ record ClassicMember(
   }
 
   boolean awaitsJoin() {
-    return joinWaiter != NOBODY;
+    return joinWaiter != NO_WAITER;
   }
 
   boolean awaitsSync() {
-    return syncWaiter != NOBODY;
+    return syncWaiter != NO_WAITER;
   }
 
   boolean supports(String protocol) {
     return protocols.stream().anyMatch(each -> each.name().equals(protocol));
   }
 
-  /** What it says about a protocol; nothing if it does not know it. */
+  /** The member's metadata for a protocol; empty if it does not support the protocol. */
   Bytes metadata(String protocol) {
     return protocols.stream()
         .filter(each -> each.name().equals(protocol))
@@ -90,12 +90,12 @@ record ClassicMember(
     return with(given, isNew, joinWaiter, syncWaiter);
   }
 
-  /** In a generation, and no longer new. */
+  /** The member once it is part of a generation, and no longer new. */
   ClassicMember joined() {
-    return with(assignment, false, NOBODY, syncWaiter);
+    return with(assignment, false, NO_WAITER, syncWaiter);
   }
 
-  /** What changes without the member saying anything else of itself. */
+  /** Changes the fields that do not come from the member's request to join. */
   private ClassicMember with(Bytes given, boolean stillNew, long join, long sync) {
     return new ClassicMember(
         id,
@@ -111,7 +111,7 @@ record ClassicMember(
         sync);
   }
 
-  /** As it says when it joins again, perhaps under another id; nobody waits yet. */
+  /** The member after a new request to join, perhaps under another id. No command waits yet. */
   ClassicMember rejoining(Newcomer as) {
     return new ClassicMember(
         as.id(),
@@ -123,11 +123,11 @@ record ClassicMember(
         as.protocols(),
         assignment,
         isNew,
-        NOBODY,
-        NOBODY);
+        NO_WAITER,
+        NO_WAITER);
   }
 
-  /** What somebody says who joins. */
+  /** The fields of a request to join. */
   record Newcomer(
       String id,
       Optional<String> instanceId,
@@ -140,7 +140,7 @@ record ClassicMember(
       protocols = List.copyOf(protocols);
     }
 
-    /** A member that was none before. */
+    /** The newcomer as a member. */
     ClassicMember member() {
       return new ClassicMember(
           id,
@@ -152,8 +152,8 @@ record ClassicMember(
           protocols,
           Bytes.EMPTY,
           true,
-          NOBODY,
-          NOBODY);
+          NO_WAITER,
+          NO_WAITER);
     }
   }
 }

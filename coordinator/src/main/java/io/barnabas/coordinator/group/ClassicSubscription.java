@@ -20,16 +20,16 @@ import org.apache.kafka.common.protocol.types.SchemaException;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * What a consumer of the classic protocol says in the metadata of its protocols, which only
- * consumers understand among themselves.
+ * A classic consumer's subscription, from the metadata of its protocols. Only consumers use this
+ * format.
  *
  * @param topics that it reads
- * @param owned what it has
- * @param generation in which it got that, if it says so
+ * @param owned its partitions
+ * @param generation in which it got these partitions, if it says so
  */
 record ClassicSubscription(
     Set<String> topics, List<TopicPartition> owned, Optional<Integer> generation) {
-  /** Of the first protocol; empty if it is not what a consumer says. */
+  /** Reads the metadata of the first protocol; empty if that is not in the consumers' format. */
   static Optional<ClassicSubscription> of(List<Protocol> protocols) {
     if (protocols.isEmpty()) {
       return Optional.empty();
@@ -44,12 +44,12 @@ record ClassicSubscription(
               List.copyOf(read.ownedPartitions()),
               read.generationId()));
     } catch (SchemaException | BufferUnderflowException e) {
-      // A client of its own making.
+      // The client uses a format of its own.
       return Optional.empty();
     }
   }
 
-  /** What a member was assigned in the classic protocol, of topics that are there. */
+  /** The partitions of existing topics in an assignment of the classic protocol. */
   static Set<PartitionId> assigned(Bytes assignment, ClusterImage image) {
     if (assignment.size() == 0) {
       return Set.of();
@@ -59,12 +59,12 @@ record ClassicSubscription(
           ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(assignment.array())).partitions(),
           image);
     } catch (SchemaException | BufferUnderflowException e) {
-      // Nobody can say what it has; it will be told.
+      // The member's partitions are unknown. It will get a new assignment.
       return Set.of();
     }
   }
 
-  /** The partitions of these names that are there. */
+  /** The existing partitions with these names. */
   static Set<PartitionId> ids(Collection<TopicPartition> partitions, ClusterImage image) {
     Set<PartitionId> ids = new TreeSet<>();
     for (TopicPartition partition : partitions) {
@@ -76,7 +76,7 @@ record ClassicSubscription(
     return ids;
   }
 
-  /** An assignment as a consumer reads it that speaks these protocols. */
+  /** An assignment in the format for a consumer with these protocols. */
   static Bytes assignment(
       Collection<PartitionId> partitions, List<Protocol> protocols, ClusterImage image) {
     List<TopicPartition> named = new ArrayList<>();

@@ -21,7 +21,7 @@ final class CommitChecks {
 
   private CommitChecks() {}
 
-  /** What is wrong with a commit for each partition; NONE if nothing is. */
+  /** The error of a commit for each partition, or NONE. */
   static Function<TopicIdPartition, Errors> of(Step step, GroupCommand.Commit command) {
     OffsetCommitRequestData request = command.request();
     int generation = request.generationIdOrMemberEpoch();
@@ -49,7 +49,7 @@ final class CommitChecks {
         || request.groupInstanceId() != null;
   }
 
-  /** What is wrong if the topic was deleted while the commit waited to be decided. */
+  /** The error if the topic was deleted while the commit waited to be decided, or NONE. */
   static Errors ofTopic(NamedTopic topic, int version, ClusterImage image) {
     Uuid now = image.topicIds().getOrDefault(topic.name(), Uuid.ZERO_UUID);
     if (!DeletedTopics.isOther(topic.id(), now)) {
@@ -108,7 +108,8 @@ final class CommitChecks {
     } else if (said == member.epoch() && said == group.assignmentEpoch()) {
       return all(Errors.NONE);
     }
-    // In its generation a classic member need not lose all that it has for one that it gave up.
+    // A classic member in its own generation need not lose all its partitions because it commits
+    // one that it gave up.
     Errors refusal =
         member.isClassic() && said == member.epoch() ? Errors.REBALANCE_IN_PROGRESS : wrong;
     Set<String> topics = group.topics();
@@ -116,10 +117,11 @@ final class CommitChecks {
   }
 
   /**
-   * Whether a member that has not come to the newest assignment may commit a partition. What it has
-   * had all the time is its own. What else the group reads may be another one's by now, even if the
-   * member is in the epoch that it says: it stays there until it has given up all that it has to,
-   * one thing after the other. Kafka takes such a commit, after which the other one's is lost.
+   * Whether a member that has not reached the newest assignment may commit a partition. It may
+   * commit a partition that it has had all the time. Other partitions of the group's topics may
+   * belong to another member by now. That holds even if the member names its present epoch: it
+   * stays in that epoch while it gives up partitions one after the other. Kafka takes such a
+   * commit, which then overwrites the new owner's.
    *
    * @param topics that the group reads
    */
@@ -136,7 +138,7 @@ final class CommitChecks {
   }
 
   /**
-   * What is wrong with a member that fetches offsets. NONE if nothing is, or the request names no
+   * Checks the member that fetches offsets. Returns NONE if it is valid, or if the request names no
    * member.
    */
   static Errors ofFetch(GroupsState state, String id, Optional<String> memberId, int epoch) {

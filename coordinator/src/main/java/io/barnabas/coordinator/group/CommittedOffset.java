@@ -4,7 +4,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a group committed for a partition.
+ * A group's committed offset for a partition.
  *
  * @param offset the next one to read
  * @param leaderEpoch of the last record that was read, -1 if that was not said
@@ -21,7 +21,7 @@ public record CommittedOffset(
     OptionalLong expiresMs,
     Uuid topicId) {
 
-  /** The same for the topic with this id. */
+  /** The same offset, for the topic with this id. */
   CommittedOffset of(Uuid topic) {
     return new CommittedOffset(offset, leaderEpoch, metadata, committedMs, expiresMs, topic);
   }

@@ -9,8 +9,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * What the groups of a partition committed. Immutable, and cheap to change. The offsets of one
- * topic are found without a look at those of others.
+ * The committed offsets of a partition's groups. Immutable, and cheap to change. The offsets of one
+ * topic are found without a look at other topics.
  *
  * @param byGroup by group, topic and number of the partition; no map in it is empty
  * @param counts how many offsets each group has of a topic, by the topics that they were committed
@@ -19,26 +19,26 @@ import org.pcollections.PMap;
 public record CommittedOffsets(
     PMap<String, PMap<String, PMap<Integer, CommittedOffset>>> byGroup,
     PMap<NamedTopic, PMap<String, Integer>> counts) {
-  /** There are none. */
+  /** No offsets. */
   static final CommittedOffsets NONE =
       new CommittedOffsets(HashTreePMap.empty(), HashTreePMap.empty());
 
-  /** The groups that committed something. */
+  /** The groups that have committed offsets. */
   Set<String> groups() {
     return byGroup.keySet();
   }
 
-  /** What a group committed, by topic and number of the partition. */
+  /** A group's offsets, by topic and number of the partition. */
   PMap<String, PMap<Integer, CommittedOffset>> of(String group) {
     return Objects.requireNonNullElse(byGroup.get(group), HashTreePMap.empty());
   }
 
-  /** What a group committed for topics of one name, by number of the partition. */
+  /** A group's offsets for topics of one name, by number of the partition. */
   PMap<Integer, CommittedOffset> of(String group, String topic) {
     return Objects.requireNonNullElse(of(group).get(topic), HashTreePMap.empty());
   }
 
-  /** What a group committed for a partition. */
+  /** A group's offset for a partition. */
   public Optional<CommittedOffset> find(String group, TopicPartition partition) {
     return Optional.ofNullable(of(group, partition.topic()).get(partition.partition()));
   }
@@ -48,7 +48,7 @@ public record CommittedOffsets(
     return counts.keySet();
   }
 
-  /** The groups that committed something for exactly this topic. */
+  /** The groups that have offsets for exactly this topic. */
   Set<String> groupsOf(NamedTopic topic) {
     PMap<String, Integer> found = counts.get(topic);
     return found == null ? Set.of() : found.keySet();

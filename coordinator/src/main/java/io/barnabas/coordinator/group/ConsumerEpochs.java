@@ -27,14 +27,15 @@ final class ConsumerEpochs {
   }
 
   /**
-   * The cluster as it is looked at.
+   * The cluster as one heartbeat sees it.
    *
-   * @param matches what a regular expression matches in it, if that is known before
+   * @param matches the topics that a regular expression matches in the image, if they were searched
+   *     before
    * @param isVisible whether a member may get a topic by its regular expression
    */
   record Seen(ClusterImage image, Optional<RegexMatches> matches, Predicate<String> isVisible) {}
 
-  /** Keeps what a member says of itself, and begins an epoch if that or the topics changed. */
+  /** Stores a member's metadata. Begins an epoch if the subscription or the topics changed. */
   ConsumerGroup said(
       Step step, ConsumerGroup before, ConsumerMember was, ConsumerMember says, Seen seen) {
     ClusterImage image = seen.image();
@@ -78,7 +79,10 @@ final class ConsumerEpochs {
     return true;
   }
 
-  /** Computes what members are to have, if that is not for the newest epoch, and it is time. */
+  /**
+   * Computes the members' targets, if they are older than the group's epoch and the assignment
+   * interval has passed.
+   */
   ConsumerGroup retarget(
       Step step, ConsumerGroup before, ConsumerSettings settings, ClusterImage image) {
     long sinceMs = step.nowMs() - before.assignedMs();

@@ -14,10 +14,10 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * A group of the consumer protocol (KIP-848). Each change of its members or of what they read
- * begins an epoch; for that a target is computed, which says what each member is to have; and each
- * member comes to its target by its own heartbeats, first giving up what is no longer its own.
- * Immutable.
+ * A group of the consumer protocol (KIP-848). Each change of its members or of their topics begins
+ * an epoch. In each epoch every member gets a target: the partitions that it is to have. A member
+ * reaches its target by its own heartbeats, and first gives up the partitions that are no longer
+ * its own. Immutable.
  *
  * @param epoch grows with each change
  * @param metadataHash of the topics that were looked at for that epoch
@@ -25,7 +25,7 @@ import org.pcollections.TreePMap;
  * @param assignedMs when, by the wall clock
  * @param members by id
  * @param targets by the members' ids
- * @param regexes by their text, those that members have
+ * @param regexes the members' regular expressions, by their text
  * @param seenImage the image with which the topics were resolved last. Lasts as long as the
  *     leadership
  */
@@ -40,7 +40,7 @@ record ConsumerGroup(
     PMap<String, ResolvedRegex> regexes,
     Optional<SeenImage> seenImage)
     implements Group {
-  /** How groups of this protocol are called where groups have types, and what they are for. */
+  /** The type of these groups in requests and answers, and also their protocol type. */
   static final String TYPE = "consumer";
 
   /**
@@ -55,7 +55,7 @@ record ConsumerGroup(
     }
   }
 
-  /** As the protocol names them. */
+  /** The states, with the protocol's names. */
   enum State {
     EMPTY("Empty"),
     ASSIGNING("Assigning"),
@@ -135,7 +135,7 @@ record ConsumerGroup(
         .findFirst();
   }
 
-  /** What a member is to have. */
+  /** The partitions that a member is to have. */
   NavigableSet<PartitionId> targetOf(String memberId) {
     NavigableSet<PartitionId> target = targets.get(memberId);
     return target == null ? Collections.emptyNavigableSet() : target;
@@ -168,7 +168,7 @@ record ConsumerGroup(
         && seenImage.filter(last -> last.isComparedWith(regex, now)).isPresent();
   }
 
-  /** What is anybody's but this member's, in whatever way. */
+  /** The partitions that other members have, or still have to give up. */
   Set<PartitionId> heldByOthers(String memberId) {
     Set<PartitionId> held = new HashSet<>();
     for (ConsumerMember member : members.values()) {
@@ -216,11 +216,13 @@ record ConsumerGroup(
         changed,
         targets,
         regexes,
-        // Nobody reads anything, and what was looked at is a whole image.
+        // A group without members reads no topics, and would keep a whole image in memory.
         changed.isEmpty() ? Optional.empty() : seenImage);
   }
 
-  /** An image, or the newer one that was looked at already: commands overtake each other. */
+  /**
+   * The newer of this image and the last one that the group saw. Commands can overtake each other.
+   */
   ClusterImage newest(ClusterImage image) {
     return seenImage
         .map(SeenImage::image)

@@ -16,9 +16,9 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 
 /**
- * What becomes of heartbeats of the consumer protocol, by which members join, say what they read
- * and what they have, learn what they are to have, and leave. Refusals are {@link
- * org.apache.kafka.common.errors.ApiException}s, after which nothing of the step holds.
+ * Decides heartbeats of the consumer protocol. With them members join, report their subscriptions
+ * and partitions, learn their assignments, and leave. A refusal is an {@link
+ * org.apache.kafka.common.errors.ApiException}, and discards the whole step.
  */
 final class ConsumerHeartbeats {
   private final ConsumerLimits limits;
@@ -132,7 +132,7 @@ final class ConsumerHeartbeats {
     return request.instanceId() != null && group.staticMember(request.instanceId()).isPresent();
   }
 
-  /** What is not said has not changed. */
+  /** A field that the request leaves out has not changed. */
   private static MemberMetadata merged(
       MemberMetadata before,
       ConsumerGroupHeartbeatRequestData request,
@@ -163,7 +163,7 @@ final class ConsumerHeartbeats {
             .setMemberId(after.id())
             .setMemberEpoch(after.epoch())
             .setHeartbeatIntervalMs(settings.heartbeatIntervalMs());
-    // One that says all about itself may have missed an answer.
+    // A member that sends all its fields may have missed an answer.
     boolean saysAll =
         request.memberEpoch() == HeartbeatChecks.JOINS || HeartbeatChecks.saysAll(request);
     boolean changed =

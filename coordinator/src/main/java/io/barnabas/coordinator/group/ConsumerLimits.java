@@ -3,7 +3,7 @@ package io.barnabas.coordinator.group;
 import java.util.List;
 
 /**
- * What groups of the consumer protocol may do, by the settings of those names.
+ * The limits for groups of the consumer protocol, from the settings of these names.
  *
  * @param sessionTimeoutMs group.consumer.session.timeout.ms, where a group has none of its own
  * @param minSessionTimeoutMs group.consumer.min.session.timeout.ms
@@ -13,7 +13,7 @@ import java.util.List;
  * @param maxHeartbeatIntervalMs group.consumer.max.heartbeat.interval.ms
  * @param assignmentIntervalMs group.consumer.assignment.interval.ms, likewise
  * @param maxSize group.consumer.max.size
- * @param assignors group.consumer.assignors, the one that is taken if nobody asks for one first
+ * @param assignors group.consumer.assignors; the first is the default
  * @param migration group.consumer.migration.policy
  * @param regexRefreshIntervalMs group.consumer.regex.refresh.interval.ms
  */
@@ -35,8 +35,9 @@ public record ConsumerLimits(
   }
 
   /**
-   * Which live groups change their protocol: by the first member that comes with the consumer
-   * protocol, or when the last one that spoke it has gone and others are left.
+   * Which groups with members change their protocol. An upgrade happens when the first member of
+   * the consumer protocol joins. A downgrade happens when the last such member leaves and classic
+   * members remain.
    */
   public enum Migration {
     /** Both. */
@@ -45,7 +46,7 @@ public record ConsumerLimits(
     UPGRADE(true, false),
     /** To the classic protocol only. */
     DOWNGRADE(false, true),
-    /** None. */
+    /** No group changes its protocol. */
     DISABLED(false, false);
 
     private final boolean up;

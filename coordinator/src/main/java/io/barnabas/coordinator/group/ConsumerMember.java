@@ -1,7 +1,7 @@
 package io.barnabas.coordinator.group;
 
 /**
- * A member of a consumer group: what it says of itself, and where it has got to.
+ * A member of a consumer group: its metadata and its current assignment.
  *
  * @param ownedPartitions the partitions that the member is known to own
  */
@@ -10,12 +10,12 @@ record ConsumerMember(
     MemberMetadata metadata,
     CurrentAssignment current,
     OwnedPartitions ownedPartitions) {
-  /** One that has not been heard of by this leader. */
+  /** A member that has not reported to this leader yet. */
   ConsumerMember(String id, MemberMetadata metadata, CurrentAssignment current) {
     this(id, metadata, current, OwnedPartitions.NONE);
   }
 
-  /** One of whom nothing is known but the id. */
+  /** A member with nothing but an id. */
   static ConsumerMember named(String id) {
     return new ConsumerMember(id, MemberMetadata.NONE, CurrentAssignment.NEW);
   }
@@ -28,7 +28,7 @@ record ConsumerMember(
     return metadata.instanceId().isPresent();
   }
 
-  /** Whether it speaks the classic protocol. */
+  /** Whether the member speaks the classic protocol. */
   boolean isClassic() {
     return metadata.classic().isPresent();
   }

@@ -17,10 +17,10 @@ final class ConsumerMembers {
   }
 
   /**
-   * One that was looked for.
+   * The result of a search for a member.
    *
-   * @param group with what had to be changed in it for that
-   * @param member one of the group, or one that it is to get
+   * @param group with the changes that the search had to make
+   * @param member a member of the group, or a newcomer
    */
   record Found(ConsumerGroup group, ConsumerMember member) {}
 
@@ -68,7 +68,7 @@ final class ConsumerMembers {
     return replace(step, group, member, memberId);
   }
 
-  /** A static member goes on under another id, with all that it had. */
+  /** A static member goes on under another id, and keeps its partitions. */
   static Found replace(Step step, ConsumerGroup before, ConsumerMember member, String memberId) {
     CurrentAssignment current = member.current();
     ConsumerMember back =
@@ -92,7 +92,7 @@ final class ConsumerMembers {
 
   // --- going
 
-  /** A static member leaves for a while, and keeps what it has until its session ends. */
+  /** A static member leaves for a while, and keeps its partitions until its session ends. */
   void away(Step step, ConsumerGroup group, ConsumerMember member) {
     CurrentAssignment now = member.current();
     ConsumerMember gone =
@@ -107,7 +107,7 @@ final class ConsumerMembers {
     step.cancel(new GroupTimer.Revoke(group.id(), member.id()));
   }
 
-  /** Takes members out, after which others may have what was theirs. */
+  /** Removes members. Other members may then get their partitions. */
   void remove(Step step, ConsumerGroup before, List<ConsumerMember> gone) {
     if (gone.isEmpty()) {
       return;
@@ -149,12 +149,12 @@ final class ConsumerMembers {
 
   // --- time
 
-  /** A member has been silent, or has not done what it had to, for too long. */
+  /** A member has been silent for too long, or has missed a deadline. */
   void timedOut(Step step, ConsumerGroup group, String memberId) {
     group.member(memberId).ifPresent(member -> remove(step, group, List.of(member)));
   }
 
-  /** A member has not given up what it had to. */
+  /** A member has not given up its partitions in time. */
   void revokeTimedOut(Step step, ConsumerGroup group, String memberId) {
     group
         .member(memberId)

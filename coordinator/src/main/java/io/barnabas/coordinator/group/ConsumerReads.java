@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Describ
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
 
-/** What can be seen of groups of the consumer protocol. Nothing here changes them. */
+/** Read-only views of groups of the consumer protocol. */
 public final class ConsumerReads {
   private static final byte CLASSIC_MEMBER = 0;
   private static final byte CONSUMER_MEMBER = 1;

@@ -64,7 +64,7 @@ final class ConsumerRecords {
     return record(new RecordKey.OfTargetEpoch(group.id()), value);
   }
 
-  /** What a member says of itself. */
+  /** The record of a member's metadata. */
   static CoordinatorRecord member(String group, ConsumerMember member) {
     MemberMetadata said = member.metadata();
     FieldWriter value =
@@ -103,7 +103,7 @@ final class ConsumerRecords {
     strings.forEach(value::compactString);
   }
 
-  /** What a member is to have. */
+  /** The record of a member's target. */
   static CoordinatorRecord target(String group, String member, SortedSet<PartitionId> target) {
     SortedMap<Uuid, List<Integer>> byTopic = new TreeMap<>();
     for (PartitionId each : target) {
@@ -119,7 +119,7 @@ final class ConsumerRecords {
     return record(new RecordKey.OfTarget(group, member), value.varint(0));
   }
 
-  /** Where a member has got to. */
+  /** The record of a member's current assignment. */
   static CoordinatorRecord current(String group, ConsumerMember member) {
     CurrentAssignment current = member.current();
     FieldWriter value =
@@ -148,7 +148,7 @@ final class ConsumerRecords {
         });
   }
 
-  /** What a regular expression matches. */
+  /** The record of the topics that a regular expression matches. */
   static CoordinatorRecord regex(String group, String regex, ResolvedRegex resolved) {
     FieldWriter value = value();
     strings(value, resolved.topics());
@@ -164,7 +164,7 @@ final class ConsumerRecords {
     return gone(new RecordKey.OfTarget(group, member));
   }
 
-  /** The records that there is no such member any more. */
+  /** The records that delete a member. */
   static List<CoordinatorRecord> memberGone(String group, String member) {
     return List.of(
         gone(new RecordKey.OfCurrent(group, member)),
@@ -172,7 +172,7 @@ final class ConsumerRecords {
         gone(new RecordKey.OfMember(group, member)));
   }
 
-  /** The records that there is no such group any more. */
+  /** The records that delete a group. */
   static List<CoordinatorRecord> gone(ConsumerGroup group) {
     List<CoordinatorRecord> records = new ArrayList<>();
     group.regexes().keySet().stream()

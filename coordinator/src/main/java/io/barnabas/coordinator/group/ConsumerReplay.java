@@ -17,15 +17,15 @@ import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What records of {@link ConsumerRecords} say. As the cleaner leaves only the last record of each
- * key, they may come in any order: one about a group or a member that is not there yet begins it.
+ * Replays the records of {@link ConsumerRecords}. They may come in any order, because the cleaner
+ * leaves only the last record of each key. So a record about an unknown group or member creates it.
  */
 final class ConsumerReplay {
   private static final int TAG = 0;
 
   private ConsumerReplay() {}
 
-  /** The group as it is, or a new one; a classic one of that id is gone by this record. */
+  /** The existing group, or a new one. This record replaces a classic group with the same id. */
   private static ConsumerGroup group(GroupsState state, String id) {
     return state.consumers(id).orElseGet(() -> ConsumerGroup.empty(id));
   }
@@ -168,7 +168,7 @@ final class ConsumerReplay {
             member.with(new CurrentAssignment(epoch, previousEpoch, at, assigned, revoking))));
   }
 
-  /** What was written without epochs may be committed for in the epoch of the member only. */
+  /** Partitions that were stored without epochs may be committed only in the member's epoch. */
   private static SortedMap<PartitionId, Integer> partitions(FieldReader in, int otherwise) {
     SortedMap<PartitionId, Integer> partitions = new TreeMap<>();
     int topics = in.count();

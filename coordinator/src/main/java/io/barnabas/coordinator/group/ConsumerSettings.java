@@ -5,8 +5,8 @@ import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * What holds for one group: its own settings within what the broker allows, or the broker's. Where
- * the bounds have changed so that members would be expelled between two reports, the broker's.
+ * The settings in effect for one group: its own within the broker's bounds, or else the broker's.
+ * The broker's also hold if changed bounds would expel members between two heartbeats.
  *
  * @param sessionTimeoutMs how long a member may be silent
  * @param heartbeatIntervalMs how often it is to report
@@ -32,7 +32,7 @@ record ConsumerSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assig
             number(own, "consumer.heartbeat.interval.ms", limits.heartbeatIntervalMs()),
             limits.minHeartbeatIntervalMs(),
             limits.maxHeartbeatIntervalMs());
-    // The only one of them that can be changed while brokers run, for all of them alike.
+    // Only this setting can be changed while brokers run, and only for all brokers alike.
     int assignmentMs =
         number(
             image.configsOf(new ConfigResource(ConfigResource.Type.BROKER, "")),

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
-/** What the members of a consumer group are to have, given the topics that there are. */
+/** Computes the targets of a consumer group's members from the existing topics. */
 final class ConsumerTargets {
   private final ConsumerLimits limits;
 
@@ -49,7 +49,7 @@ final class ConsumerTargets {
         .orElseThrow(() -> new IllegalStateException("no such assignor: " + chosen));
   }
 
-  /** What each member is to have. */
+  /** The target of each member. */
   Map<String, NavigableSet<PartitionId>> compute(ConsumerGroup group, ClusterImage image) {
     SortedMap<String, AssignorInput.Member> members = new TreeMap<>();
     SortedMap<Uuid, Integer> partitions = new TreeMap<>();
@@ -73,8 +73,8 @@ final class ConsumerTargets {
   }
 
   /**
-   * Of all about these topics that may change who is to have what: their ids, their partitions and
-   * the racks where these are. 0 if none of them is there.
+   * A hash of everything about these topics that may change the targets: their ids, their
+   * partitions and the racks of these. 0 if none of the topics exists.
    */
   static long hash(Collection<String> names, ClusterImage image) {
     FieldWriter seen = new FieldWriter();

@@ -6,13 +6,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Where a member of a consumer group has got to.
+ * A member's progress towards its target.
  *
- * @param epoch what the member has to say in its next heartbeat; {@link #AWAY} of a static member
- *     that has left for a while
- * @param previousEpoch what it says if it did not hear of that
- * @param assigned what it may use, with the epochs in which it got that
- * @param revoking what it has to give up first, and nobody else may have until then
+ * @param epoch the epoch that the member must name in its next heartbeat; {@link #AWAY} for a
+ *     static member that has left for a while
+ * @param previousEpoch the epoch that it names if it missed the last answer
+ * @param assigned the partitions that it may use, with the epochs in which it got them
+ * @param revoking the partitions that it must give up first. No other member gets them until then
  */
 record CurrentAssignment(
     int epoch,
@@ -23,20 +23,20 @@ record CurrentAssignment(
   /** In place of the epoch of a static member that has left for a while. */
   static final int AWAY = -2;
 
-  /** Of a newcomer. */
+  /** The assignment of a newcomer. */
   static final CurrentAssignment NEW =
       new CurrentAssignment(
           0, 0, State.STABLE, Collections.emptySortedMap(), Collections.emptySortedMap());
 
   /** By Kafka's numbers. */
   enum State {
-    /** It has all that it is to have. */
+    /** The member has its whole target. */
     STABLE(0),
-    /** It has to give something up. */
+    /** The member has to give up partitions. */
     UNREVOKED(1),
-    /** It waits for what others have to give up. */
+    /** The member waits for partitions that other members have to give up. */
     UNRELEASED(2),
-    /** Of a later release. */
+    /** A state of a later release. */
     UNKNOWN(127);
 
     private final int number;
@@ -69,12 +69,12 @@ record CurrentAssignment(
     return new CurrentAssignment(next, epoch, state, assigned, revoking);
   }
 
-  /** Whether it still has a partition, in whatever way. */
+  /** Whether the member has a partition, or still has to give it up. */
   boolean holds(PartitionId partition) {
     return assigned.containsKey(partition) || revoking.containsKey(partition);
   }
 
-  /** Whether it has all that it is to have in this epoch. */
+  /** Whether the member has its whole target of this epoch. */
   boolean isReconciledTo(int assignmentEpoch) {
     return state == State.STABLE && epoch == assignmentEpoch;
   }

@@ -21,13 +21,15 @@ final class DeletedCommits {
   private final CurrentAssignment current;
   private final Map<Uuid, String> names;
 
-  /** The ids of the deleted topics of which the member has this partition. */
+  /** By partition number: the ids of the deleted topics in which the member has that partition. */
   private final Map<Integer, Set<Uuid>> deleted = new HashMap<>();
 
   /** The names of the topics that the group reads. Empty if none of its topics is deleted. */
   private Set<String> read = Set.of();
 
-  /** What members have had since the member's epoch, so that it is of no newer topic. */
+  /**
+   * The partitions that members have had since this member's epoch. They belong to no newer topic.
+   */
   private final Set<PartitionId> longHeld = new HashSet<>();
 
   private DeletedCommits(
@@ -59,7 +61,7 @@ final class DeletedCommits {
     }
   }
 
-  /** Finds the partitions of a request whose offsets are those of deleted topics. */
+  /** Finds the partitions of a request whose offsets belong to deleted topics. */
   static Predicate<TopicIdPartition> in(
       OffsetCommitRequestData request, GroupsState state, ClusterImage image) {
     Optional<ConsumerGroup> group = state.consumers(request.groupId());
@@ -72,7 +74,7 @@ final class DeletedCommits {
         : new DeletedCommits(group.get(), member.get(), state.heldNames(), image)::matches;
   }
 
-  /** Most members commit what they have. */
+  /** Most members commit only partitions that they have. */
   private static boolean hasAll(CurrentAssignment current, OffsetCommitRequestData request) {
     return request.topics().stream()
         .allMatch(
@@ -93,9 +95,9 @@ final class DeletedCommits {
   }
 
   /**
-   * A coordinator that took over after the deletion has only the id. Then it may be any topic that
-   * the group reads and that is new to it: an offset that is not kept has records read once more,
-   * and one that is kept wrongly has them skipped.
+   * A coordinator that took over after the deletion knows only the topic's id. Then the name may be
+   * that of any topic that is new to the group. A dropped offset only has records read again, but
+   * an offset that is kept wrongly has records skipped.
    */
   private boolean mayHaveHadNameOf(Uuid topic, TopicIdPartition committed) {
     String known = names.get(topic);

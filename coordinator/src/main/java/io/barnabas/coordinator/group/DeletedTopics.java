@@ -13,9 +13,9 @@ import org.apache.kafka.common.Uuid;
 import org.pcollections.PMap;
 
 /**
- * Forgets what was committed for topics that are deleted, a bounded number of offsets at a time. A
- * timer goes on with it until nothing is left, whatever keeps a batch from being appended. Offsets
- * of a newer topic with the same name stay: each offset has the id of its topic.
+ * Forgets the offsets of deleted topics, a bounded number at a time. A timer continues until none
+ * is left, even if the log refuses a batch. Offsets of a newer topic with the same name stay: each
+ * offset has the id of its topic.
  */
 final class DeletedTopics {
   /**
@@ -76,7 +76,9 @@ final class DeletedTopics {
     }
   }
 
-  /** Whether an offset is of another topic than the one that has this id; some have no id. */
+  /**
+   * Whether an offset belongs to another topic than this one. False for an offset without an id.
+   */
   static boolean isOther(Uuid committedFor, Uuid topic) {
     return !committedFor.equals(Uuid.ZERO_UUID) && !committedFor.equals(topic);
   }
@@ -92,7 +94,7 @@ final class DeletedTopics {
           committed.add(each);
         }
       }
-      // Offsets without an id may be those of the next topic with this name from now on.
+      // From now on, offsets without an id may belong to the next topic with this name.
       for (short release = 0; release <= Features.newestRelease(); release++) {
         step.cancel(new GroupTimer.Adopt(topic.name(), topic.id(), release));
       }

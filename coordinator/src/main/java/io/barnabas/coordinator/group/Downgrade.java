@@ -8,8 +8,8 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /**
- * A consumer group becomes a classic one when the last member has gone that spoke the consumer
- * protocol. The others join anew.
+ * A consumer group becomes a classic group when its last member of the consumer protocol has gone.
+ * The classic members join anew.
  */
 final class Downgrade {
   private final GroupLimits limits;
@@ -23,9 +23,9 @@ final class Downgrade {
   }
 
   /**
-   * Whether a group has members that speak the classic protocol, no others, and may change. Not
-   * before the topics have been looked at since this was loaded, as what members have could not be
-   * told by name; as soon as one of them joins, they are.
+   * Whether a group has only classic members and may change its protocol. It may not before it has
+   * seen an image since the load, because classic assignments need the topics' names. It sees an
+   * image as soon as a member joins.
    */
   boolean isDue(ConsumerGroup group) {
     return consumers.migration().isDown()
@@ -35,7 +35,7 @@ final class Downgrade {
         && group.members().values().stream().allMatch(ConsumerMember::isClassic);
   }
 
-  /** Makes it a classic group that is about to rebalance. */
+  /** Turns the group into a classic group that is about to rebalance. */
   void carryOut(Step step, ConsumerGroup group) {
     ClassicGroup classic = classic(step, group);
     step.forget(group.id());
@@ -93,7 +93,7 @@ final class Downgrade {
         classic.protocols(),
         assignment,
         false,
-        ClassicMember.NOBODY,
-        ClassicMember.NOBODY);
+        ClassicMember.NO_WAITER,
+        ClassicMember.NO_WAITER);
   }
 }

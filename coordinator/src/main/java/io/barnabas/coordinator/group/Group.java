@@ -1,22 +1,22 @@
 package io.barnabas.coordinator.group;
 
-/** A group, of one of the protocols by which members share work out. Immutable. */
+/** A group of one of the protocols by which members share out work. Immutable. */
 sealed interface Group permits ClassicGroup, ConsumerGroup {
-  /** The name by which clients know it. */
+  /** The name by which clients know the group. */
   String id();
 
-  /** Its type where groups have types, as the protocol names it. */
+  /** The group's type, as the protocol names it. */
   String type();
 
-  /** Its state, as the protocol names it. */
+  /** The group's state, as the protocol names it. */
   String stateText();
 
-  /** What its members are for; empty if it has never had any. */
+  /** The members' protocol type; empty if the group has never had members. */
   String purpose();
 
-  /** Whether it has no members, so that it may go or become one of another type. */
+  /** Whether the group has no members. Then it may be deleted, or change its type. */
   boolean isVacant();
 
-  /** About how much memory holds what its members say about themselves. */
+  /** About how much memory the members' metadata takes. */
   long memberBytes();
 }

@@ -13,14 +13,14 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 
 /**
- * What can be asked of a partition's groups. Requests are as clients send them, with topics by
- * name, and nobody changes them any more; the answer of each is what clients get.
+ * The commands for a partition's groups. Requests are as clients send them, with topics by name,
+ * and must not be changed any more. The answer to a command is the client's answer.
  */
 public sealed interface GroupCommand {
   /**
    * Joins a group; answered with a JoinGroupResponseData when all have joined.
    *
-   * @param client who asks
+   * @param client the sender of the request
    * @param needsKnownId whether a newcomer has to come back with the id that it is given
    * @param takesAssignmentAsItIs whether the client knows that a leader need not assign anew
    * @param uniquePart of the id of a newcomer
@@ -40,10 +40,10 @@ public sealed interface GroupCommand {
    * ConsumerGroupHeartbeatResponseData.
    *
    * @param version of the request
-   * @param client who asks
+   * @param client the sender of the request
    * @param uniquePart the id of a newcomer that brings none
    * @param image of the cluster, with the topics that consumers read
-   * @param matches what its regular expression matches there, if that was found out
+   * @param matches the topics that its regular expression matches there, if they were searched
    * @param isVisible whether the client may know of a topic, by its name
    */
   record ConsumerHeartbeat(
@@ -68,8 +68,8 @@ public sealed interface GroupCommand {
   /**
    * Commits offsets; answered with an OffsetCommitResponseData.
    *
-   * @param request with the names and the ids of topics, whatever the client said
-   * @param version of the request; for one in a transaction, the version with the same errors
+   * @param request with the names and the ids of topics, also if the client sent only one of them
+   * @param version of the request; for a commit in a transaction, the version with the same errors
    * @param transaction in which the offsets are committed, if they are in one
    */
   record Commit(OffsetCommitRequestData request, int version, Optional<OpenTransaction> transaction)
@@ -87,10 +87,10 @@ public sealed interface GroupCommand {
   record DeleteGroup(String group) implements GroupCommand {}
 
   /**
-   * Who asks.
+   * The sender of a request.
    *
    * @param id the client's name for itself
-   * @param host where it is, as Kafka shows it: {@code /10.0.0.1}
+   * @param host its address, as Kafka shows it: {@code /10.0.0.1}
    */
   record Client(String id, String host) {}
 }

@@ -1,7 +1,7 @@
 package io.barnabas.coordinator.group;
 
 /**
- * What groups may do, by the settings of those names.
+ * The limits for groups, from the settings of these names.
  *
  * @param minSessionTimeoutMs group.min.session.timeout.ms
  * @param maxSessionTimeoutMs group.max.session.timeout.ms

@@ -189,7 +189,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     joining.decide(step, join, waiter);
   }
 
-  /** One that is refused changes nothing. */
+  /** A refused heartbeat changes nothing. */
   private Decision<GroupsState, GroupTimer> heartbeat(
       Step step, GroupCommand.ConsumerHeartbeat beat, long waiter) {
     GroupsState before = step.state();

@@ -20,13 +20,13 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What can be seen of groups. Nothing here changes them. */
+/** Read-only views of groups. */
 public final class GroupReads {
   private GroupReads() {}
 
   /**
-   * What a group committed for a partition of a topic; nothing if that was for a deleted topic of
-   * the same name.
+   * A group's offset for a partition; empty if it was committed for a deleted topic of the same
+   * name.
    */
   public static Optional<CommittedOffset> offset(
       GroupsState state, String group, TopicIdPartition partition) {
@@ -41,7 +41,7 @@ public final class GroupReads {
     return state.pending().of(group);
   }
 
-  /** All that a group committed for topics of an image, by topic and number of the partition. */
+  /** A group's offsets for the topics of an image, by topic and number of the partition. */
   public static Map<NamedTopic, Map<Integer, CommittedOffset>> offsets(
       GroupsState state, String group, ClusterImage image) {
     Map<NamedTopic, Map<Integer, CommittedOffset>> found = new HashMap<>();
@@ -67,7 +67,7 @@ public final class GroupReads {
   }
 
   /**
-   * What is wrong with a member that fetches offsets. NONE if nothing is, or the request names no
+   * Checks the member that fetches offsets. Returns NONE if it is valid, or if the request names no
    * member.
    */
   public static Errors mayFetch(
@@ -75,12 +75,12 @@ public final class GroupReads {
     return CommitChecks.ofFetch(state, group, memberId, memberEpoch);
   }
 
-  /** About how much memory holds what the members of all groups say about themselves. */
+  /** About how much memory the metadata of all groups' members takes. */
   public static long memberBytes(GroupsState state) {
     return state.groups().values().stream().mapToLong(Group::memberBytes).sum();
   }
 
-  /** Whether there is a group of this name, of whatever type. */
+  /** Whether a group of any type has this name. */
   public static boolean exists(GroupsState state, String id) {
     return state.group(id).isPresent();
   }

@@ -52,7 +52,7 @@ final class GroupRecords {
         new RecordKey.OfGroup(group.id()).encode(), Optional.of(out.written()));
   }
 
-  /** The record that there is no such group any more. */
+  /** The record that deletes a group. */
   static CoordinatorRecord gone(String group) {
     return new CoordinatorRecord(new RecordKey.OfGroup(group).encode(), Optional.empty());
   }
@@ -111,7 +111,7 @@ final class GroupRecords {
         List.of(new Protocol(protocol, subscription)),
         assignment,
         false,
-        ClassicMember.NOBODY,
-        ClassicMember.NOBODY);
+        ClassicMember.NO_WAITER,
+        ClassicMember.NO_WAITER);
   }
 }

@@ -2,7 +2,7 @@ package io.barnabas.coordinator.group;
 
 import org.apache.kafka.common.Uuid;
 
-/** What the timers of groups are for. */
+/** The timers of groups. */
 public sealed interface GroupTimer {
   /** How long a member may be silent, or a newcomer that was given an id. */
   record Session(String group, String member) implements GroupTimer {}

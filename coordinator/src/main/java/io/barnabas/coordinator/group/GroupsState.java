@@ -16,10 +16,10 @@ import org.pcollections.PSet;
 /**
  * All groups of a partition. Immutable, and cheap to change.
  *
- * @param groups those that have or had members
- * @param offsets what was committed
- * @param pending what was committed in open transactions
- * @param deleted the topics of which offsets are still to be forgotten; not in the records
+ * @param groups the groups that have or had members
+ * @param offsets the committed offsets
+ * @param pending the offsets of open transactions
+ * @param deleted the topics whose offsets are still to be forgotten; not in the records
  * @param heldNames the names of deleted topics that consumers have not given up, by id; not in the
  *     records
  */
@@ -29,7 +29,7 @@ public record GroupsState(
     PendingOffsets pending,
     PSet<NamedTopic> deleted,
     PMap<Uuid, String> heldNames) {
-  /** There are none. */
+  /** No groups. */
   static final GroupsState EMPTY =
       new GroupsState(
           HashTreePMap.empty(),
@@ -47,7 +47,7 @@ public record GroupsState(
     return Optional.ofNullable(known);
   }
 
-  /** A group that is none of the consumer protocol; one that has nothing but offsets is none. */
+  /** The classic group with this id. A group that has nothing but offsets counts as classic. */
   Optional<ClassicGroup> classic(String id) {
     return group(id).filter(ClassicGroup.class::isInstance).map(ClassicGroup.class::cast);
   }

@@ -16,12 +16,12 @@ import org.apache.kafka.common.errors.UnsupportedAssignorException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.jspecify.annotations.Nullable;
 
-/** What may be wrong with a heartbeat of the consumer protocol. */
+/** Checks heartbeats of the consumer protocol. */
 final class HeartbeatChecks {
-  /** The epoch of one that joins. */
+  /** The epoch with which a member joins. */
   static final int JOINS = 0;
 
-  /** The epoch of one that leaves. */
+  /** The epoch with which a member leaves. */
   static final int LEAVES = -1;
 
   private static final int FIRST_WITH_OWN_IDS = 1;
@@ -66,7 +66,8 @@ final class HeartbeatChecks {
     if (request.topicPartitions() == null || !request.topicPartitions().isEmpty()) {
       throw new InvalidRequestException("TopicPartitions must be empty when (re-)joining.");
     }
-    // An empty list is one: a client that compares names itself has it until it finds some.
+    // An empty list is valid: a client that matches a pattern itself sends one until it finds
+    // topics.
     if (request.subscribedTopicNames() == null && request.subscribedTopicRegex() == null) {
       throw new InvalidRequestException(
           "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when"
@@ -88,20 +89,20 @@ final class HeartbeatChecks {
     return Optional.ofNullable(request.subscribedTopicRegex()).filter(text -> !text.isEmpty());
   }
 
-  /** Whether a member says all about itself, as it does when it has missed an answer. */
+  /** Whether a member sends all its fields, as it does when it has missed an answer. */
   static boolean saysAll(ConsumerGroupHeartbeatRequestData request) {
     return request.rebalanceTimeoutMs() != NOT_SAID
         && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
         && request.topicPartitions() != null;
   }
 
-  /** What a member says that it has, of what it may have, if it says so. */
+  /** The partitions that a member reports and may have; empty if the request has no report. */
   static Optional<Set<PartitionId>> owned(
       ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
     if (request.topicPartitions() == null) {
       return Optional.empty();
     }
-    // Nothing else is kept: it could be anything, and a lot.
+    // Other partitions are not kept: a client could send any number of them.
     return Optional.of(
         said(request)
             .filter(member.current()::holds)
@@ -114,7 +115,7 @@ final class HeartbeatChecks {
             topic -> topic.partitions().stream().map(n -> new PartitionId(topic.topicId(), n)));
   }
 
-  /** Checks the epoch of one that has been a member. */
+  /** Checks the epoch of a known member. */
   static void checkEpoch(ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
     int said = request.memberEpoch();
     if (said == JOINS || said == member.epoch()) {
@@ -123,7 +124,7 @@ final class HeartbeatChecks {
     if (said > member.epoch()) {
       throw fenced("greater", said, member.epoch());
     }
-    // It may not have heard of its new epoch. Then it can have nothing but what it has in it.
+    // The member may have missed its new epoch. Then it may only own partitions of that epoch.
     boolean missedOne =
         said == member.current().previousEpoch()
             && request.topicPartitions() != null
@@ -146,10 +147,10 @@ final class HeartbeatChecks {
   }
 
   /**
-   * The static member of a request that is one already.
+   * The known static member that a request names.
    *
    * @throws UnknownMemberIdException if there is none
-   * @throws FencedInstanceIdException if another one is that member now
+   * @throws FencedInstanceIdException if another member has the instance id now
    */
   static ConsumerMember known(ConsumerGroup group, String instanceId, String memberId) {
     ConsumerMember member =

@@ -12,14 +12,14 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides what becomes of members that join a classic group. */
+/** Decides requests to join a classic group. */
 final class Joining {
-  /** How long the others wait for a newcomer, which may have gone away. */
+  /** How long the other members wait for a newcomer, which may have gone away. */
   private static final long NEWCOMER_TIMEOUT_MS = 300_000;
 
   /**
-   * What the members of a group may say about themselves in all. A group is stored as one record,
-   * so more could not last, and would fill the heap of one coordinator after the other.
+   * The limit for the metadata of all members of a group. A group is stored as one record, so more
+   * could not be stored. It would also fill the heap of one coordinator after the other.
    */
   private static final long MAX_METADATA_BYTES = 16 << 20;
 
@@ -113,7 +113,7 @@ final class Joining {
         : Errors.INCONSISTENT_GROUP_PROTOCOL;
   }
 
-  /** Of all its members, once this one has joined. */
+  /** The size of all members' metadata, once this member has joined. */
   private static long metadataBytes(ClassicGroup group, Request request) {
     return Protocol.bytes(request.protocols())
         + group.members().values().stream()
@@ -203,7 +203,7 @@ final class Joining {
     boolean same = member.protocols().equals(request.protocols());
     boolean mayStay =
         switch (group.state()) {
-          // It may not have got the answer.
+          // The member may have missed the answer.
           case COMPLETING -> same;
           // A leader joins again because it wants to assign anew.
           case STABLE -> same && !group.isLeader(id);
@@ -213,7 +213,7 @@ final class Joining {
       step.answer(request.waiter(), Rebalance.joined(group, id));
       return;
     }
-    // The one that it had asked with before is forgotten by the client.
+    // The client has forgotten its earlier request to join.
     step.refuseJoin(member, id, Errors.REBALANCE_IN_PROGRESS);
     ClassicGroup ready = group;
     if (group.is(State.COMPLETING)) {

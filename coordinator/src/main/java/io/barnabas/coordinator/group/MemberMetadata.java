@@ -8,15 +8,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What a member of a consumer group says of itself.
+ * The metadata that a member of a consumer group sends.
  *
- * @param instanceId what a static member is known by
- * @param rackId where it is
+ * @param instanceId the id of a static member
+ * @param rackId its rack
  * @param clientHost as Kafka shows it: {@code /10.0.0.1}
  * @param topics that it names
  * @param regex for the names of further topics
  * @param rebalanceTimeoutMs how long it may take to give partitions up
- * @param assignor that it likes best
+ * @param assignor that it prefers
  * @param classic if it speaks the classic protocol
  */
 record MemberMetadata(
@@ -29,7 +29,7 @@ record MemberMetadata(
     int rebalanceTimeoutMs,
     Optional<String> assignor,
     Optional<Classic> classic) {
-  /** Of somebody who has said nothing. */
+  /** The metadata of a member that has sent none. */
   static final MemberMetadata NONE =
       new MemberMetadata(
           Optional.empty(),
@@ -42,7 +42,7 @@ record MemberMetadata(
           Optional.empty(),
           Optional.empty());
 
-  /** About how much memory it takes. */
+  /** About how much memory the metadata takes. */
   long bytes() {
     return ClassicMember.OBJECT_BYTES
         + topics.stream().mapToLong(name -> ClassicMember.OBJECT_BYTES + name.length()).sum()
@@ -50,7 +50,7 @@ record MemberMetadata(
         + classic.map(said -> Protocol.bytes(said.protocols())).orElse(0L);
   }
 
-  /** What only members that speak the classic protocol say. */
+  /** The fields that only members of the classic protocol send. */
   record Classic(int sessionTimeoutMs, List<Protocol> protocols) {
     Classic {
       protocols = List.copyOf(protocols);
@@ -61,7 +61,7 @@ record MemberMetadata(
     topics = Collections.unmodifiableSortedSet(new TreeSet<>(topics));
   }
 
-  /** Whether it reads the same topics, and has them shared out in the same way. */
+  /** Whether the other metadata reads the same topics, and has them shared out in the same way. */
   boolean subscribesLike(MemberMetadata other) {
     return topics.equals(other.topics)
         && regex.equals(other.regex)

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** What members of a generation do: take their assignment, say that they live, leave. */
+/** Decides the requests of a classic group's members: SyncGroup, Heartbeat and LeaveGroup. */
 final class Members {
   private final Rebalance rebalance;
 
@@ -89,7 +89,7 @@ final class Members {
       ClassicMember assigned = member.withAssignment(own);
       if (member.awaitsSync()) {
         step.answer(member.syncWaiter(), assignment(group, assigned));
-        assigned = assigned.withSyncWaiter(ClassicMember.NOBODY);
+        assigned = assigned.withSyncWaiter(ClassicMember.NO_WAITER);
         step.heard(group, assigned);
       }
       group = group.with(assigned);
@@ -147,33 +147,34 @@ final class Members {
       return;
     }
     List<MemberResponse> answers = new ArrayList<>();
-    for (MemberIdentity who : command.request().members()) {
+    for (MemberIdentity identity : command.request().members()) {
       answers.add(
           new MemberResponse()
-              .setMemberId(who.memberId())
-              .setGroupInstanceId(who.groupInstanceId())
-              .setErrorCode(leave(step, id, who).code()));
+              .setMemberId(identity.memberId())
+              .setGroupInstanceId(identity.groupInstanceId())
+              .setErrorCode(leave(step, id, identity).code()));
     }
     step.answer(waiter, new LeaveGroupResponseData().setMembers(answers));
   }
 
-  private Errors leave(Step step, String groupId, MemberIdentity who) {
+  private Errors leave(Step step, String groupId, MemberIdentity identity) {
     Optional<ClassicGroup> known = step.state().classic(groupId);
     if (known.isEmpty()) {
       return Errors.UNKNOWN_MEMBER_ID;
     }
     ClassicGroup group = known.get();
-    if (who.memberId().isEmpty() && who.groupInstanceId() != null) {
-      Optional<ClassicMember> member = group.staticMember(who.groupInstanceId());
+    if (identity.memberId().isEmpty() && identity.groupInstanceId() != null) {
+      Optional<ClassicMember> member = group.staticMember(identity.groupInstanceId());
       member.ifPresent(each -> rebalance.remove(step, group, each));
       return member.isPresent() ? Errors.NONE : Errors.UNKNOWN_MEMBER_ID;
-    } else if (group.pendingJoin().contains(who.memberId())) {
-      rebalance.dropNewcomer(step, group, who.memberId());
+    } else if (group.pendingJoin().contains(identity.memberId())) {
+      rebalance.dropNewcomer(step, group, identity.memberId());
       return Errors.NONE;
     }
-    Errors wrong = group.check(who.memberId(), Optional.ofNullable(who.groupInstanceId()));
+    Errors wrong =
+        group.check(identity.memberId(), Optional.ofNullable(identity.groupInstanceId()));
     if (wrong == Errors.NONE) {
-      rebalance.remove(step, group, group.member(who.memberId()).orElseThrow());
+      rebalance.remove(step, group, group.member(identity.memberId()).orElseThrow());
     }
     return wrong;
   }

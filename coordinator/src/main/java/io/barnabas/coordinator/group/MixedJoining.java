@@ -14,8 +14,8 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Members of consumer groups that join in the classic protocol. None waits for others: each is told
- * its epoch as the generation, with no leader, and its share is what the coordinator assigned.
+ * Decides requests to join a consumer group in the classic protocol. No member waits for another.
+ * Each gets its epoch as the generation, no leader, and the share that the coordinator assigned.
  */
 final class MixedJoining {
   private final GroupLimits limits;
@@ -89,7 +89,10 @@ final class MixedJoining {
     return fits ? Errors.NONE : Errors.INCONSISTENT_GROUP_PROTOCOL;
   }
 
-  /** So that the group could go on without its members of the consumer protocol. */
+  /**
+   * Classic members need a common protocol, so that the group can go on without its members of the
+   * consumer protocol.
+   */
   private static boolean haveCommonOnes(
       ConsumerGroup group, String memberId, List<Protocol> protocols) {
     Set<String> common = new HashSet<>();
@@ -118,7 +121,8 @@ final class MixedJoining {
     ConsumerEpochs.Seen seen = new ConsumerEpochs.Seen(image, Optional.empty(), topic -> true);
     ConsumerGroup group = epochs.said(step, before, was, says, seen);
     group = epochs.retarget(step, group, ConsumerSettings.of(image, group.id(), consumers), image);
-    // Even if it has missed an answer: without that it could not come to what it was given.
+    // The report counts even if the member has missed an answer. Otherwise the member could never
+    // reach its assignment.
     OwnedPartitions ownedPartitions =
         OwnedPartitions.only(ClassicSubscription.ids(subscription.owned(), image));
     ConsumerMember member = epochs.reconcile(step, group, was.id(), ownedPartitions, image);

@@ -20,7 +20,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Members of consumer groups that have joined in the classic protocol: what they do then. */
+/** Decides the requests of classic members of consumer groups, after they have joined. */
 final class MixedMembers {
   private final ConsumerMembers members;
 
@@ -49,10 +49,11 @@ final class MixedMembers {
     if (differs(request.protocolType(), ConsumerGroup.TYPE)
         || differs(request.protocolName(), protocol)) {
       refusal = Errors.INCONSISTENT_GROUP_PROTOCOL;
-      // Not one that waits for the next assignment: its old one holds, and it would join and join.
+      // A member that waits for the next assignment is not told to join: its old assignment holds,
+      // and it would join again and again.
     } else if (group.assignmentEpoch() > member.epoch()
         && member.current().state() != State.UNREVOKED) {
-      // One that has to give something up is told of that first, and then joins again by itself.
+      // A member that must give up partitions is told that first, and then joins again by itself.
       step.timer(
           new GroupTimer.Rejoin(group.id(), member.id()), member.metadata().rebalanceTimeoutMs());
       refusal = Errors.REBALANCE_IN_PROGRESS;
@@ -127,23 +128,23 @@ final class MixedMembers {
   void leave(Step step, LeaveGroupRequestData request, ConsumerGroup group, long waiter) {
     List<MemberResponse> answers = new ArrayList<>();
     List<ConsumerMember> gone = new ArrayList<>();
-    for (MemberIdentity who : request.members()) {
+    for (MemberIdentity identity : request.members()) {
       Optional<ConsumerMember> member =
-          who.groupInstanceId() == null
-              ? group.member(who.memberId())
-              : group.staticMember(who.groupInstanceId());
+          identity.groupInstanceId() == null
+              ? group.member(identity.memberId())
+              : group.staticMember(identity.groupInstanceId());
       Errors error = Errors.NONE;
       if (member.isEmpty()) {
         error = Errors.UNKNOWN_MEMBER_ID;
-      } else if (!who.memberId().isEmpty() && !member.get().id().equals(who.memberId())) {
+      } else if (!identity.memberId().isEmpty() && !member.get().id().equals(identity.memberId())) {
         error = Errors.FENCED_INSTANCE_ID;
       } else if (!gone.contains(member.get())) {
         gone.add(member.get());
       }
       answers.add(
           new MemberResponse()
-              .setMemberId(who.memberId())
-              .setGroupInstanceId(who.groupInstanceId())
+              .setMemberId(identity.memberId())
+              .setGroupInstanceId(identity.groupInstanceId())
               .setErrorCode(error.code()));
     }
     members.remove(step, group, gone);

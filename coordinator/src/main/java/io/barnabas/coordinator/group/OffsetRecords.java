@@ -28,7 +28,7 @@ final class OffsetRecords {
   /** When the offset is to be forgotten. */
   private static final int EXPIRY_TAG = 10_000;
 
-  /** The level of {@code barnabas.version} whose nodes know it. */
+  /** The level of {@code barnabas.version} whose nodes know the tag. */
   private static final short FIRST_WITH_EXPIRY_TAG = 1;
 
   private static final int NO_EPOCH = -1;
@@ -89,7 +89,7 @@ final class OffsetRecords {
     return value;
   }
 
-  /** The record that there is none any more. */
+  /** The record that deletes an offset. */
   static CoordinatorRecord gone(String group, TopicPartition partition) {
     return new CoordinatorRecord(
         new RecordKey.OfOffset(group, partition).encode(), Optional.empty());

@@ -159,7 +159,7 @@ final class Offsets {
         || state.pending().has(group, partition);
   }
 
-  /** Forgets a group that has no members, with all that it committed. */
+  /** Forgets a group that has no members, with all its offsets. */
   void deleteGroup(Step step, String id, long waiter) {
     Optional<Group> group = step.state().group(id);
     Errors answer = Errors.NONE;
@@ -242,7 +242,9 @@ final class Offsets {
         : step.nowMs() - since >= limits.offsetsRetentionMs();
   }
 
-  /** A classic group that had members keeps its offsets from when the last one left. */
+  /**
+   * The offsets of a classic group that had members age from the time when its last member left.
+   */
   private static long leftMs(Group group) {
     return group instanceof ClassicGroup classic && classic.protocolType().isPresent()
         ? classic.stateSinceMs()

@@ -38,7 +38,7 @@ record OwnedPartitions(
     return new OwnedPartitions(Optional.of(owned), Set.of(), true, true);
   }
 
-  /** After a report. A member reports less if it has heard the last answer. */
+  /** The state after a report. A member leaves out fields if it has heard the last answer. */
   OwnedPartitions then(Optional<Set<PartitionId>> says, boolean saysAll) {
     return new OwnedPartitions(says.or(this::owned), had, hasHeard || !saysAll, false);
   }
@@ -58,9 +58,9 @@ record OwnedPartitions(
   }
 
   /**
-   * Whether the member reports without a partition that it was given, and does not show whether it
-   * has heard of that. If it were told to give the partition up, it would be told to own what it
-   * owns already, and would never report.
+   * Whether the member reports without a partition that it was given, and may not have heard of
+   * that partition. If it were told to give the partition up, its assignment would equal its
+   * report, and it would never report again.
    */
   boolean mayNotKnowOf(PartitionId partition) {
     return !hasHeard && lacks(Set.of(partition));

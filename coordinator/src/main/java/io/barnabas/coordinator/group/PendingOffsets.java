@@ -29,7 +29,7 @@ record PendingOffsets(
   static final PendingOffsets NONE =
       new PendingOffsets(HashTreePMap.empty(), HashTreePMap.empty(), 0);
 
-  /** Where a group committed. */
+  /** A group and a partition, for which offsets are committed. */
   record Place(String group, TopicPartition partition) {}
 
   /**
@@ -121,7 +121,7 @@ record PendingOffsets(
         added + 1);
   }
 
-  /** A record has a newer offset for the same partition than those with lower numbers. */
+  /** Notes that a newer record replaces the pending offsets of this place with lower numbers. */
   PendingOffsets overwritten(Place place, long below) {
     PMap<Long, Pending> changed = at(place);
     for (Map.Entry<Long, Pending> each : at(place).entrySet()) {

@@ -53,7 +53,8 @@ final class Rebalance {
     ClassicGroup group = before;
     for (ClassicMember member : before.members().values()) {
       step.refuseSync(member, Errors.REBALANCE_IN_PROGRESS);
-      group = group.with(member.withAssignment(Bytes.EMPTY).withSyncWaiter(ClassicMember.NOBODY));
+      group =
+          group.with(member.withAssignment(Bytes.EMPTY).withSyncWaiter(ClassicMember.NO_WAITER));
     }
     return group;
   }
@@ -101,7 +102,8 @@ final class Rebalance {
     }
     Optional<ClassicGroup> led = withLeader(group);
     if (led.isEmpty()) {
-      // Static members only, and none of them is here: until they are, or their sessions end.
+      // The group has only static members, and none has joined. It waits until one joins, or their
+      // sessions end.
       step.keep(group);
       step.timer(new GroupTimer.Join(group.id()), group.rebalanceTimeoutMs());
       return;
@@ -142,7 +144,7 @@ final class Rebalance {
     return group;
   }
 
-  /** What a member is told of the generation. */
+  /** The answer that tells a member of the generation. */
   static JoinGroupResponseData joined(ClassicGroup group, String memberId) {
     JoinGroupResponseData answer =
         new JoinGroupResponseData()
@@ -154,7 +156,7 @@ final class Rebalance {
     return group.isLeader(memberId) ? answer.setMembers(members(group)) : answer;
   }
 
-  /** The members as the one that assigns has to know them. */
+  /** The list of members for the leader, which assigns. */
   static List<JoinGroupResponseMember> members(ClassicGroup group) {
     List<JoinGroupResponseMember> members = new ArrayList<>();
     for (ClassicMember member : group.members().values()) {
@@ -189,7 +191,7 @@ final class Rebalance {
     }
   }
 
-  /** Waits no more for one that was given an id. */
+  /** Stops waiting for a newcomer that was given an id. */
   void dropNewcomer(Step step, ClassicGroup group, String memberId) {
     ClassicGroup left = group.withPendingJoin(group.pendingJoin().minus(memberId));
     step.cancel(new GroupTimer.Session(group.id(), memberId));

@@ -9,12 +9,12 @@ import java.util.TreeSet;
 import org.apache.kafka.common.errors.FencedMemberEpochException;
 
 /**
- * The next step of a member of a consumer group towards what it is to have.
+ * The next step of a member of a consumer group towards its target.
  *
  * <pre>
- *   it has something that it is not to have:  UNREVOKED, in its old epoch, until it says that it
- *                                             has given that up
- *   others have something that it is to have: UNRELEASED, in the new epoch, with what is free
+ *   it has partitions outside its target:     UNREVOKED, in its old epoch, until it reports that
+ *                                             it has given them up
+ *   other members have a part of its target:  UNRELEASED, in the new epoch, with the free part
  *   else:                                     STABLE, in the new epoch
  * </pre>
  *
@@ -29,9 +29,9 @@ record Reconciliation(ConsumerGroup group, ConsumerMember member, Subscribed sub
   }
 
   /**
-   * Where the member is after this heartbeat; the same if it has not moved.
+   * The member's assignment after this heartbeat; the same if it has not moved.
    *
-   * @throws FencedMemberEpochException if it has to begin anew
+   * @throws FencedMemberEpochException if the member has to begin anew
    */
   CurrentAssignment next() {
     CurrentAssignment now = member.current();
@@ -55,7 +55,7 @@ record Reconciliation(ConsumerGroup group, ConsumerMember member, Subscribed sub
     return member.current().assigned().keySet().stream().allMatch(subscribed::reads);
   }
 
-  /** One that may have missed that it has something is told so before it has to give that up. */
+  /** A member that may have missed a partition hears of it again before it must give it up. */
   private boolean isToldOnceMore(PartitionId partition) {
     return subscribed.reads(partition) && member.ownedPartitions().mayNotKnowOf(partition);
   }

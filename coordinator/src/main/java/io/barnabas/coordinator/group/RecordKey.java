@@ -6,9 +6,9 @@ import io.barnabas.coordinator.FieldWriter;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a record of {@code __consumer_offsets} is about, in Kafka's format. */
+/** The key of a record of {@code __consumer_offsets}, in Kafka's format. */
 sealed interface RecordKey {
-  /** The first one's older version differs in nothing. */
+  /** The older type of an offset's key, which has the same fields. */
   int OLD_OFFSET_TYPE = 0;
 
   int OFFSET_TYPE = 1;
@@ -49,7 +49,7 @@ sealed interface RecordKey {
     }
   }
 
-  /** A member of such a group. */
+  /** A member of a consumer group. */
   record OfMember(String group, String member) implements RecordKey {
     @Override
     public Bytes encode() {
@@ -57,7 +57,7 @@ sealed interface RecordKey {
     }
   }
 
-  /** For which epoch such a group has targets. */
+  /** The epoch of a consumer group's targets. */
   record OfTargetEpoch(String group) implements RecordKey {
     @Override
     public Bytes encode() {
@@ -65,7 +65,7 @@ sealed interface RecordKey {
     }
   }
 
-  /** What such a member is to have. */
+  /** The target of a consumer group's member. */
   record OfTarget(String group, String member) implements RecordKey {
     @Override
     public Bytes encode() {
@@ -73,7 +73,7 @@ sealed interface RecordKey {
     }
   }
 
-  /** Where such a member has got to. */
+  /** The current assignment of a consumer group's member. */
   record OfCurrent(String group, String member) implements RecordKey {
     @Override
     public Bytes encode() {
@@ -81,7 +81,7 @@ sealed interface RecordKey {
     }
   }
 
-  /** What a regular expression of such a group's members matches. */
+  /** The topics that a regular expression of a consumer group matches. */
   record OfRegex(String group, String regex) implements RecordKey {
     @Override
     public Bytes encode() {

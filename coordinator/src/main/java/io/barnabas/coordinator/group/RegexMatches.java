@@ -27,7 +27,7 @@ public record RegexMatches(String regex, Set<String> topics) {
         : new RegexMatches(regex, topics.stream().filter(isVisible).collect(Collectors.toSet()));
   }
 
-  /** Looks at all names. Of one that cannot be made nothing is known: its command is refused. */
+  /** Compares all topic names. Empty for an invalid expression, whose command is refused. */
   static Optional<RegexMatches> of(String regex, ClusterImage image) {
     try {
       Pattern pattern = ClientRegex.compile(HeartbeatChecks.REGEX, regex);

@@ -15,15 +15,19 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which topics members' new regular expressions match, on one platform thread that lives
- * as long as there is work: a match over many names never yields, and connections must not wait for
- * it. Whoever asks for the same one over the same topics gets the same future. Thread-safe.
+ * Finds the topics that members' new regular expressions match. One platform thread does that, and
+ * lives as long as there is work: a match over many names never yields, and connections must not
+ * wait for it. Requests for the same expression over the same topics get the same future.
+ * Thread-safe.
  */
 public final class RegexSearch {
-  /** Searches that nobody has begun. */
+  /** The limit for searches that have not begun. */
   static final int MAX_WAITING = 64;
 
-  /** What was found last: until a group's first member is replicated, its others ask for it. */
+  /**
+   * How many results are kept. Until a group's first member is replicated, its other members ask
+   * for the same search.
+   */
   private static final int MAX_KEPT = 8;
 
   private static final CompletableFuture<Optional<RegexMatches>> NOTHING =
@@ -45,7 +49,7 @@ public final class RegexSearch {
   // Under the lock.
   private final Deque<Search> waiting = new ArrayDeque<>();
 
-  /** The one under way is the last one, until it is found. */
+  /** The running search is the last element, until it has its result. */
   private final Deque<Search> kept = new ArrayDeque<>();
 
   private boolean isRunning;
@@ -61,12 +65,13 @@ public final class RegexSearch {
   }
 
   /**
-   * What a member's regular expression matches. Waits for nothing.
+   * Finds the topics that a member's regular expression matches. Never waits.
    *
    * @param version of the request
-   * @return is done at once, with nothing, if its member has none, its group knows it, or it is
-   *     refused anyway; if too many are waiting, too, when the log says what it matched, and else
-   *     fails with COORDINATOR_LOAD_IN_PROGRESS
+   * @return an empty result at once if the member has no expression, its group knows the
+   *     expression, or the request is refused anyway. If too many searches wait, the result is
+   *     empty for an expression that is in the log, and fails with COORDINATOR_LOAD_IN_PROGRESS for
+   *     any other
    */
   public CompletableFuture<Optional<RegexMatches>> matches(
       ConsumerGroupHeartbeatRequestData request,
@@ -87,7 +92,8 @@ public final class RegexSearch {
       ClusterImage image) {
     Optional<ConsumerGroup> group = state.consumers(request.groupId());
     Optional<ConsumerMember> member = group.flatMap(each -> each.member(request.memberId()));
-    // Of what a member does not say, the old leader knew what it matches, not this one.
+    // A member need not repeat its expression. Only the previous leader may have compared it with
+    // the topics.
     Optional<String> regex =
         request.subscribedTopicRegex() == null
             ? member.flatMap(each -> each.metadata().regex())
@@ -104,7 +110,7 @@ public final class RegexSearch {
       HeartbeatChecks.check(request, version, assignors);
       return regex;
     } catch (ApiException e) {
-      // It is told so when it is decided.
+      // The member gets this error when its heartbeat is decided.
       return Optional.empty();
     }
   }
@@ -123,7 +129,7 @@ public final class RegexSearch {
         return same.get().found();
       }
       if (waiting.size() == MAX_WAITING && isInLog) {
-        // It matches what it did until a later heartbeat finds room.
+        // The expression keeps its stored matches until a later heartbeat finds room.
         return NOTHING;
       } else if (waiting.size() == MAX_WAITING) {
         return CompletableFuture.failedFuture(
@@ -151,7 +157,7 @@ public final class RegexSearch {
       try {
         search.found().complete(RegexMatches.of(search.regex(), search.image()));
       } catch (RuntimeException e) {
-        // A defect that one expression shows is told those who have it.
+        // A defect that one expression triggers fails only the requests with this expression.
         search.found().completeExceptionally(e);
       }
     }

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which topics the regular expressions of a consumer group's members match. All names are looked at
- * when one is new to this leader, and then those that come. One that is in the log matches what it
- * did until that was found out for a heartbeat of a member that has it. What it comes to is written
- * when that changes, and when it has not been for a while.
+ * The topics that the regular expressions of a consumer group's members match. An expression that
+ * is new to this leader is compared with all names, and later only with new names. An expression
+ * from the log keeps its stored matches until a heartbeat of one of its members brings a search.
+ * Matches are written when they change, and when they have not been written for a while.
  */
 final class RegexTopics {
   private static final Logger LOG = LoggerFactory.getLogger(RegexTopics.class);
@@ -28,7 +28,7 @@ final class RegexTopics {
     this.limits = limits;
   }
 
-  /** Forgets those that nobody has any more. */
+  /** Forgets the expressions that no member has any more. */
   static ConsumerGroup forgetUnused(Step step, ConsumerGroup before) {
     ConsumerGroup group = before;
     for (String regex : new TreeSet<>(before.regexes().keySet())) {
@@ -40,7 +40,7 @@ final class RegexTopics {
     return group;
   }
 
-  /** Keeps what they match now, and forgets those that nobody has any more. */
+  /** Stores the present matches, and forgets the expressions that no member has any more. */
   ConsumerGroup resolve(Step step, ConsumerGroup before, ConsumerEpochs.Seen seen) {
     ClusterImage image = seen.image();
     ConsumerGroup group = forgetUnused(step, before);
@@ -64,7 +64,7 @@ final class RegexTopics {
     return group;
   }
 
-  /** Those that all names are compared with once they are resolved. */
+  /** The expressions that will have been compared with all names once they are resolved. */
   static Set<String> compared(ConsumerGroup before, ConsumerEpochs.Seen seen) {
     Set<String> compared = new TreeSet<>();
     for (ConsumerMember member : before.members().values()) {
@@ -99,7 +99,7 @@ final class RegexTopics {
         .orElseGet(() -> left(group, regex, seen.image()));
   }
 
-  /** Looks at the names only that have come since it was looked at last. */
+  /** Compares only the names that are new since the expression was last compared. */
   private static Set<String> matching(
       ConsumerGroup group, String regex, ClusterImage before, ConsumerEpochs.Seen seen) {
     ClusterImage now = seen.image();
@@ -116,7 +116,7 @@ final class RegexTopics {
     return topics;
   }
 
-  /** What it is known to match, of what there still is. */
+  /** The expression's known matches, without deleted topics. */
   private static Set<String> left(ConsumerGroup group, String regex, ClusterImage now) {
     ResolvedRegex known = group.regexes().get(regex);
     Set<String> topics = known == null ? new TreeSet<>() : new TreeSet<>(known.topics());
@@ -124,16 +124,17 @@ final class RegexTopics {
     return topics;
   }
 
-  /** Empty if it cannot be made. */
+  /** Empty if the expression is invalid. */
   private static Optional<Set<String>> matching(
       ConsumerGroup group, String regex, Set<String> names, Predicate<String> isLookedAt) {
     Pattern pattern;
     try {
       pattern = ClientRegex.compile(HeartbeatChecks.REGEX, regex);
     } catch (InvalidRegularExpression e) {
-      // Its member is told when it says it; this one is in the log, and the others cannot help it.
+      // A member that sends such an expression gets an error. This expression is from the log, and
+      // must not fail the other members.
       LOG.warn(
-          "A regular expression that group {} has matches no more than it did: {}",
+          "A stored regular expression of group {} is invalid, and matches no new topics: {}",
           group.id(),
           e.getMessage());
       return Optional.empty();

@@ -41,7 +41,7 @@ final class Step {
     return state;
   }
 
-  /** Whether what is decided without being asked for goes on in the next batch. */
+  /** Whether work that no client asked for must go on in the next batch. */
   boolean isFull() {
     return bytes >= MAX_UNASKED_BYTES;
   }
@@ -60,13 +60,13 @@ final class Step {
     state = state.with(group);
   }
 
-  /** Keeps a group as it is, for good. */
+  /** Stores a group in the log. */
   void store(ClassicGroup group) {
     state = state.with(group);
     add(GroupRecords.of(group));
   }
 
-  /** Keeps a group in which a record changes something. */
+  /** Keeps a changed group, and appends the record of the change. */
   <G extends Group> G write(G changed, CoordinatorRecord record) {
     state = state.with(changed);
     add(record);
@@ -102,12 +102,15 @@ final class Step {
    */
   void store(String group, TopicPartition partition, CommittedOffset offset, short release) {
     CoordinatorRecord record = OffsetRecords.of(group, partition, offset, release);
-    // An old layout may lack some of it.
+    // An old layout may lack some fields of the offset.
     state = state.with(group, partition, OffsetRecords.decode(record.value().orElseThrow()));
     add(record);
   }
 
-  /** The same for an offset that counts if a transaction commits. All records are in that one. */
+  /**
+   * Stores an offset that counts if its transaction commits. All records of the step are in this
+   * transaction.
+   */
   void storeIn(
       OpenTransaction open,
       String group,
@@ -135,7 +138,7 @@ final class Step {
     add(OffsetRecords.gone(group, partition));
   }
 
-  /** Keeps in mind of which topics offsets are still to be forgotten. */
+  /** Notes the topics whose offsets are still to be forgotten. */
   void keepDeleted(PSet<NamedTopic> topics) {
     state = state.withDeleted(topics);
   }

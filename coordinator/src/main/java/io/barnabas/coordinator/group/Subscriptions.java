@@ -8,13 +8,16 @@ import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.protocol.types.SchemaException;
 
 /**
- * What consumers of a group have subscribed to, which only their own protocol says if they speak
- * the classic one.
+ * The topics to which a group's consumers have subscribed. Classic consumers name them only in the
+ * metadata of their protocols.
  */
 final class Subscriptions {
   private Subscriptions() {}
 
-  /** The topics of all members; empty if they are no consumers, or one of them does not say. */
+  /**
+   * The topics of all members; empty if the members are no consumers, or one of them names no
+   * subscription.
+   */
   static Optional<Set<String>> of(Group group) {
     return switch (group) {
       case ClassicGroup classic -> of(classic);
@@ -34,7 +37,7 @@ final class Subscriptions {
                     ByteBuffer.wrap(group.metadataOf(member).array()))
                 .topics());
       } catch (SchemaException e) {
-        // A client of its own making, which no topic can be known of.
+        // The client uses a format of its own, so its topics are unknown.
         return Optional.empty();
       }
     }

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A classic group becomes one of the consumer protocol when the first member comes that speaks it.
- * Its other members stay, with what they have, and go on in the classic protocol.
+ * A classic group becomes a consumer group when the first member of the consumer protocol joins.
+ * The other members keep their partitions, and go on in the classic protocol.
  */
 final class Upgrade {
   private final ConsumerLimits limits;

@@ -13,7 +13,7 @@ final class Holds {
   /** How long after the decision commands wait for its markers. */
   static final long HOLD_MS = 100;
 
-  /** For each transactional id. An honest client has one or two. */
+  /** The limit for each transactional id. An honest client has one or two waiting commands. */
   private static final int MAX_HELD = 16;
 
   private Holds() {}

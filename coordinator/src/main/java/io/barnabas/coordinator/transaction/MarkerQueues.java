@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class MarkerQueues {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerQueues.class);
 
-  /** In one request, so that a broker can answer it in time. */
+  /** The limit for one request, so that a broker can answer it in time. */
   private static final int MAX_MARKERS = 1_000;
 
   /** The way to other brokers and to this one. */
@@ -43,7 +43,7 @@ public final class MarkerQueues {
         int broker, WriteTxnMarkersRequestData request);
   }
 
-  /** A marker with what becomes of it in each partition. */
+  /** A marker, with its outcome in each partition. */
   private record Waiting(
       WritableTxnMarker marker, CompletableFuture<Map<TopicPartition, Errors>> outcome) {
     void complete(@Nullable WritableTxnMarkerResult result) {
@@ -141,7 +141,7 @@ public final class MarkerQueues {
     }
   }
 
-  /** A defect costs these markers a try, and does not keep those after them. */
+  /** A defect fails only this try of these markers, and does not hold up later markers. */
   private CompletableFuture<WriteTxnMarkersResponseData> send(int broker, List<Waiting> batch) {
     WriteTxnMarkersRequestData request =
         new WriteTxnMarkersRequestData().setMarkers(batch.stream().map(Waiting::marker).toList());

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends decided transactions in their partitions: has the leader of each write the marker. A
- * partition that is deleted needs none. Those without a leader are tried again, and the others do
+ * Ends decided transactions: asks the leader of each partition to write the marker. A deleted
+ * partition needs none. Partitions without a leader are tried again, and the other partitions do
  * not wait for them.
  */
 public final class MarkerTasks

@@ -24,7 +24,7 @@ final class Openings {
     } else if (transaction.status().isEnding()) {
       step.answer(held.waiter(), PartitionsAnswer.refusal(Errors.CONCURRENT_TRANSACTIONS));
     } else if (asked.onlyVerifies()) {
-      // Those of the last transaction count no more.
+      // The partitions of the last transaction no longer count.
       Partitions missing =
           isOpen ? asked.partitions().minus(transaction.partitions()) : asked.partitions();
       step.answer(held.waiter(), new PartitionsAnswer(Errors.NONE, missing));
@@ -40,7 +40,7 @@ final class Openings {
     }
   }
 
-  /** What is wrong with a producer that wants to use a transactional id; NONE if nothing is. */
+  /** Checks a producer that wants to use a transactional id. Returns the error, or NONE. */
   static Errors check(Optional<Transaction> known, Producer producer) {
     if (known.isEmpty() || known.get().current().id() != producer.id()) {
       return Errors.INVALID_PRODUCER_ID_MAPPING;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The partitions of a transaction, as a value. Its order is fixed and its hash is kept. */
 public final class Partitions {
-  /** There are none. */
+  /** No partitions. */
   public static final Partitions NONE = new Partitions(List.of());
 
   private static final Comparator<TopicPartition> ORDER =

@@ -6,7 +6,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Whether partitions are in a transaction.
  *
  * @param error for all of them
- * @param missing those that are not in it, if they were only verified
+ * @param missing the partitions that are not in it, if they were only verified
  */
 public record PartitionsAnswer(Errors error, Partitions missing) {
   static final PartitionsAnswer ALL = new PartitionsAnswer(Errors.NONE, Partitions.NONE);

@@ -4,14 +4,14 @@ import io.barnabas.coordinator.Producer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What becomes of a producer.
+ * The answer to a producer's command.
  *
  * @param producer its id and epoch from now on, {@link #NOBODY} after an error
  * @param needsProducerId whether the command must be repeated with a new producer id. Nothing was
  *     decided then
  */
 public record ProducerAnswer(Errors error, Producer producer, boolean needsProducerId) {
-  /** In place of a producer. */
+  /** The producer in an answer with an error. */
   public static final Producer NOBODY = new Producer(-1, (short) -1);
 
   static final ProducerAnswer NEEDS_PRODUCER_ID = new ProducerAnswer(Errors.NONE, NOBODY, true);

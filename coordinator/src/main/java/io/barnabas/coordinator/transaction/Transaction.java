@@ -109,7 +109,7 @@ public record Transaction(
   /**
    * The transaction ends with the next epoch.
    *
-   * @param former what the client may still go on from
+   * @param former the id and epoch with which the client may still repeat its request
    * @param nextId the client's next producer id, {@link #NO_ID} if that stays
    */
   Transaction endingWithNextEpoch(
@@ -137,7 +137,7 @@ public record Transaction(
             startedMs == NEVER ? nowMs : startedMs,
             nowMs,
             markerVersion);
-    // Nothing was written in it.
+    // The transaction has written nothing.
     return partitions.isEmpty() ? ending.complete(nowMs) : ending;
   }
 
@@ -173,7 +173,10 @@ public record Transaction(
         version);
   }
 
-  /** The same for another producer id, as no epoch of the last one is left for the client. */
+  /**
+   * The same transactional id with a new producer id, because the old id has no epoch left for the
+   * client.
+   */
   Transaction withProducerId(long other, long nowMs) {
     return new Transaction(
         id,
@@ -188,7 +191,7 @@ public record Transaction(
         version);
   }
 
-  /** What is left to be done on other nodes; empty if the transaction does not end now. */
+  /** The work that is left on other nodes; empty if the transaction is not ending. */
   Optional<Ending> toEnd() {
     return status.isEnding()
         ? Optional.of(

@@ -18,7 +18,7 @@ public sealed interface TransactionCommand {
    *
    * @param has the client's id and epoch if it goes on with them. Without them it fences all other
    *     clients with this transactional id
-   * @param newProducerId one that no producer has; empty as long as none was needed
+   * @param newProducerId an unused producer id; empty as long as none was needed
    */
   record Initialise(String id, int timeoutMs, Optional<Producer> has, OptionalLong newProducerId)
       implements TransactionCommand {}
@@ -45,7 +45,7 @@ public sealed interface TransactionCommand {
    * Ends the transaction. Answered with a {@link ProducerAnswer} once that is decided for good.
    *
    * @param version the client's {@code transaction.version}
-   * @param newProducerId one that no producer has; empty as long as none was needed
+   * @param newProducerId an unused producer id; empty as long as none was needed
    */
   record End(
       String id, Producer producer, boolean commits, short version, OptionalLong newProducerId)

@@ -1,7 +1,7 @@
 package io.barnabas.coordinator.transaction;
 
 /**
- * What transactions may do, by the settings of those names.
+ * The limits for transactions, from the settings of these names.
  *
  * @param maxTimeoutMs transaction.max.timeout.ms
  * @param idExpirationMs transactional.id.expiration.ms

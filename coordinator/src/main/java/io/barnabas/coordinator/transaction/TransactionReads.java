@@ -11,9 +11,9 @@ import org.apache.kafka.common.message.DescribeTransactionsResponseData.Transact
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 
-/** What clients are told of transactions. */
+/** Read-only views of transactions, for clients. */
 public final class TransactionReads {
-  /** In Kafka a transactional id may be in them for a moment. */
+  /** States that only Kafka has. A transactional id is in them for a moment there. */
   private static final Set<String> OTHER_STATES = Set.of("Dead", "PrepareEpochFence");
 
   private TransactionReads() {}
@@ -35,10 +35,10 @@ public final class TransactionReads {
     }
 
     /**
-     * Of a request.
+     * The filter of a request.
      *
-     * @throws org.apache.kafka.common.errors.InvalidRegularExpression if that of the request is
-     *     none
+     * @throws org.apache.kafka.common.errors.InvalidRegularExpression if the request's expression
+     *     is invalid
      */
     public static Filter of(ListTransactionsRequestData request) {
       return new Filter(

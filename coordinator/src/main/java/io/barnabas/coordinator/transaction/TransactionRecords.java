@@ -34,7 +34,7 @@ final class TransactionRecords {
     return new FieldWriter().int16(KEY_VERSION).string(id).written();
   }
 
-  /** The record that there is none any more. */
+  /** The record that deletes a transactional id. */
   static CoordinatorRecord gone(String id) {
     return new CoordinatorRecord(key(id), Optional.empty());
   }
@@ -137,7 +137,7 @@ final class TransactionRecords {
     return Partitions.of(partitions);
   }
 
-  /** What the tagged fields say, each with its default. */
+  /** The values of the tagged fields, each with its default. */
   private static final class Tagged implements FieldReader.Tagged {
     private static final short NO_EPOCH = -1;
 

@@ -5,13 +5,13 @@ import java.util.Optional;
 
 /** How far the newest transaction of a transactional id is, with Kafka's numbers and names. */
 public enum TransactionStatus {
-  /** The producer has begun none since it was initialised. */
+  /** The producer has begun no transaction since it was initialised. */
   EMPTY(0, "Empty"),
-  /** It is open. */
+  /** The transaction is open. */
   ONGOING(1, "Ongoing"),
-  /** It commits. Some of its partitions have no marker yet. */
+  /** The transaction commits. Some of its partitions have no marker yet. */
   PREPARE_COMMIT(2, "PrepareCommit"),
-  /** It aborts. Some of its partitions have no marker yet. */
+  /** The transaction aborts. Some of its partitions have no marker yet. */
   PREPARE_ABORT(3, "PrepareAbort"),
   /** All its partitions have the marker of the commit. */
   COMPLETE_COMMIT(4, "CompleteCommit"),

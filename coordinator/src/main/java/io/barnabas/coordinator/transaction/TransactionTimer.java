@@ -1,6 +1,6 @@
 package io.barnabas.coordinator.transaction;
 
-/** What the timers of transactions are for. */
+/** The timers of transactions. */
 public sealed interface TransactionTimer {
   /** How long a transaction may be open. */
   record Timeout(String id) implements TransactionTimer {}
@@ -8,6 +8,6 @@ public sealed interface TransactionTimer {
   /** How long commands wait for the end of the transaction before them. */
   record Hold(String id) implements TransactionTimer {}
 
-  /** When to look for transactional ids that nobody uses any more. */
+  /** When to look for unused transactional ids. */
   record Expiry() implements TransactionTimer {}
 }

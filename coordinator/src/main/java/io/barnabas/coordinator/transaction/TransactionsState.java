@@ -14,7 +14,7 @@ import org.pcollections.TreePVector;
  * All transactional ids of a partition. Immutable, and cheap to change.
  *
  * @param transactions by transactional id
- * @param endings of those that end now
+ * @param endings of the transactions that are ending
  * @param held the commands that wait for the end of a transaction, by transactional id; not in the
  *     records
  */
@@ -22,7 +22,7 @@ public record TransactionsState(
     PMap<String, Transaction> transactions,
     PSet<Ending> endings,
     PMap<String, PVector<Held>> held) {
-  /** There are none. */
+  /** No transactional ids. */
   static final TransactionsState EMPTY =
       new TransactionsState(HashTreePMap.empty(), HashTreePSet.empty(), HashTreePMap.empty());
 
@@ -33,7 +33,7 @@ public record TransactionsState(
    */
   record Held(TransactionCommand command, long waiter) {}
 
-  /** What is known of a transactional id. */
+  /** The state of a transactional id. */
   public Optional<Transaction> find(String id) {
     return Optional.ofNullable(transactions.get(id));
   }

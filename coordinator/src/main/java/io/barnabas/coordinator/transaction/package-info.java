@@ -1,6 +1,6 @@
 /**
  * Transactional ids and their newest transactions: the state machine of a partition of {@code
- * __transaction_state}, with Kafka's record formats. What it decides depends on nothing but its
+ * __transaction_state}, with Kafka's record formats. Its decisions depend on nothing but their
  * arguments.
  *
  * <p>Start at {@link io.barnabas.coordinator.transaction.Transaction}, whose head shows the states.

@@ -56,8 +56,8 @@ class RecordsTest {
         List.of(new ClassicMember.Protocol("range", bytes("wants"))),
         bytes("has"),
         false,
-        ClassicMember.NOBODY,
-        ClassicMember.NOBODY);
+        ClassicMember.NO_WAITER,
+        ClassicMember.NO_WAITER);
   }
 
   private static ClassicGroup group(ClassicMember... members) {

@@ -94,7 +94,7 @@ public final class CodecLibraries {
   /**
    * Tells a library that does not load from unreadable records.
    *
-   * @param failure what a codec threw
+   * @param failure a codec's exception
    * @throws KafkaStorageException if the library does not load. A producer then tries again: its
    *     records are good, and a node with other JVM options takes them
    */

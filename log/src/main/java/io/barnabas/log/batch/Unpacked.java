@@ -6,7 +6,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/** Unpacks what clients have compressed, which may be malformed on purpose. */
+/** Unpacks records that clients have compressed. They may be malformed on purpose. */
 public final class Unpacked {
   /** Java programs begin with this and two versions. Parts follow, each behind its length. */
   private static final long FRAMED = 0x82534e4150505900L;

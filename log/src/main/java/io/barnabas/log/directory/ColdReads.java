@@ -60,7 +60,7 @@ public final class ColdReads {
     } catch (OutOfMemoryError e) {
       // A full heap ends the process, so this is memory outside the heap, which may be free again
       // soon. An IOException would make the caller look for damage, which needs memory, too.
-      throw new KafkaStorageException("There is no memory to read it", e);
+      throw new KafkaStorageException("There is no memory to read the records", e);
     }
   }
 

@@ -65,7 +65,7 @@ public final class DirectoryFailure {
   /** Notes the failure of a call that only reads. Too many open files are no failure then. */
   public KafkaStorageException unseen(IOException cause) {
     return cause instanceof TooManyFilesException
-        ? new KafkaStorageException("It cannot be seen now what is in " + path, cause)
+        ? new KafkaStorageException("Too many files are open to read " + path, cause)
         : fail(cause);
   }
 }

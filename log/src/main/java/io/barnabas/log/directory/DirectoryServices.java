@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
-/** What the logs of one data directory share: its disk, its threads and its files. Thread-safe. */
+/** The disk, the threads and the files that the logs of one data directory share. Thread-safe. */
 public final class DirectoryServices {
   private final World world;
   private final DataDirectory directory;
@@ -128,7 +128,7 @@ public final class DirectoryServices {
     return room;
   }
 
-  /** Has the housekeeper do something. */
+  /** Gives the housekeeper a task. */
   public void later(long delayMs, Housekeeper.Task task) {
     housekeeper.later(delayMs, task);
   }
@@ -161,7 +161,8 @@ public final class DirectoryServices {
   /**
    * Before a log takes these settings.
    *
-   * @throws KafkaStorageException if it must not, because after a crash nobody would know of it
+   * @throws KafkaStorageException if the log must not take them, because a start after a crash
+   *     would not know of them
    */
   public void noteSettings(TopicIdPartition id, LogConfig config) {
     try {
@@ -210,7 +211,7 @@ public final class DirectoryServices {
     }
   }
 
-  /** Ends the threads; what waits to be forced is. */
+  /** Forces the waiting logs, and ends the threads. */
   public void stop() {
     housekeeper.stop();
     journal.stop();

@@ -137,7 +137,7 @@ public final class Folders {
       Uuid owner = topicId(folder);
       return owner.equals(topicId) || isMisspelt(owner, topicId);
     } catch (MalformedFileException e) {
-      LOG.warn("{} is taken for that of topic {}: {}", folder, topicId, e.getMessage());
+      LOG.warn("{} is taken for a folder of topic {}: {}", folder, topicId, e.getMessage());
       return true;
     }
   }

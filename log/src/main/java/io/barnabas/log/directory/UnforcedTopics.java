@@ -151,7 +151,7 @@ public final class UnforcedTopics {
         retain(fewer);
       }
     } catch (NotWrittenException e) {
-      LOG.info("After a crash more topics than need be may lack records: {}", e.getMessage());
+      LOG.info("The list of unforced topics stays longer than needed: {}", e.getMessage());
     } finally {
       lock.unlock();
     }

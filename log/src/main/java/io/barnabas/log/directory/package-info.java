@@ -1,5 +1,5 @@
 /**
- * What the logs of one data directory share.
+ * The parts that the logs of one data directory share.
  *
  * <p>Owns the small files beside the partitions' folders, the names of these folders, and the
  * directory's failure. Start at {@link io.barnabas.log.directory.DirectoryServices}, which has all

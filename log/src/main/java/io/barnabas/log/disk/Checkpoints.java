@@ -20,7 +20,10 @@ import org.apache.kafka.common.TopicPartition;
 public final class Checkpoints {
   private static final char IN_NO_TOPIC = '#';
 
-  /** Twice what no topic has: one flipped bit does not make it the name of one. */
+  /**
+   * Has two characters that no topic's name has, so one flipped bit does not make it a topic's
+   * name.
+   */
   private static final String CHECKSUM = "#crc32c# 0 ";
 
   private Checkpoints() {}
@@ -105,8 +108,8 @@ public final class Checkpoints {
 
   /**
    * Kafka's offset checkpoint: version 0, number of entries, "topic partition offset". The last
-   * entry has the checksum of what is before it, for a topic that cannot be, so that Kafka reads it
-   * and never asks for it.
+   * entry has the checksum of the text before it, under a name that no topic can have. So Kafka
+   * reads it and never asks for it.
    */
   public static ByteBuffer offsets(Map<TopicPartition, Long> offsets) {
     StringBuilder text = new StringBuilder("0\n").append(offsets.size() + 1).append('\n');
@@ -122,7 +125,7 @@ public final class Checkpoints {
     return crc.getValue();
   }
 
-  /** One without a checksum was written by Kafka, or by hand. */
+  /** A checkpoint without a checksum was written by Kafka, or by hand. */
   private static void check(Path path, String text) throws MalformedFileException {
     int at = text.lastIndexOf(CHECKSUM);
     if (at >= 0 && !text.substring(at).equals(CHECKSUM + crc(text.substring(0, at)) + "\n")) {
@@ -137,9 +140,9 @@ public final class Checkpoints {
   }
 
   /**
-   * What is in an offset checkpoint; nothing if the file is not there.
+   * The entries of an offset checkpoint; none if the file is missing.
    *
-   * @throws MalformedFileException if it is not one
+   * @throws MalformedFileException if the file is no such checkpoint
    */
   public static Map<TopicPartition, Long> readOffsets(Disk disk, Path path) throws IOException {
     Map<TopicPartition, Long> offsets = new HashMap<>();

@@ -68,8 +68,8 @@ public final class DiskRoom {
   }
 
   /**
-   * How many bytes records leave free. A start after a crash may have to write what only the
-   * journal has.
+   * How many bytes records leave free. A start after a crash may have to write the records that
+   * only the journal has.
    */
   private long reserved() throws IOException {
     long least = Math.min(RESERVED_BYTES, disk.totalBytes(directory) / RESERVED_PART);

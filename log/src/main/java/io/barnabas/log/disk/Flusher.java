@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 public final class Flusher {
   private static final int MAX_THREADS = 8;
 
-  /** What a log is to the flusher. */
+  /** A log's state in the flusher. */
   public enum Turn {
     /** Nothing is to be done. */
     NONE,
-    /** It waits for a thread. */
+    /** The log waits for a thread. */
     WAITS,
     /** A thread forces it. */
     FORCED,
@@ -30,7 +30,7 @@ public final class Flusher {
     FORCED_AND_WAITS
   }
 
-  /** What is forced. */
+  /** A log that the flusher forces. */
   public interface Forced {
     /** Belongs to the flusher; NONE at first. */
     AtomicReference<Turn> turn();
@@ -85,7 +85,7 @@ public final class Flusher {
 
   private void run() {
     for (Forced log = take(); log != null; log = take()) {
-      // Before the flush looks: what is appended from here on is forced again.
+      // Set before the flush, so that an append from here on is forced again.
       log.turn().set(Turn.FORCED);
       log.flush();
       if (!log.turn().compareAndSet(Turn.FORCED, Turn.NONE)) {
@@ -110,7 +110,7 @@ public final class Flusher {
     }
   }
 
-  /** Takes no more, forces what waits, and ends. */
+  /** Takes no more logs, forces the waiting logs, and ends. */
   public void stop() {
     List<WorldThread> all;
     monitor.lock();

@@ -89,9 +89,9 @@ public final class Housekeeper {
       try {
         task.run();
       } catch (NotWrittenException e) {
-        LOG.warn("It is tried again later: {}", e.getMessage());
+        LOG.warn("A write to the data directory is put off: {}", e.getMessage());
       } catch (TooManyFilesException e) {
-        LOG.warn("It is tried again soon: {}", e.getMessage());
+        LOG.warn("A task of the data directory is tried again soon: {}", e.getMessage());
         later(RETRY_MS, task);
       } catch (KafkaStorageException e) {
         LOG.warn("The directory has failed: {}", e.getMessage());

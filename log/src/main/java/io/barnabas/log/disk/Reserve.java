@@ -79,7 +79,7 @@ public final class Reserve {
         return false;
       }
       disk.delete(file);
-      LOG.warn("The disk of {} is full: what was kept for that is used", directory);
+      LOG.warn("The disk of {} is full: the node gives up its reserved space", directory);
       return true;
     } finally {
       lock.unlock();

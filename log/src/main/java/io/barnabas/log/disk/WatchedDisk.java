@@ -33,7 +33,7 @@ public final class WatchedDisk implements Disk {
     return calls.nanos();
   }
 
-  /** Runs what waits for another call, and counts as one itself. */
+  /** Runs work that waits for another call to the disk. The wait counts as a call, too. */
   public <T> T await(java.util.function.Supplier<T> waiting) {
     int begun = calls.begin();
     try {
@@ -68,7 +68,7 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public WriteThroughFile openWriteThrough(Path path, int bytes) throws IOException {
-    // Not counted: a new file is written whole, which takes long and keeps nobody waiting.
+    // Not counted: a new file is written whole, which takes long, but no client waits for it.
     return new WatchedWrites(disk.openWriteThrough(path, bytes), calls);
   }
 
@@ -162,7 +162,7 @@ public final class WatchedDisk implements Disk {
     return watch(() -> disk.tryLock(path));
   }
 
-  /** A file whose writes others wait for. */
+  /** A file whose writes other threads wait for. */
   private record WatchedWrites(WriteThroughFile file, OldestDiskCall calls)
       implements WriteThroughFile {
     @Override

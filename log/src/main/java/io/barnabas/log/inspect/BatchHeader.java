@@ -35,7 +35,7 @@ public record BatchHeader(
 
   static final int BYTES = 61;
 
-  /** The bytes in front of those that the checksum covers. */
+  /** The number of bytes before the part that the checksum covers. */
   static final int BEFORE_CHECKED = 21;
 
   private static final int BEFORE_COUNTED = 12;

@@ -12,11 +12,11 @@ import java.util.Scanner;
 /**
  * Kafka's formats of the records that store groups, offsets and transactions.
  *
- * <p>A record's key begins with a number that says what the record is about; its value with a
- * version. Below, each kind has its topic, that number, its name and the fields of the key, and
- * then for each version of the value its number and fields. {@code [} begins the fields of a list's
+ * <p>A record's key begins with a number that names the record's kind; its value with a version.
+ * Below, each kind has its topic, that number, its name and the fields of the key, and then for
+ * each version of the value its number and fields. {@code [} begins the fields of a list's
  * elements, {@code (} those of one that may be null, and a brace those that may be absent, each
- * with its tag. What is behind {@code compact} is encoded as Kafka's flexible versions are.
+ * with its tag. The fields behind {@code compact} are encoded as Kafka's flexible versions are.
  */
 final class RecordFormats {
   private static final String ALL =

@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Reads small files as a whole. An impossible content throws a {@link DamagedFileException}. */
 public final class SmallFiles {
-  /** More than a million entries; a file that is larger is something else. */
+  /** More than a million entries. A larger file is not one of these files. */
   private static final int MOST_BYTES = 64 << 20;
 
   private static final String CHECKSUM = "#crc32c#";

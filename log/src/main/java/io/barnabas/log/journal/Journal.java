@@ -90,7 +90,10 @@ public final class Journal {
     monitor = world.threads().newMonitor();
   }
 
-  /** What is known of a log: the same object for as long as the journal may have entries of it. */
+  /**
+   * The journal's state for a log. It is the same object for as long as the journal may have
+   * entries of this log.
+   */
   public JournalledLog log(Uuid topicId, String folder) {
     monitor.lock();
     try {
@@ -159,7 +162,7 @@ public final class Journal {
     return round;
   }
 
-  /** Has the journal's own thread write what was added and is not on the disk. */
+  /** Has the journal's own thread write the entries that are not on the disk yet. */
   public void writeSoon() {
     if (isUrgent) {
       return;
@@ -204,8 +207,8 @@ public final class Journal {
   }
 
   /**
-   * Writes on this thread what is not on the disk. When it returns, all that was added before is
-   * there, unless the journal has failed. Only for platform threads.
+   * Writes the waiting entries on this thread. When it returns, all earlier entries are on the
+   * disk, unless the journal has failed. Only for platform threads.
    */
   public void write() {
     JournalRound round;
@@ -298,10 +301,10 @@ public final class Journal {
   }
 
   /**
-   * Has no replay write entries of a log that are in the journal, for segments and positions before
-   * these. Call it before anything but an append changes the log's files. When it returns, a crash
-   * does not change that. The caller must hold no lock that forcing needs, unless {@link #forced}
-   * was told of all entries of this log.
+   * Keeps a replay from writing a log's entries for segments and positions before these. Call it
+   * before anything but an append changes the log's files. When it returns, a crash does not change
+   * that. The caller must hold no lock that forcing needs, unless {@link #forced} was told of all
+   * entries of this log.
    *
    * @throws IOException if the journal has failed
    */
@@ -336,7 +339,7 @@ public final class Journal {
     }
   }
 
-  /** A log is closed. What the journal has of it is needed until {@link #forced}. */
+  /** Notes that a log is closed. Its entries are needed until {@link #forced}. */
   public void close(JournalledLog log) {
     log.close();
     long oldest = ring.oldestRound();
@@ -350,7 +353,7 @@ public final class Journal {
     }
   }
 
-  /** The logs that are known, without those that are closed and of which nothing is left. */
+  /** The known logs, except closed logs without entries. */
   List<JournalledLog> knownLogs() {
     long oldest = ring.oldestRound();
     monitor.lock();

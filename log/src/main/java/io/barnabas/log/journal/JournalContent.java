@@ -9,13 +9,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** What a file of a journal has, for people to look at. Changes nothing. */
+/** The content of a journal's file, for people to look at. Changes nothing. */
 public final class JournalContent {
   /**
    * An entry.
    *
-   * @param round in order of their numbers; those of before are still there until they are
-   *     overwritten
+   * @param round the round's number. Older rounds stay in the file until they are overwritten
    * @param oldestNeeded the oldest round that a replay needed when this one was written
    * @param partition the name of its folder
    * @param segment the first offset of the segment

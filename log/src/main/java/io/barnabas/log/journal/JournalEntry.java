@@ -16,12 +16,12 @@ import org.apache.kafka.common.Uuid;
  * @param bytes a view, not a copy
  */
 record JournalEntry(Uuid topicId, String folder, long baseOffset, int position, ByteBuffer bytes) {
-  /** What follows the log's name, but for the bytes themselves. */
+  /** The size of the fields between the log's name and the data. */
   static final int PLACE_BYTES = 16;
 
   private static final int NAME_BYTES = 18;
 
-  /** What all entries of a log begin with. */
+  /** The bytes with which all entries of a log begin. */
   static byte[] prefix(Uuid topicId, String folder) {
     byte[] name = folder.getBytes(StandardCharsets.US_ASCII);
     return ByteBuffer.allocate(NAME_BYTES + name.length)

@@ -28,7 +28,7 @@ final class JournalFiles {
   private final String prefix;
   private int made;
 
-  /** Those of a new journal. */
+  /** The files of a new journal. */
   JournalFiles(Disk disk, Path directory, JournalOptions options, long journalId) {
     this.disk = disk;
     this.directory = directory;
@@ -70,7 +70,7 @@ final class JournalFiles {
     return HexFormat.fromHexDigitsToLong(matcher.group(1));
   }
 
-  /** Removes the journal's files from a directory, durably; also those that were half made. */
+  /** Removes the journal's files from a directory, durably, including half-made files. */
   static void removeAll(Disk disk, Path directory) throws IOException {
     Path spent = directory.resolve(SPENT);
     List<Path> replayed = in(disk, directory);

@@ -50,7 +50,7 @@ final class JournalKeeper {
    * Without a thread at first.
    *
    * @param delayMs as in {@link JournalOptions}
-   * @param logs those that have entries, or may get some
+   * @param logs the logs that have entries, or may get some
    */
   JournalKeeper(
       World world,
@@ -121,7 +121,7 @@ final class JournalKeeper {
       files.force(log);
       room.wake();
     } catch (IOException e) {
-      // Its folder may get another name meanwhile. The journal keeps what it has of it.
+      // The log's folder may be renamed meanwhile. The journal keeps the log's entries.
       LOG.info("{} is forced later: {}", log.folder, e.getMessage());
     }
   }
@@ -132,7 +132,7 @@ final class JournalKeeper {
         mark.set();
       }
       ring.add(files.make());
-      // With only one there would never be a free one.
+      // With only one file, no file would ever be free.
       ready = ring.size() > 1;
       room.wake();
       return true;

@@ -3,8 +3,8 @@ package io.barnabas.log.journal;
 import java.io.IOException;
 
 /**
- * What says in a directory that it has a journal, so that no release opens it that does not know of
- * journals: it would take what only the journal has for lost.
+ * The mark of a directory that has a journal. It keeps releases without journals from opening the
+ * directory: they would take the records that only the journal has for lost.
  */
 public interface JournalMark {
   /** For a directory that no other release opens. */

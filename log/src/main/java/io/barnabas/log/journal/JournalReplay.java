@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes into the logs' own files what a crash may have left only in the journal, forces them, and
- * removes the journal. If that is interrupted, the next start does it again.
+ * After a crash, writes the journal's records into the logs' own files, forces these, and removes
+ * the journal. If that is interrupted, the next start does it again.
  *
  * <p>Segments that retention removed may come back, too. They are below the log's start, and go
  * when the log is opened.
@@ -49,7 +49,7 @@ public final class JournalReplay {
    * Replays the journal of a directory, if there is one.
    *
    * @param owners tells which folders are still those of the logs that the journal names
-   * @return false if the journal is damaged, so that any log may lack what it acknowledged
+   * @return false if the journal is damaged, so that any log may lack acknowledged records
    */
   public static boolean run(World world, Disk disk, Path directory, FolderOwners owners)
       throws IOException {
@@ -127,7 +127,7 @@ public final class JournalReplay {
     }
   }
 
-  /** What is missing from the oldest round that is needed to the newest one. */
+  /** Describes the rounds that are missing between the oldest needed round and the newest. */
   private Optional<String> damage(long oldest) {
     long before = rounds.getFirst().round.previous();
     if (rounds.getFirst().round.sequence() != oldest) {

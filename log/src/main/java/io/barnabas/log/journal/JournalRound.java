@@ -8,8 +8,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one write brings to the journal: a header, then entries, then zeros to the end of the block.
- * The buffer grows with the entries and is used again.
+ * One write to the journal: a header, then entries, then zeros to the end of the block. The buffer
+ * grows with the entries and is used again.
  *
  * <p>Header: magic (4 bytes), CRC-32C of all that follows it without the zeros (4), length without
  * the zeros (4), number of entries (4), the journal's id (8), sequence number (8), sequence number
@@ -54,7 +54,8 @@ final class JournalRound {
   /**
    * Makes the round empty.
    *
-   * @param newNumber tells it from all before, whatever they are called on the disk
+   * @param newNumber tells it from all earlier rounds, independent of their sequence numbers on the
+   *     disk
    */
   void clear(long newNumber) {
     number = newNumber;
@@ -111,13 +112,13 @@ final class JournalRound {
     return true;
   }
 
-  /** Notes whom to tell of what when the round is on the disk. */
+  /** Notes a log that is to be told when the round is on the disk. */
   void add(Part part) {
     parts.add(part);
   }
 
   /**
-   * Completes the round; the result is what to write.
+   * Completes the round; returns the bytes to write.
    *
    * @param oldest the oldest round that a replay still needs, which may be this one
    */

@@ -18,7 +18,7 @@ public final class JournalledLog {
 
   /** The open log. */
   public interface Owner {
-    /** All up to this end is on the disk, unless something was cut away since. */
+    /** All records up to this end are on the disk, unless the log was cut since. */
     void journalled(End end);
 
     /** Has the log's files forced soon, because the journal needs the room. */
@@ -34,7 +34,7 @@ public final class JournalledLog {
   /** The number of its newest entry, counted from 1. Written under the journal's monitor. */
   private volatile long newestEntry;
 
-  /** All entries up to this one are not needed: the log's own files have them on the disk. */
+  /** The entries up to this one are not needed: the log's own files have them on the disk. */
   private volatile long forcedEntry;
 
   /** The newest round on the disk with an entry of it. Written by the thread that writes. */
@@ -114,7 +114,7 @@ public final class JournalledLog {
     return newestEntry > writtenEntry || newestRound >= oldestRound;
   }
 
-  /** Whether it has entries to be forced, and got none since the last call. */
+  /** Whether the log has entries to be forced, and got none since the last call. */
   boolean isIdle() {
     long newest = newestEntry;
     boolean isIdle = newest == seenEntry && !isForced(newest);

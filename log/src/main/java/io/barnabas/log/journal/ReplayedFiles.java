@@ -56,7 +56,7 @@ final class ReplayedFiles implements Closeable {
       return;
     }
     DiskFile file = open(path);
-    // What is missing before was not forced yet, so nothing behind it was acknowledged.
+    // A gap before this entry was never forced, so no record behind it was acknowledged.
     if (entry.position() <= file.size()) {
       file.overwrite(entry.bytes(), entry.position());
       written.add(path);

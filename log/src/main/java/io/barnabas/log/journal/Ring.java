@@ -23,13 +23,13 @@ final class Ring {
   private final JournalOptions options;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Those with rounds that a replay needs, the oldest first; the last one is written to. */
+  /** The files with rounds that a replay needs, the oldest first. The last file is written to. */
   private final Deque<RingFile> used = new ArrayDeque<>();
 
-  /** Those that no round has called free yet. */
+  /** The files that no round has announced as free yet. */
   private final List<RingFile> unannounced = new ArrayList<>();
 
-  /** Those that the round calls free that is being written. */
+  /** The files that the round being written announces as free. */
   private final List<RingFile> announced = new ArrayList<>();
 
   private final Deque<RingFile> free = new ArrayDeque<>();
@@ -37,7 +37,10 @@ final class Ring {
   /** The oldest round that is needed by the round that is being written. */
   private long announcedOldest = Long.MAX_VALUE;
 
-  /** The same by the newest round on the disk: from there on a replay reads all. */
+  /**
+   * The oldest needed round, as the newest round on the disk names it. A replay reads all rounds
+   * from there on.
+   */
   private long oldestOnDisk = Long.MAX_VALUE;
 
   Ring(JournalOptions options) {
@@ -113,7 +116,10 @@ final class Ring {
     }
   }
 
-  /** A round is on the disk: what it called free is, and its logs have to be forced some time. */
+  /**
+   * A round is on the disk. The files that it announced are free, and its logs have to be forced
+   * some time.
+   */
   void written(JournalRound round, long sequence) {
     lock.lock();
     try {

@@ -85,7 +85,7 @@ final class RingFile {
     try {
       file.close();
     } catch (IOException e) {
-      // What was written to it is on the disk.
+      // All writes to this file are on the disk already.
       LOG.warn("Closing a file of the journal failed", e);
     }
   }

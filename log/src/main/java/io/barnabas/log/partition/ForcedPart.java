@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Forces the files of a log as far as they changed. Only while the log's flushing lock is held. */
 final class ForcedPart {
-  /** After so long it is tried again to force what could not be opened for that. */
+  /** The pause before a force is tried again, if a file could not be opened for it. */
   private static final long RETRY_MS = 1_000;
 
   /**
-   * What is to be forced.
+   * The work of one force.
    *
-   * @param journalled the journal's newest entry of what is there
+   * @param journalled the journal's newest entry for these records
    * @param bytes as {@link LogJournal#appendedBytes}
    * @param isAwaited whether records count only once that is done
    */
@@ -57,7 +57,7 @@ final class ForcedPart {
       return null;
     } catch (IOException e) {
       core.fail(e);
-      // Nothing can be forced there any more, so the journal need not wait for it.
+      // This log can no longer be forced, so the journal need not wait for it.
       journal.forced(journal.newestEntry());
       return null;
     }
@@ -70,7 +70,7 @@ final class ForcedPart {
       if (!core.isOpen()) {
         return null;
       }
-      // Only the newest can be dirty.
+      // Only the newest segment can be dirty.
       List<Segment> segments = core.state.segments();
       for (int i = segments.size() - 1; i >= 0 && segments.get(i).dirty; i--) {
         if (segments.get(i).hold()) {
@@ -97,7 +97,7 @@ final class ForcedPart {
     }
   }
 
-  /** Has what was taken forced later. */
+  /** Marks the segments and the folder as dirty again, so that they are forced later. */
   private void putOff(List<Segment> dirty, boolean folder) {
     core.lock.lock();
     try {
@@ -116,7 +116,7 @@ final class ForcedPart {
     again.run();
   }
 
-  /** Whether it could be forced; if not, the directory has failed, or it is tried again. */
+  /** Whether the force succeeded. If not, the directory has failed, or the force is tried again. */
   boolean force(Taken taken) {
     try {
       for (Segment segment : taken.dirty) {
@@ -126,7 +126,7 @@ final class ForcedPart {
         core.disk.forceDirectory(core.folder);
       }
     } catch (TooManyFilesException e) {
-      // Only to open the folder: to force a file again that was forced costs nothing.
+      // Only the folder had to be opened. To force a forced file again costs nothing.
       putOff(taken.dirty, taken.folder);
       return false;
     } catch (IOException e) {

@@ -120,7 +120,7 @@ public final class LogAppender {
     return appended;
   }
 
-  /** Reads from the log what time the first of two equal batches got. */
+  /** Reads the time of the first of two equal batches from the log. */
   private Appended withFirstTime(Appended repeated) {
     long first = repeated.firstOffset();
     if (first < core.state.startOffset()) {
@@ -138,7 +138,8 @@ public final class LogAppender {
       }
       return repeated;
     } catch (OffsetOutOfRangeException | IOException e) {
-      // It was deleted meanwhile, or cannot be read: it is stored, and that is the answer.
+      // The first batch was deleted meanwhile, or cannot be read. It was stored, so the answer
+      // holds.
       return repeated;
     }
   }
@@ -193,7 +194,7 @@ public final class LogAppender {
         maintenance.sealSoon();
       }
       LogState now = core.state;
-      // Whoever made the file may have been killed before its name was on disk.
+      // The process that made the file may have been killed before the file's name was on disk.
       core.folderDirty |= now.active().size() == 0;
       now.active().append(batches, settings.indexIntervalBytes());
       int end = batches.limit();
@@ -274,8 +275,8 @@ public final class LogAppender {
   }
 
   /**
-   * How old a segment gets: less than the settings say by a part of segment.jitter.ms, another one
-   * for each, so that not all begin a new one at once.
+   * The age at which a segment is full. Each segment subtracts another part of segment.jitter.ms
+   * from the setting, so that not all logs begin a new segment at once.
    */
   private long mostAgeMs(Segment segment, LogConfig settings) {
     long most = settings.maxSegmentMs();

@@ -19,7 +19,10 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A log as the cleaner needs it: what can be compacted, and how new segments replace old ones. */
+/**
+ * A log as the cleaner needs it: finds the segments to compact, and replaces old segments with new
+ * ones.
+ */
 public final class LogCompaction {
   private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
 
@@ -248,7 +251,8 @@ public final class LogCompaction {
     core.lock.lock();
     try {
       if (!core.isUsable() || core.cuts != cuts || placeOf(old) < 0) {
-        throw new CleaningAbortedException("the log was cut or closed, or what is old is gone");
+        throw new CleaningAbortedException(
+            "the log was cut or closed, or the old segments are gone");
       }
       if (isMoving()) {
         throw new CleaningAbortedException("the log is copied to another directory");
@@ -258,7 +262,7 @@ public final class LogCompaction {
     }
   }
 
-  /** Where the segment begins that follows them. */
+  /** The first offset of the segment behind these segments. */
   private long baseBehind(List<Segment> old) {
     core.lock.lock();
     try {
@@ -328,7 +332,9 @@ public final class LogCompaction {
       }
       core.directory.files().cleaned().set(core.id.topicPartition(), offset);
     } catch (NotWrittenException e) {
-      LOG.warn("After a crash some is compacted once more: {}", e.getMessage());
+      LOG.warn(
+          "The progress of compaction is not saved, so a crash would repeat some of it: {}",
+          e.getMessage());
     } finally {
       core.maintenance.unlock();
     }

@@ -33,13 +33,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the parts of a log share. Locks are taken in this order: {@link #maintenance}, {@link
- * #flushing}, {@link #lock}.
+ * The state that the parts of a log share. Locks are taken in this order: {@link #maintenance},
+ * {@link #flushing}, {@link #lock}.
  */
 public final class LogCore {
   private static final Logger LOG = LoggerFactory.getLogger(LogCore.class);
 
-  /** A segment that is full, and what is to be written beside it. */
+  /** A full segment, and the data for the files beside it. */
   record Sealed(Segment segment, long nextOffset, @Nullable ByteBuffer producers) {}
 
   final DirectoryServices directory;
@@ -47,15 +47,15 @@ public final class LogCore {
   final TopicIdPartition id;
   final Path folder;
 
-  /** Held by who changes the log; never while forcing, but by truncation. */
+  /** Held while the log is changed. Only a truncation holds it while it forces. */
   final ReentrantLock lock = new ReentrantLock();
 
-  /** Held by the one that forces. Fair, as a busy log is forced without a pause. */
+  /** Held while the log is forced. Fair, as a busy log is forced without a pause. */
   final ReentrantLock flushing = new ReentrantLock(true);
 
   /**
-   * Held by who writes or removes the files beside the data, or cuts it. Fair, or retention would
-   * wait for ever where segments are full all the time.
+   * Held while the files beside the data are written or removed, and while the log is cut. Fair, or
+   * retention would wait for ever where segments are full all the time.
    */
   final ReentrantLock maintenance = new ReentrantLock(true);
 
@@ -71,17 +71,19 @@ public final class LogCore {
   /** Appends and cuts in the name of an earlier leadership are refused. */
   int leaderEpoch = -1;
 
-  /** Nothing is appended or cut in anybody's name. */
+  /** Whether the log refuses appends and cuts in every leader epoch, for the end of a move. */
   boolean held;
 
-  /** How often something was cut away: what a flush began before it says nothing after it. */
+  /**
+   * How often the log was cut. A flush that began before a cut says nothing about the log after it.
+   */
   long cuts;
 
   /** Why it must not be used any more, if so. */
   final AtomicReference<Optional<DamagedLogException>> damage =
       new AtomicReference<>(Optional.empty());
 
-  // Written under the lock, read by anyone.
+  // Written under the lock, read without it.
   volatile boolean closed;
   volatile Optional<LongSupplier> highWatermark = Optional.empty();
   volatile LogConfig config;
@@ -90,7 +92,7 @@ public final class LogCore {
   /** Runs the actions that wait for the disk, as the log will never be flushed again. */
   volatile Runnable failWaiters = () -> {};
 
-  /** What {@link #producers} says of transactions, for readers; published before the state. */
+  /** The transactions of {@link #producers}, for readers; published before the state. */
   volatile UnstableTransactions unstable;
 
   LogCore(
@@ -137,7 +139,7 @@ public final class LogCore {
     return directory;
   }
 
-  /** What readers see now. */
+  /** The state that readers see now. */
   public LogState state() {
     return state;
   }
@@ -170,13 +172,15 @@ public final class LogCore {
     return !closed && damage.get().isEmpty() && directory.failure().isEmpty();
   }
 
-  /** Whether its files can be forced: also those of a damaged log, which may be read again. */
+  /**
+   * Whether the log's files can be forced. That includes a damaged log, which may be read again.
+   */
   boolean isOpen() {
     return !closed && directory.failure().isEmpty();
   }
 
   /**
-   * For readers, too.
+   * Checks for known damage. Readers call this, too.
    *
    * @throws KafkaStorageException if the log is damaged
    */
@@ -202,8 +206,8 @@ public final class LogCore {
   }
 
   /**
-   * Notes what went wrong with the log's files: if they are damaged, only the log is out of use,
-   * else its directory has failed. The result is for the caller to throw.
+   * Notes an error of the log's files. Damage takes only this log out of use. Any other error fails
+   * its directory. The result is for the caller to throw.
    */
   public KafkaStorageException fail(IOException cause) {
     Optional<DamagedLogException> found = damageIn(cause);
@@ -211,7 +215,7 @@ public final class LogCore {
       return directory.fail(cause);
     }
     if (foundDamage(found.get())) {
-      // Not here, where locks are held.
+      // The waiters fail on another thread, because this thread may hold locks.
       directory.later(0, failWaiters::run);
     }
     return new KafkaStorageException("The log of " + id + " is damaged", cause);
@@ -273,8 +277,8 @@ public final class LogCore {
   }
 
   /**
-   * Does some work on the log's files. What is wrong with these files only concerns no other log;
-   * any other error fails the directory.
+   * Does some work on the log's files. Damage in these files concerns only this log. Any other
+   * error fails the directory.
    *
    * @throws NotWrittenException if there was no room, or no file could be opened
    */
@@ -290,7 +294,7 @@ public final class LogCore {
     }
   }
 
-  /** Under the lock: lets readers know what has become of transactions. */
+  /** Under the lock: publishes the state of the transactions to readers. */
   void publishTransactions() {
     if (!unstable.isEmpty() || producers.hasUnstable()) {
       unstable = producers.unstable(knownHighWatermark().orElse(state.startOffset()));

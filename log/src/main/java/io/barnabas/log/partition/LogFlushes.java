@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** How far a log is on disk, who forces it, and who waits for that. */
+/** Forces a log, and keeps its ends on disk and the callbacks that wait for them. */
 public final class LogFlushes implements Flusher.Forced, Checkpointed {
   private final LogCore core;
   private final FlushWaiters waiters = new FlushWaiters();
@@ -29,7 +29,9 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
   /** The journal has all from {@link #unjournalledEnd} to here on the disk. */
   private long journalledEnd;
 
-  /** Some of what is below this is not in the journal: it is safe only once it is forced. */
+  /**
+   * Some records below this offset are not in the journal. They are safe only once they are forced.
+   */
   private long unjournalledEnd;
 
   /** Whether the caller of an append has to have the files forced. */
@@ -53,24 +55,31 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     part = new ForcedPart(core, journal, () -> this.durableEnd < unjournalledEnd, this::flushSoon);
   }
 
-  /** All below it is on the disk, in the files or in the journal. Under the core's lock. */
+  /**
+   * All records below this offset are on the disk, in the files or in the journal. Under the core's
+   * lock.
+   */
   private long safeEnd() {
     return durableEnd < unjournalledEnd ? durableEnd : Math.max(durableEnd, journalledEnd);
   }
 
-  /** What may be acknowledged of a log with this end: all, unless too much is not on the disk. */
+  /**
+   * The offset below which records may be acknowledged: the log's end, unless too many records are
+   * not on the disk.
+   */
   private long promised(long end) {
     long safe = safeEnd();
     return end - safe >= core.config.flushMessages() ? safe : end;
   }
 
-  /** What is on the disk in the log's own files. */
+  /** All records below this offset are on the disk in the log's own files. */
   public long durableEnd() {
     return durableEnd;
   }
 
   /**
-   * Up to where the files beside the data know of what is on disk; above it a start has to look.
+   * The files beside the data are on disk up to this offset. A start has to read the batches above
+   * it.
    */
   @Override
   public long recoveryPoint() {
@@ -118,7 +127,7 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
 
   /** Which way appended records come to the disk. */
   enum Way {
-    /** Nobody has to wait for that. */
+    /** No acknowledgement waits for the disk. */
     SOME_TIME,
     JOURNAL,
     FORCE
@@ -149,7 +158,7 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     return Way.FORCE;
   }
 
-  /** After that, without the lock. */
+  /** The second step of an append, without the lock. */
   void appended(Way way) {
     if (way == Way.FORCE) {
       core.directory.flusher().add(this);
@@ -181,12 +190,13 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     }
   }
 
-  /** Forces all that was appended before; then those who waited for it run. */
+  /** Forces all earlier appends, and then runs the callbacks that waited for them. */
   @Override
   public void flush() {
-    // One at a time: a second one would find nothing dirty while the first still forces it.
+    // One force at a time: a second would find nothing dirty while the first still runs.
     if (mustForce()) {
-      // Counts as a call of the disk: the force under way may have begun when nobody waited for it.
+      // Counts as a call of the disk: the running force may have begun when no producer waited for
+      // it.
       core.disk.await(
           () -> {
             core.flushing.lock();
@@ -202,7 +212,7 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     }
   }
 
-  /** The same, unless another thread forces or cuts the log. The journal asks again. */
+  /** Like {@link #flush}, unless another thread forces or cuts the log. The journal asks again. */
   void flushUnlessBusy() {
     if (!core.flushing.hasQueuedThreads() && core.flushing.tryLock()) {
       try {
@@ -283,7 +293,8 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
       if (core.epochs.isSaved()) {
         recoveryPoint = end;
       } else if (savingEpochs.compareAndSet(false, true)) {
-        // Nobody waits for it: after a crash the batches above the recovery point tell theirs.
+        // No caller waits for this: after a crash, the batches above the recovery point give their
+        // epochs.
         core.directory.later(0, this::saveEpochsAlone);
       }
       acknowledgedEnd = Math.max(acknowledgedEnd, promised(core.state.endOffset()));
@@ -330,7 +341,7 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     }
   }
 
-  /** Brings to the disk what has to be there to be acknowledged, on this thread. */
+  /** Brings records to the disk on this thread, as far as their acknowledgement needs that. */
   public void makeSafe() {
     if (mustForce()) {
       flush();
@@ -339,7 +350,7 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     }
   }
 
-  /** Has other threads do what an append left to its caller. */
+  /** Has other threads do the writing that an append left to its caller. */
   public void makeSafeSoon() {
     if (acknowledgedEnd >= core.state.endOffset()) {
       return;
@@ -356,7 +367,7 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
   public void whenFlushed(long offsetExclusive, Runnable action) {
     core.lock.lock();
     try {
-      // What is above the log's end was cut away just before.
+      // An offset above the log's end was cut away just before.
       boolean isToCome =
           acknowledgedEnd < offsetExclusive && offsetExclusive <= core.state.endOffset();
       if (isToCome && core.isUsable()) {
@@ -369,7 +380,7 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     action.run();
   }
 
-  /** Runs all who wait, because nothing will ever be flushed again. */
+  /** Runs all waiting callbacks, because nothing will ever be flushed again. */
   public void fail() {
     List<Runnable> ready;
     core.lock.lock();
@@ -382,7 +393,9 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     ready.forEach(Runnable::run);
   }
 
-  /** Under the lock: those who wait for what is above an offset, which was cut away. */
+  /**
+   * Under the lock: takes the callbacks that wait for records above an offset, which were cut away.
+   */
   List<Runnable> takeAbove(long offset) {
     return waiters.takeAbove(offset);
   }
@@ -392,13 +405,13 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     return journal;
   }
 
-  /** How far a log is on disk, and the files beside it know of it. */
+  /** A log's durable end and recovery point. */
   record OnDisk(long durableEnd, long recoveryPoint) {}
 
   /**
-   * Under the lock: says that no more than this is on disk, before something is cut away.
+   * Under the lock, before a cut: lowers the ends on disk to this offset.
    *
-   * @return what was said before
+   * @return the previous ends
    */
   OnDisk lower(long offset) {
     OnDisk before = new OnDisk(durableEnd, recoveryPoint);
@@ -420,8 +433,8 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     durableEnd = endOffset;
     unjournalledEnd = endOffset;
     acknowledgedEnd = endOffset;
-    // If there is no room for that, a start believes only what the file says below the recovery
-    // point, which stays where it is.
+    // If the file cannot be written for lack of room, the recovery point stays where it is. A start
+    // believes the file only below that point.
     saveEpochs();
   }
 }

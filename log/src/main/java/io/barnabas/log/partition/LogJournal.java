@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A log's use of its directory's journal. A copy that is to take a partition's place does not use
- * it, because nobody waits for its records.
+ * it, because no producer waits for its records.
  */
 final class LogJournal {
   private static final long ALL = Long.MAX_VALUE;
@@ -32,7 +32,7 @@ final class LogJournal {
   /**
    * The journal of a log that has just been opened.
    *
-   * @param flushes hears what is on the disk
+   * @param flushes is told when records are on the disk
    */
   LogJournal(LogCore core, LogFlushes flushes) {
     this.core = core;
@@ -45,7 +45,7 @@ final class LogJournal {
     return core.folder.getFileName().toString();
   }
 
-  /** What the journal tells the log, and asks of it. */
+  /** The journal's callbacks to the log. */
   private static final class Owner implements JournalledLog.Owner, Flusher.Forced {
     private final LogCore core;
     private final LogFlushes flushes;
@@ -63,7 +63,7 @@ final class LogJournal {
 
     @Override
     public void forceSoon() {
-      // Not the flusher for those who wait: there may be thousands of logs.
+      // Not the flusher that producers wait for: the journal may ask for thousands of logs at once.
       core.directory.backgroundFlusher().add(this);
     }
 
@@ -79,7 +79,8 @@ final class LogJournal {
   }
 
   /**
-   * Has the journal write what was just appended to the newest segment; under the core's lock.
+   * Has the journal write the batches that were just appended to the newest segment; under the
+   * core's lock.
    *
    * @param position where the batches begin in the segment's file
    * @param soon whether the journal's own thread does; else the caller does with {@link #write}
@@ -104,7 +105,9 @@ final class LogJournal {
     return appendedBytes;
   }
 
-  /** So many of them wait for the disk no longer; under the core's lock. */
+  /**
+   * Notes that so many of the appended bytes no longer wait for the disk; under the core's lock.
+   */
   void safe(long bytes) {
     safeBytes = Math.max(safeBytes, bytes);
   }
@@ -119,7 +122,10 @@ final class LogJournal {
     journal.writeSoon();
   }
 
-  /** What the files have once they are forced after this call; under the core's lock. */
+  /**
+   * The log's newest entry in the journal. A force after this call covers it. Under the core's
+   * lock.
+   */
   long newestEntry() {
     return log.newestEntry();
   }
@@ -131,13 +137,13 @@ final class LogJournal {
 
   /**
    * All segments before this one are about to be removed or replaced: a crash from now on does not
-   * bring back what the journal has of them. Their files are forced.
+   * bring back their entries from the journal. Their files are forced.
    */
   void forgetBefore(long baseOffset) throws IOException {
     journal.forget(log, baseOffset, 0);
   }
 
-  /** The same for all segments, with all of the core's locks. */
+  /** Like {@link #forgetBefore}, for all segments; under all of the core's locks. */
   void forgetAll() throws IOException {
     journal.forced(log, log.newestEntry());
     journal.forget(log, ALL, 0);

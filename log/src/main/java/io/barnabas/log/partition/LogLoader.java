@@ -34,16 +34,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings a partition's folder into a state that may be appended to. Below the recovery point all
- * was forced: what is missing or unreadable there is damage, and stops the load before anything is
- * changed. Above it a crash may have torn what was written: the log ends where the first bad batch
+ * data was forced. Missing or unreadable data there is damage, and stops the load before anything
+ * is changed. Above it a crash may have torn the data: the log ends where the first bad batch
  * begins.
  *
- * <p>But a bad batch with good ones behind it is no torn end. Either it was forced, as nearly all
- * is that the recovery point has not come to, and was acknowledged; or the power failed before it
- * was, and the disk had taken the pages behind it first. Nothing here tells which. So where other
- * replicas have all that was acknowledged, the log is not opened before they were asked: if this
- * replica led without these records, the others would lose them, too. Where there are none, the log
- * ends there all the same, or no node that was alone could start after a power loss.
+ * <p>But a bad batch with good ones behind it is no torn end. Either it was forced and
+ * acknowledged, like nearly all data above the recovery point. Or the power failed before the
+ * force, and the disk had taken the pages behind it first. Nothing here tells which. So where other
+ * replicas have all acknowledged records, the log is not opened before they were asked: if this
+ * replica led without these records, the others would lose them, too. Without such replicas the log
+ * is cut there all the same. Otherwise a node that is alone could not start after a power loss.
  */
 public final class LogLoader {
   private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -68,15 +68,15 @@ public final class LogLoader {
   private boolean filesRemoved;
 
   /**
-   * Whether segments were removed that a power loss must not bring back, not even before anything
-   * that is appended is on disk: they would seem to follow that.
+   * Whether removed segments must be gone on disk before the next append. If a power loss brought
+   * them back, they would seem to follow the new records.
    */
   boolean misleading;
 
   /** Full segments with bytes behind their last batch, and where those begin. */
   private final Map<Segment, Integer> excess = new LinkedHashMap<>();
 
-  /** Segments whose index files may speak of what is not in their data. */
+  /** Segments whose index files may point to batches that the data does not have. */
   private final List<Segment> misindexed = new ArrayList<>();
 
   final EpochCache epochs;
@@ -92,14 +92,15 @@ public final class LogLoader {
   long logEndOffset;
 
   /**
-   * What is known of a log before it is loaded, and how that is to be done.
+   * The knowledge about a log before it is loaded, and the options for the load.
    *
-   * @param startOffset what is below it is not wanted any more
+   * @param startOffset records below it are not wanted any more
    * @param recoveryPoint all below this offset was forced
-   * @param readAll whether all of it is read and checked, rather than only what no index tells
+   * @param readAll whether the whole log is read and checked, and not only the part without index
+   *     entries
    * @param gapIsDamage whether it is damage, too, if a bad batch above the recovery point has good
    *     ones behind it
-   * @param endIsDoubtful whether what is above the recovery point may be in memory only and has to
+   * @param endIsDoubtful whether the data above the recovery point may be in memory only and has to
    *     be written anew: see {@link FailureMark}
    */
   public record Known(
@@ -120,12 +121,14 @@ public final class LogLoader {
     readAll = known.readAll();
     gapIsDamage = known.gapIsDamage();
     endIsDoubtful = known.endIsDoubtful();
-    // What is below the start may be gone; then nothing is known of what follows, either.
+    // Segments below the start may be gone. A recovery point there says nothing about later
+    // segments.
     recoveryPoint = known.recoveryPoint() < logStartOffset ? 0 : known.recoveryPoint();
     Optional<EpochCache> stored = loadEpochs(disk, folder.resolve(EpochCache.FILE));
     rebuildEpochs = stored.isEmpty();
     epochs = stored.orElseGet(EpochCache::new);
-    // Above it the batches tell, and the file may still speak of what was cut away.
+    // Above the recovery point the batches give the epochs. The file may still name epochs that
+    // were cut away.
     epochs.truncateFromEnd(recoveryPoint);
     notedEpochs = epochs.byStart();
   }
@@ -142,8 +145,8 @@ public final class LogLoader {
   /**
    * Opens the segments.
    *
-   * @throws DamagedLogException if what is below the recovery point is not as it was, or what may
-   *     have been torn is none
+   * @throws DamagedLogException if the data below the recovery point has changed, or bad data above
+   *     it is no torn end
    * @throws NotWrittenException if the disk has no room for the file of a new log
    */
   void load() throws IOException {
@@ -168,7 +171,7 @@ public final class LogLoader {
           Segment before = segments.getLast();
           checkGap(before, before.size(), files.tailMap(base, true).keySet());
         }
-        LOG.warn("{} does not follow what is before it and is removed", files.get(base));
+        LOG.warn("{} does not follow the segment before it and is removed", files.get(base));
         cut = true;
         misleading = true;
         SegmentFiles.delete(disk, folder, base);
@@ -208,9 +211,7 @@ public final class LogLoader {
     epochs.truncateFromStart(logStartOffset);
   }
 
-  /**
-   * Changes what has to be changed of segments that stay, once it is known that nothing is lost.
-   */
+  /** Repairs the segments that stay, once it is known that no records are lost. */
   private void repair() throws IOException {
     for (Map.Entry<Segment, Integer> entry : excess.entrySet()) {
       Segment segment = entry.getKey();
@@ -230,7 +231,7 @@ public final class LogLoader {
     }
   }
 
-  /** Writes anew what the flusher is to force of a segment. */
+  /** Writes the part of a segment anew that the flusher is to force. */
   private void rewriteEnd(Segment segment) throws IOException {
     long from = Math.max(recoveryPoint, segment.baseOffset);
     BatchCursor first = segment.dirty ? segment.find(from, segment.size()) : null;
@@ -276,7 +277,7 @@ public final class LogLoader {
     return new DamagedLogException(file, position, logEndOffset, lastOffset, what);
   }
 
-  /** As {@link #damaged}, where a power loss can have done it. */
+  /** Like {@link #damaged}, for damage that a power loss can explain. */
   private DamagedLogException doubtful(
       Segment segment, long position, long lastOffset, String what) {
     return damaged(segment, position, lastOffset, what)
@@ -328,7 +329,7 @@ public final class LogLoader {
    *
    * @param next where the next segment begins
    * @param later the first offsets of the segments from that one on
-   * @return whether the index files are there and say nothing of what may not be in the data
+   * @return whether the index files exist and point to no batch that the data may lack
    */
   private boolean recover(Segment segment, long next, Set<Long> later) throws IOException {
     long knownBelow = Math.min(next, recoveryPoint);
@@ -338,7 +339,7 @@ public final class LogLoader {
     int unread = segment.offsetIndex.lastPosition();
     int good = indexed ? walk(segment, unread, next) : 0;
     if (good < segment.size() && (good == 0 || logEndOffset < knownBelow)) {
-      // Not only the data can be damaged but also the index that led to it.
+      // The index that led to this place may be damaged, and not the data.
       logEndOffset = before;
       segment.forgetIndexes();
       good = walk(segment, 0, next);
@@ -354,7 +355,8 @@ public final class LogLoader {
       throw damaged(segment, good, lastOffsetAt(segment, good, knownBelow), "is damaged");
     }
     if (next <= recoveryPoint) {
-      // All that was forced is there, and what follows was forced, too: it must stay.
+      // All forced records of this segment are there. The next segment was forced, too, and must
+      // stay.
       excess.put(segment, good);
       return agrees;
     }
@@ -363,8 +365,9 @@ public final class LogLoader {
   }
 
   /**
-   * What is not readable has good batches in later segments behind it. As in one file, they may not
-   * have been forced; but they may, as a segment is forced only after those before it.
+   * Checks for good batches in later segments behind unreadable data. As within one file, they may
+   * be unforced. But they may also be forced, because a segment is forced only after the segments
+   * before it.
    */
   private void checkGap(Segment at, int position, Set<Long> later) throws IOException {
     if (!gapIsDamage) {
@@ -431,9 +434,9 @@ public final class LogLoader {
   }
 
   /**
-   * Where the leader epochs are known, they tell what is not in a batch's checksum. Behind that
-   * they never go down: a file that was cut away, and came back when the power failed, follows what
-   * was written since by its offsets only.
+   * A batch's checksum leaves out its leader epoch, so the epoch is compared with the known epochs.
+   * Above the recovery point, epochs must not go down. A file that was cut away and came back after
+   * a power loss can fit the newer records by its offsets, but not by its epochs.
    */
   private boolean isOfItsEpoch(BatchCursor batch) {
     return batch.baseOffset() >= recoveryPoint
@@ -442,8 +445,8 @@ public final class LogLoader {
   }
 
   /**
-   * What no batch at the log's end now reaches over. What a batch's offsets are is not in its
-   * checksum; but one ended where the recovery point is when that was noted, and stays for ever.
+   * The offset that the next batch must not reach over. A batch's checksum leaves out its offsets.
+   * But a batch ended at the recovery point when that was noted, and this boundary stays for ever.
    */
   private long boundAbove(long next) {
     return logEndOffset < recoveryPoint ? Math.min(next, recoveryPoint) : next;

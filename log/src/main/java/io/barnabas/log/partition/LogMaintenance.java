@@ -73,7 +73,7 @@ public final class LogMaintenance {
     }
   }
 
-  /** Has the housekeeper do that. */
+  /** Has the housekeeper seal the full segments. */
   void sealSoon() {
     core.directory.later(0, () -> core.attempt(this::seal));
   }
@@ -89,7 +89,7 @@ public final class LogMaintenance {
       } finally {
         core.lock.unlock();
       }
-      LOG.warn("It is tried again later: {}", e.getMessage());
+      LOG.warn("The files beside a full segment are written later: {}", e.getMessage());
     }
   }
 
@@ -211,7 +211,7 @@ public final class LogMaintenance {
     core.maintenance.lock();
     try {
       if (core.isUsable() && Retention.retainedFrom(core, core.nowMs()) > flushes.durableEnd()) {
-        // Only what is in the log's own files can go.
+        // Only records that are forced in the log's own files can be removed.
         flushes.flush();
       }
       return raiseStartByRetentionAlone();

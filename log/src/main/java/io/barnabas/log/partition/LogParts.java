@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicIdPartition;
 /**
  * The parts of an open log, put together.
  *
- * @param core what the others share
+ * @param core the state that the other parts share
  * @param recoveredHighWatermark the checkpointed one from before the log was opened, within its
  *     bounds
  */
@@ -28,7 +28,7 @@ public record LogParts(
     LogCompaction compaction,
     long recoveredHighWatermark) {
   /**
-   * Opens a log, recovering what a crash left of it.
+   * Opens a log, and recovers it after a crash.
    *
    * @throws DamagedLogException if it is damaged
    */

@@ -93,8 +93,8 @@ public final class LogTruncation {
   }
 
   /**
-   * Has what stays on the disk in the log's own files, and none of the rest come back from the
-   * journal.
+   * Forces the records that stay in the log's own files. Keeps a replay of the journal from
+   * bringing back the others.
    */
   private void leaveJournal(LogState old, int keep) throws IOException {
     forceBefore(old, keep + 1);
@@ -238,7 +238,7 @@ public final class LogTruncation {
     try {
       core.directory.checkpoint();
     } catch (NotWrittenException e) {
-      LOG.warn("It is tried again later: {}", e.getMessage());
+      LOG.warn("The checkpoint is written later: {}", e.getMessage());
     }
   }
 }

@@ -20,7 +20,7 @@ public record TransactionEnd(
     boolean commits,
     int transactionVersion,
     Optional<VerificationGuard> guard) {
-  /** Whatever the producer does. */
+  /** An end without a condition on the producer's activity. */
   public TransactionEnd(
       long producerId,
       short producerEpoch,

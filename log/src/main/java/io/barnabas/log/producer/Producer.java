@@ -3,7 +3,7 @@ package io.barnabas.log.producer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What a log knows of a producer. Under the log's lock. */
+/** A log's state for one producer. Under the log's lock. */
 final class Producer {
   /** How many of its last batches are remembered. */
   static final int KEPT_BATCHES = 5;

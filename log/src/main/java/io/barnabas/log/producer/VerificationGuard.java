@@ -1,9 +1,8 @@
 package io.barnabas.log.producer;
 
 /**
- * What a log was like when a transactional batch came. The append of the batch brings it: a marker
- * or a new leader epoch that came since then makes worthless what the log or the transaction's
- * coordinator said.
+ * A log's state when a transactional batch came. The append of the batch brings the guard. A marker
+ * or a new leader epoch since then voids the answer of the log or of the transaction's coordinator.
  */
 public final class VerificationGuard {
   final TransactionStart start;

@@ -1,5 +1,5 @@
 /**
- * What a log knows of the producers that write to it, and of their transactions.
+ * A log's state for its producers and their transactions.
  *
  * <p>Owns the sequence numbers that tell a repeated batch from a new one, the transactions that are
  * open, and the snapshots of both beside the segments. Start at {@link

@@ -44,7 +44,7 @@ public final class DamagedLogException extends IOException {
     this.tornEnd = tornEnd;
   }
 
-  /** The same, if a power loss before the bytes were forced can explain it, too. */
+  /** The same damage, marked as one that a power loss before the force can explain, too. */
   public DamagedLogException orTornBehind(EpochEnd end) {
     return new DamagedLogException(
         String.valueOf(getMessage()), file, position, firstOffset, lastOffset, Optional.of(end));

@@ -34,7 +34,7 @@ public final class LaterBatches {
     return new LaterBatches(segment, aboveOffset).find(behind + 1);
   }
 
-  /** The same in a whole segment. */
+  /** Searches a whole segment in the same way. */
   public static OptionalLong first(Segment segment, long aboveOffset) throws IOException {
     return new LaterBatches(segment, aboveOffset).find(0);
   }

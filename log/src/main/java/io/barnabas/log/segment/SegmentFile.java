@@ -92,7 +92,7 @@ public final class SegmentFile implements DiskFile {
       if (found != bytes) {
         opened.close();
         throw new MalformedFileException(
-            "%s was changed by somebody else: it has %s bytes and had %s"
+            "%s was changed by another program: it has %s bytes and had %s"
                 .formatted(path(), found, bytes));
       }
       file = opened;

@@ -47,9 +47,7 @@ public final class SegmentFiles {
     markDeleted(disk, folder, baseOffset, OF_DATA);
   }
 
-  /**
-   * The same for a segment that is replaced. Its transaction index is that of the new one already.
-   */
+  /** Marks a segment that is replaced. Its transaction index belongs to the new segment already. */
   static void markReplaced(Disk disk, Path folder, long baseOffset) throws IOException {
     markDeleted(disk, folder, baseOffset, List.of(".index", ".timeindex", CHECKSUMS, ".log"));
   }

@@ -8,7 +8,7 @@ package io.barnabas.log.segment;
 public final class Unchecked {
   private record Stretch(int from, int to) {}
 
-  /** Where the bytes end that the file had when it was opened; 0 once all of them were compared. */
+  /** The end of the old bytes that are not verified yet; 0 once all of them were compared. */
   private volatile int end;
 
   /** The compared bytes. One stretch is enough: a thread that reads much goes on where it ended. */

@@ -7,8 +7,7 @@ import io.barnabas.world.WriteThroughFile;
  *
  * @param fileBytes the length of each of its files, in whole blocks
  * @param mostFiles how many there are at most, no fewer than two; 0 if there is no journal
- * @param mostRoundBytes the most that one write brings; what comes with more is forced in its own
- *     file
+ * @param mostRoundBytes the limit for one write. A larger append is forced in its log's own file
  * @param delayMs how long after the first record its files are made: a start has more urgent things
  *     to write
  */

@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells the proposers of one life of a member what became of their entries: some time after the
- * listener was told, as a thread of a real quorum may be held up in between, or never for sure.
+ * Tells the proposers in one life of a member the outcome of their entries. That happens some time
+ * after the listener was told, as a thread of a real quorum may be held up in between. Some
+ * proposers never learn the outcome.
  */
 final class Answers {
   private final NodeQuorum node;
@@ -34,7 +35,7 @@ final class Answers {
             outcome.completeExceptionally(
                 new IOException(
                     (taken.isPresent() ? "The answer was lost" : why)
-                        + "; it is not known what became of the entry"));
+                        + "; the outcome of the entry is unknown"));
           }
         };
     long delayNanos = node.pick(node.options().answerDelay());

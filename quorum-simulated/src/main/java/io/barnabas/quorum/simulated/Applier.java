@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Tells one life of a member what was committed, and its proposers what became of theirs. */
+/**
+ * In one life of a member, passes committed entries to the listener and outcomes to the proposers.
+ */
 final class Applier {
   private static final int MAX_WAITING = 64;
   private static final long CLOSING_NANOS = 1_000_000_000;
@@ -35,7 +37,7 @@ final class Applier {
     monitor = node.machine().threads().newMonitor();
   }
 
-  /** What the listener knows. */
+  /** The leadership that the listener was last told of. */
   Leadership told() {
     return told;
   }
@@ -55,7 +57,7 @@ final class Applier {
     return outcome;
   }
 
-  /** Tells what is there, on the caller. */
+  /** Passes the committed entries to the listener, on the caller's thread. */
   void replay(CommitListener newListener) {
     listener = newListener;
     while (hasEntries()) {
@@ -77,7 +79,7 @@ final class Applier {
     }
   }
 
-  /** Waits for what was proposed, as long as there is hope for it, then ends. */
+  /** Waits for the proposed entries as long as they can still be committed, and then ends. */
   void close() {
     long deadlineNanos = node.machine().clock().nanoTime() + CLOSING_NANOS;
     monitor.lock();
@@ -159,7 +161,7 @@ final class Applier {
   }
 
   /**
-   * Completes those that cannot become an entry any more.
+   * Completes the proposals that cannot become an entry any more.
    *
    * @param index of the newest entry
    * @param data that entry, if it is known

@@ -1,6 +1,8 @@
 package io.barnabas.quorum.simulated;
 
-/** Bytes of one entry or snapshot; never the same as those of another one. */
+/**
+ * The bytes of one entry or snapshot. Each object is distinct, even from one with the same bytes.
+ */
 final class Content {
   private final byte[] bytes;
 

@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 
-/** What a leader knows of the others. */
+/** A leader's state for the other members. */
 final class Leading {
-  /** What a leader knows of one other. */
+  /** A leader's state for one other member. */
   static final class Follower {
-    /** The position that is sent to it next. */
+    /** The position that is sent to the follower next. */
     long next;
 
-    /** The last position that it is known to have; -1 if nothing is known. */
+    /** The last position that the follower is known to have; -1 if nothing is known. */
     long match = -1;
 
-    /** The last round that it answered. */
+    /** The last round that the follower answered. */
     long round;
 
     long contactNanos;
@@ -91,7 +91,7 @@ final class Leading {
     reads.add(new Read(round + 1, answer));
   }
 
-  /** Answers those reads that can be. */
+  /** Answers the reads that can be answered now. */
   void serveReads() {
     if (self.committed < beginning) {
       return;

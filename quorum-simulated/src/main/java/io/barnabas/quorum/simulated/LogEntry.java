@@ -4,7 +4,7 @@ package io.barnabas.quorum.simulated;
  * An entry of a member's log.
  *
  * @param term of the leader that made it
- * @param data what was proposed
+ * @param data the proposed bytes
  * @param takesEffect whether the listeners are told of it: it is the next that its proposer
  *     expected
  * @param index how many entries have taken effect with this one
@@ -12,7 +12,7 @@ package io.barnabas.quorum.simulated;
 record LogEntry(int term, Content data, boolean takesEffect, long index) {
   private static final Content NOTHING = new Content(new byte[0]);
 
-  /** The one that a term begins with. */
+  /** The entry that a term begins with. */
   static LogEntry beginning(int term, long index) {
     return new LogEntry(term, NOTHING, false, index);
   }

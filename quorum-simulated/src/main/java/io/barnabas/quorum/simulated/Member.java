@@ -4,7 +4,7 @@ import io.barnabas.quorum.QuorumMember;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A node's part in the quorum, and what its disk keeps of it from one life to the next. */
+/** A node's part in the quorum, and the state that its disk keeps from one life to the next. */
 final class Member {
   private final QuorumMember identity;
   final RaftLog log = new RaftLog();
@@ -44,14 +44,14 @@ final class Member {
     return last != null && last.isRunning() ? Optional.of(last) : Optional.empty();
   }
 
-  /** Whether its log has all that another's may have had committed. */
+  /** Whether this member's log has all entries that the other member may have seen committed. */
   boolean isAsNewAs(Member other) {
     return log.lastTerm() > other.log.lastTerm()
         || (log.lastTerm() == other.log.lastTerm()
             && log.lastPosition() >= other.log.lastPosition());
   }
 
-  /** Takes over what a leader sent, unless something is missing before it. */
+  /** Takes a leader's entries, unless entries before them are missing. */
   boolean take(Message.Append append) {
     append
         .snapshot()
@@ -86,7 +86,7 @@ final class Member {
   }
 
   /**
-   * What a crash does to it.
+   * Changes the member as a crash does.
    *
    * @param lost how many of the entries that were not forced, at most
    */

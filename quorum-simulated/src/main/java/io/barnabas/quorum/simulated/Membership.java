@@ -16,7 +16,7 @@ final class Membership {
   /** A change, decided when it is made. */
   @FunctionalInterface
   interface Change {
-    /** The voters after it. */
+    /** The voters after the change. */
     List<Member> voters() throws MembershipException, NotLeadingException;
   }
 

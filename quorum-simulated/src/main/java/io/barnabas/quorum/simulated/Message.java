@@ -3,14 +3,14 @@ package io.barnabas.quorum.simulated;
 import java.util.List;
 import java.util.Optional;
 
-/** What members say to each other. */
+/** The messages between members. */
 sealed interface Message {
   /**
    * A leader's entries, or none to show that it is there.
    *
-   * @param round counts what the leader sent to all
+   * @param round counts the leader's messages to all members
    * @param before the position before the first of the entries
-   * @param snapshot what the entries come after, if the leader has forgotten what is before
+   * @param snapshot the state before the entries, if the leader has forgotten the earlier entries
    */
   record Append(
       int term,
@@ -24,7 +24,7 @@ sealed interface Message {
       implements Message {}
 
   /**
-   * What became of it.
+   * A follower's answer to an append.
    *
    * @param termAsked the leader's
    * @param accepted whether the follower has all up to {@code position}; if not, that is the last

@@ -28,7 +28,7 @@ final class NodeQuorum implements Quorum {
   private final Member self;
   private final Applier applier;
 
-  /** What it asked a leader for, by number. */
+  /** This member's open questions to a leader, by number. */
   private final Map<Long, CompletableFuture<Long>> asked = new HashMap<>();
 
   private boolean started;
@@ -269,7 +269,7 @@ final class NodeQuorum implements Quorum {
       heardNanos = nowNanos();
       waitForLeader();
       if (self.hangs) {
-        // It has nothing of it for sure, and so says nothing.
+        // The entries are not on this member's disk, so it does not answer.
         applier.wake();
         return;
       }
@@ -314,7 +314,7 @@ final class NodeQuorum implements Quorum {
     }
   }
 
-  /** Its own disk has all that is in the log now, after a while. */
+  /** After a while, this member's disk has all entries that are in the log now. */
   void force() {
     long position = self.log.lastPosition();
     machine
@@ -332,7 +332,7 @@ final class NodeQuorum implements Quorum {
             });
   }
 
-  /** Commits what a majority has, if it can be. */
+  /** Commits the entries that a majority has, if it may. */
   private void advance(Leading term) {
     long position = term.onMajority();
     boolean more =
@@ -349,7 +349,7 @@ final class NodeQuorum implements Quorum {
     }
   }
 
-  // --- what callers want
+  // --- for callers
 
   @Override
   public CompletableFuture<Boolean> propose(long expectedIndex, byte[] entry) {
@@ -465,7 +465,7 @@ final class NodeQuorum implements Quorum {
     applier.wake();
   }
 
-  /** How far another member is known to have come; nothing if it is not known. */
+  /** How many committed entries another member lacks; empty if that is not known. */
   OptionalInt missing(Member other) {
     if (leading == null || leading.follower(other).match < 0) {
       return OptionalInt.empty();

@@ -8,7 +8,7 @@ import java.util.List;
  * a snapshot. Positions count all entries from 1 on, those without effect too.
  */
 final class RaftLog {
-  /** What a snapshot is of. */
+  /** The last entry in a snapshot. */
   record Base(long position, int term, long index) {
     static final Base NONE = new Base(0, 0, 0);
   }
@@ -49,7 +49,7 @@ final class RaftLog {
     return position >= base.position() && position <= lastPosition();
   }
 
-  /** A copy of those after a position. */
+  /** A copy of the entries after a position. */
   List<LogEntry> after(long position, int most) {
     int from = offset(position + 1);
     return List.copyOf(entries.subList(from, Math.min(entries.size(), from + most)));
@@ -59,19 +59,19 @@ final class RaftLog {
     entries.add(entry);
   }
 
-  /** Forgets those after a position. */
+  /** Forgets the entries after a position. */
   void truncateAfter(long position) {
     entries = new ArrayList<>(entries.subList(0, offset(position + 1)));
   }
 
-  /** Forgets those up to a position, of which there is a snapshot. */
+  /** Forgets the entries up to a position. A snapshot has them. */
   void forgetUpTo(long position) {
     Base newBase = new Base(position, termAt(position), indexAt(position));
     entries = new ArrayList<>(entries.subList(offset(position + 1), entries.size()));
     base = newBase;
   }
 
-  /** Has nothing but what is in a snapshot. */
+  /** Drops all entries, and begins after a snapshot. */
   void beginAfter(Base snapshot) {
     base = snapshot;
     entries = new ArrayList<>();

@@ -17,8 +17,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The quorum of a simulated cluster: what all its nodes have together. Between nodes whose machines
- * are not connected nothing gets through; what a machine that crashes had not forced may be lost.
+ * The quorum of a simulated cluster: the state of all its nodes together. No message passes between
+ * machines that are not connected. A machine that crashes may lose its unforced entries.
  * Deterministic for a seed of the world.
  */
 public final class SimulatedQuorum {
@@ -54,7 +54,7 @@ public final class SimulatedQuorum {
   }
 
   /**
-   * The next life of a node on a machine. One that is no voter only listens.
+   * The next life of a node on a machine. A node that is no voter only listens.
    *
    * @throws IllegalStateException if its last life has neither been closed nor crashed
    */
@@ -72,7 +72,7 @@ public final class SimulatedQuorum {
     return life;
   }
 
-  /** The node that leads; of several that believe so, the one that does. */
+  /** The node that leads. If several believe that they lead, the real leader. */
   public OptionalInt leader() {
     return leading().map(Member::nodeId).map(OptionalInt::of).orElseGet(OptionalInt::empty);
   }
@@ -135,7 +135,7 @@ public final class SimulatedQuorum {
     return leaders().max(Comparator.comparingInt(member -> member.term));
   }
 
-  // --- what the members use
+  // --- for the members
 
   private Member member(QuorumMember identity) {
     return members.computeIfAbsent(Key.of(identity), key -> new Member(identity));

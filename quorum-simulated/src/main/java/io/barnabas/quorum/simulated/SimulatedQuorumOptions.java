@@ -11,8 +11,8 @@ import io.barnabas.world.simulated.DelayRange;
  * @param messageLostOneIn one in how many messages is lost; 0 means none
  * @param messageTwiceOneIn one in how many messages arrives twice; 0 means none
  * @param forceDelay how long a leader's own disk takes
- * @param answerDelay how long after the listener a proposer hears what became of its entry
- * @param fateUnknownOneIn one in how many proposers never hears what became of its entry; 0 means
+ * @param answerDelay how long after the listener a proposer hears the outcome of its entry
+ * @param fateUnknownOneIn one in how many proposers never hears the outcome of its entry; 0 means
  *     none
  * @param readTimeoutNanos how long a node waits for a leader to tell it an index
  * @param entriesBeforeSnapshot after how many entries a member takes a snapshot and forgets them

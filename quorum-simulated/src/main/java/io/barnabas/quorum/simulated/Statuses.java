@@ -5,7 +5,7 @@ import io.barnabas.quorum.QuorumStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What one member can say of all. */
+/** Describes the quorum as one member sees it. */
 final class Statuses {
   private Statuses() {}
 

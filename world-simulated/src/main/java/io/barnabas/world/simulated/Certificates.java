@@ -28,20 +28,20 @@ public final class Certificates {
     this.directory = directory;
   }
 
-  private Path keys(String who) {
-    return directory.resolve(who + ".p12");
+  private Path keys(String name) {
+    return directory.resolve(name + ".p12");
   }
 
   /**
-   * Makes a key and a certificate of it that nobody else has signed, for the local host, unless
-   * there is one of that name. That of "nameless" is for no host but in its common name.
+   * Makes a key and a self-signed certificate for the local host, unless they exist under this
+   * name. The certificate "nameless" names a host only in its common name.
    */
-  private KeyStore make(String who) throws Exception {
-    if (!Files.exists(keys(who))) {
+  private KeyStore make(String name) throws Exception {
+    if (!Files.exists(keys(name))) {
       run(
           "-genkeypair",
           "-keystore",
-          keys(who).toString(),
+          keys(name).toString(),
           "-storepass",
           PASSWORD,
           "-alias",
@@ -49,16 +49,16 @@ public final class Certificates {
           "-keyalg",
           "EC",
           "-dname",
-          "CN=" + who,
+          "CN=" + name,
           "-ext",
-          switch (who) {
+          switch (name) {
             case "elsewhere" -> "SAN=dns:elsewhere";
             case "nameless" -> "KeyUsage=digitalSignature";
             default -> "SAN=ip:127.0.0.1,dns:localhost,dns:n1,dns:n2,dns:n3";
           });
     }
     KeyStore store = KeyStore.getInstance(TYPE);
-    try (InputStream in = Files.newInputStream(keys(who))) {
+    try (InputStream in = Files.newInputStream(keys(name))) {
       store.load(in, PASSWORD.toCharArray());
     }
     return store;
@@ -75,11 +75,11 @@ public final class Certificates {
     }
   }
 
-  private Path trusting(String... whom) throws Exception {
-    Path file = directory.resolve("trust-" + String.join("-", whom) + ".p12");
+  private Path trusting(String... trustedNames) throws Exception {
+    Path file = directory.resolve("trust-" + String.join("-", trustedNames) + ".p12");
     KeyStore store = KeyStore.getInstance(TYPE);
     store.load(null, null);
-    for (String each : whom) {
+    for (String each : trustedNames) {
       store.setCertificateEntry(each, make(each).getCertificate("it"));
     }
     try (OutputStream out = Files.newOutputStream(file)) {
@@ -88,38 +88,38 @@ public final class Certificates {
     return file;
   }
 
-  /** Settings of one who shows a certificate. */
-  public Map<String, String> showing(String who) throws Exception {
-    make(who);
+  /** The settings of a client or node that shows a certificate. */
+  public Map<String, String> showing(String name) throws Exception {
+    make(name);
     return new TreeMap<>(
         Map.of(
             "ssl.keystore.type", TYPE,
-            "ssl.keystore.location", keys(who).toString(),
+            "ssl.keystore.location", keys(name).toString(),
             "ssl.keystore.password", PASSWORD));
   }
 
-  /** Settings of one who trusts these. */
-  public Map<String, String> trustingIn(String... whom) throws Exception {
+  /** The settings of a client or node that trusts these certificates. */
+  public Map<String, String> trustingIn(String... trustedNames) throws Exception {
     return new TreeMap<>(
         Map.of(
             "ssl.truststore.type", TYPE,
-            "ssl.truststore.location", trusting(whom).toString(),
+            "ssl.truststore.location", trusting(trustedNames).toString(),
             "ssl.truststore.password", PASSWORD));
   }
 
-  /** Settings of one who shows a certificate and trusts these, with PEM files. */
-  public Map<String, String> inPemFiles(String who, String... whom) throws Exception {
+  /** The settings of a client or node that shows a certificate and trusts these, with PEM files. */
+  public Map<String, String> inPemFiles(String name, String... trustedNames) throws Exception {
     StringBuilder shown = new StringBuilder();
-    KeyStore store = make(who);
+    KeyStore store = make(name);
     shown
         .append(pem("PRIVATE KEY", store.getKey("it", PASSWORD.toCharArray()).getEncoded()))
         .append(pem("CERTIFICATE", store.getCertificate("it").getEncoded()));
     StringBuilder trusted = new StringBuilder();
-    for (String each : whom) {
+    for (String each : trustedNames) {
       trusted.append(pem("CERTIFICATE", make(each).getCertificate("it").getEncoded()));
     }
-    Path keyFile = directory.resolve(who + ".pem");
-    Path trustFile = directory.resolve("trust-of-" + who + ".pem");
+    Path keyFile = directory.resolve(name + ".pem");
+    Path trustFile = directory.resolve("trust-of-" + name + ".pem");
     Files.writeString(keyFile, shown);
     Files.writeString(trustFile, trusted);
     return new TreeMap<>(

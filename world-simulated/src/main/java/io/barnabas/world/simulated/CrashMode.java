@@ -1,23 +1,22 @@
 package io.barnabas.world.simulated;
 
-/** What a disk keeps when its machine loses power, or the program is killed. */
+/** The data that a disk keeps when its machine loses power, or the program is killed. */
 public enum CrashMode {
   /**
-   * Everything: the program was killed but the machine stayed on. What was not forced still is not,
-   * and a later crash can lose it.
+   * Everything: the program was killed but the machine stayed on. Unforced data stays unforced, and
+   * a later crash can lose it.
    */
   KEEP_ALL,
-  /** Exactly what was forced: nothing else, nothing less. */
+  /** Exactly the forced data. */
   LOSE_UNFORCED,
   /**
-   * What was forced, and by chance some of what came after: of each file and each directory the
-   * first few unforced changes, the last of them perhaps torn, with zeros or garbage behind the
-   * tear.
+   * The forced data, and by chance the first few unforced changes of each file and each directory.
+   * The last of these may be torn, with zeros or garbage behind the tear.
    */
   RANDOM,
   /**
-   * As {@link #RANDOM}, but of each file any of the unforced pages, as a system writes them in an
-   * order of its own: where one is missing there are zeros or what was there before.
+   * Like {@link #RANDOM}, but with any of a file's unforced pages, as a system writes them in an
+   * order of its own. A missing page has zeros or its earlier content.
    */
   SCATTERED
 }

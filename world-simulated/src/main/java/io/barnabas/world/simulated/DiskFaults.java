@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** What a disk has been told to go wrong with. */
+/** The faults that a test has set for a disk. */
 final class DiskFaults {
   private record Fault(DiskOperation operation, Predicate<Path> paths) {}
 

@@ -1,6 +1,6 @@
 package io.barnabas.world.simulated;
 
-/** What a disk can be told to fail. All but reading are counted as operations. */
+/** The operations that a test can make fail. All but reading are counted. */
 public enum DiskOperation {
   /** Reading from a file. */
   READ,

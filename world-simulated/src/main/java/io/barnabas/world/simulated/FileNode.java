@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A file: what programs see of it, what would survive a crash, and the changes in between. */
+/**
+ * A file: the content that programs see, the content that would survive a crash, and the changes in
+ * between.
+ */
 final class FileNode implements Node {
   private static final int SECTOR_BYTES = 512;
 
@@ -17,7 +20,9 @@ final class FileNode implements Node {
 
   private record Cut(int size) implements Change {}
 
-  /** The same bytes in their place, and where they end: a sector is as good before as after. */
+  /**
+   * Bytes that are written again at their position. A crash leaves each sector the same either way.
+   */
   private record Rewritten(int position, Bytes bytes) implements Change {}
 
   private final Bytes live;
@@ -46,7 +51,7 @@ final class FileNode implements Node {
     return lastModifiedMillis;
   }
 
-  /** Whether a name leads to it; one without takes no room on the disk any more. */
+  /** Whether a name leads to the file. A file without a name takes no room on the disk. */
   boolean isLinked() {
     return linked;
   }
@@ -89,7 +94,7 @@ final class FileNode implements Node {
     lastModifiedMillis = nowMillis;
   }
 
-  /** The same, cut off by a power loss: each sector is the old or the new one. */
+  /** A write that a power loss cuts off: each sector is the old or the new one. */
   void writeTorn(int position, byte[] bytes, SeededRandom random) {
     for (int from = 0; from < bytes.length; from += SECTOR_BYTES) {
       if (random.oneIn(2)) {
@@ -124,7 +129,7 @@ final class FileNode implements Node {
     forced.clear();
   }
 
-  /** As after a failed force: the changes will never reach the disk, whatever is forced later. */
+  /** As after a failed force: the changes never reach the disk, not even with a later force. */
   void forgetUnforced() {
     unforced.clear();
   }
@@ -156,7 +161,7 @@ final class FileNode implements Node {
     return new FileNode(new Bytes(durable.copy()), durable, lastModifiedMillis);
   }
 
-  /** Keeps the cuts, and of what was written each page or not. */
+  /** Keeps the cuts. Keeps each written page by chance. */
   private void scatter(Change change, SeededRandom random) {
     if (!(change instanceof Written written)) {
       makeDurable(change);

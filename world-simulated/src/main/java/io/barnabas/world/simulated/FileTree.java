@@ -70,12 +70,12 @@ final class FileTree {
     }
   }
 
-  /** Makes the names survive that are beside this one. */
+  /** Forces the directory that has this name. */
   void forceParent(Path path) throws FileSystemException {
     parent(path).force();
   }
 
-  /** Gives back what the rename replaced, if anything. */
+  /** Gives back the node that the rename replaced, if any. */
   @Nullable Node rename(Path from, Path to) throws FileSystemException {
     Node node = find(from);
     if (node == null) {
@@ -117,7 +117,7 @@ final class FileTree {
     }
   }
 
-  /** Gives back what was removed, if anything. */
+  /** Gives back the removed node, if any. */
   @Nullable Node delete(Path path) throws FileSystemException {
     Node node = find(path);
     if (node instanceof DirectoryNode directory && !directory.isEmpty()) {

@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * block.
  */
 public final class FreePorts {
-  /** Below those that systems give to outgoing connections, which could take one of a dead node. */
+  /**
+   * Below the ports that systems give to outgoing connections. Such a connection could take a dead
+   * node's port.
+   */
   private static final int FIRST = 20_000;
 
   private static final int BLOCK = 1_000;

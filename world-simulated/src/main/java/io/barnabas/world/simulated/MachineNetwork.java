@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One machine's ports. Whatever address it listens on, it is reached under all of its own. */
+/**
+ * One machine's ports. A listener is reached under all addresses of the machine, regardless of the
+ * address that it listens on.
+ */
 final class MachineNetwork implements Network {
   private static final int FIRST_FREE_PORT = 32_768;
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What lies between the machines: who is where, and what is wrong between whom. */
+/** The network between the machines: their addresses, and the faults between each two. */
 final class NetworkFabric {
   /** Two machines by name, in either order. */
   private record Pair(String one, String other) {
@@ -34,7 +34,7 @@ final class NetworkFabric {
       pair = Pair.of(way.from, way.to);
     }
 
-    /** Whether nothing gets through, without anybody being told. */
+    /** Whether the link drops all bytes without telling either end. */
     boolean isSilent() {
       return silent.contains(pair) || silentWays.contains(way);
     }

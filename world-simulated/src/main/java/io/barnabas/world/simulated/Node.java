@@ -1,7 +1,7 @@
 package io.barnabas.world.simulated;
 
-/** What a name on a disk leads to. */
+/** A file or a directory, to which a name on a disk leads. */
 sealed interface Node permits FileNode, DirectoryNode {
-  /** What a crash leaves of it. */
+  /** The node as a crash leaves it. */
   Node survivor(CrashMode mode, SeededRandom random);
 }

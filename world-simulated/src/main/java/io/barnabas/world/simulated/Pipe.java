@@ -106,7 +106,7 @@ final class Pipe {
     return lastArrivalNanos;
   }
 
-  /** What is written from now on arrives after this time at the soonest. */
+  /** Bytes that are written from now on arrive after this time at the soonest. */
   void holdBack(long nanos) {
     lastArrivalNanos = Math.max(lastArrivalNanos, scheduler.nanoTime() + nanos);
   }
@@ -133,7 +133,7 @@ final class Pipe {
     wakeAll();
   }
 
-  /** Both ends learn that the connection is gone; what was under way is lost. */
+  /** Both ends learn that the connection is gone. Bytes under way are lost. */
   void breakOff() {
     broken = true;
     wakeAll();

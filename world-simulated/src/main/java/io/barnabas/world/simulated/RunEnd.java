@@ -4,6 +4,6 @@ package io.barnabas.world.simulated;
 public enum RunEnd {
   /** The body returned. */
   FINISHED,
-  /** The machine that ran the body lost its power; its disk holds what survived. */
+  /** The machine that ran the body lost its power. Its disk has the surviving data. */
   CRASHED
 }

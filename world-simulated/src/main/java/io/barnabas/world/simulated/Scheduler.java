@@ -13,8 +13,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who runs next, and when it is. One platform thread at a time calls {@link #runUntil}; the
- * simulated threads run on it, one after the other, so nothing here needs a lock.
+ * Picks the next thread to run, and keeps the virtual time. One platform thread at a time calls
+ * {@link #runUntil}; the simulated threads run on it, one after the other, so nothing here needs a
+ * lock.
  */
 final class Scheduler {
   static final long NO_DEADLINE = Long.MAX_VALUE;
@@ -86,7 +87,7 @@ final class Scheduler {
     return nanos;
   }
 
-  // --- what threads call
+  // --- for simulated threads
 
   SimulatedThread start(SimulatedMachine machine, String name, SimulatedThread.Body body) {
     SimulatedThread thread = new SimulatedThread(this, machine, name + "#" + nextThreadId++, body);
@@ -101,7 +102,7 @@ final class Scheduler {
     return Thread.currentThread().isVirtual() ? current : null;
   }
 
-  /** Lets others go first, by chance. */
+  /** Lets other threads go first, by chance. */
   void maybeYield() {
     if (currentThread() != null && random.oneIn(options.yieldOneIn())) {
       giveWay();
@@ -170,7 +171,7 @@ final class Scheduler {
     new Waiter().park();
   }
 
-  // --- what SimulatedThread calls
+  // --- for SimulatedThread
 
   void arrive(SimulatedThread thread, Runnable continuation) {
     arrivals.add(new Turn(thread, continuation));
@@ -192,7 +193,7 @@ final class Scheduler {
   }
 
   /**
-   * Gives a machine's threads no turns until {@link #release}; what they wait for comes meanwhile.
+   * Gives a machine's threads no turns until {@link #release}. Their events still arrive meanwhile.
    */
   void hold(SimulatedMachine machine) {
     List<Turn> turns = new ArrayList<>();
@@ -207,7 +208,7 @@ final class Scheduler {
     }
   }
 
-  // --- what the platform thread calls
+  // --- for the platform thread
 
   /**
    * Runs threads until a condition holds.
@@ -294,9 +295,9 @@ final class Scheduler {
   }
 
   /**
-   * The rest of a turn that a lock ended which somebody outside had: one of the JDK's threads, say,
-   * that frees direct buffers. It goes on as if that had not been, also if the lock is free again
-   * before this looks. Null if a turn ended otherwise, or the lock is not let go.
+   * The rest of a turn that ended at a lock held outside the simulation, for example by a thread of
+   * the JDK that frees direct buffers. The turn goes on as if the lock had been free, also if it is
+   * free again before this check. Null if the turn ended otherwise, or the lock is not released.
    */
   @SuppressWarnings("ThreadPriorityCheck")
   private @Nullable Turn heldUp(SimulatedThread thread) {

@@ -27,8 +27,8 @@ public final class SeedRange {
   /**
    * Runs them all, also after some that fail.
    *
-   * @param run of one seed; an AssertionError says what was wrong
-   * @param out is told how far it is, and what was found
+   * @param run of one seed; an AssertionError names the failure
+   * @param out gets the progress and the failures
    */
   public void run(LongConsumer run, PrintStream out) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();

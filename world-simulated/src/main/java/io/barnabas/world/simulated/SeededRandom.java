@@ -18,7 +18,7 @@ final class SeededRandom implements Randomness {
     return z ^ (z >>> 31);
   }
 
-  /** Another stream of numbers, independent of what is drawn from this one afterwards. */
+  /** Another stream of numbers, independent of later draws from this stream. */
   SeededRandom fork() {
     return new SeededRandom(nextLong());
   }
@@ -34,7 +34,7 @@ final class SeededRandom implements Randomness {
     return (int) nextLong(bound);
   }
 
-  /** From 0 to {@code bound - 1}; the bias is below what a test could notice. */
+  /** From 0 to {@code bound - 1}. The bias is too small for a test to notice. */
   long nextLong(long bound) {
     if (bound <= 0) {
       throw new IllegalArgumentException("bound must be positive: " + bound);

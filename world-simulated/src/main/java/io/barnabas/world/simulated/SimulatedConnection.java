@@ -17,7 +17,7 @@ final class SimulatedConnection implements Connection {
   private final Pipe incoming;
   private final Pipe outgoing;
 
-  /** In the trace. */
+  /** The name in the trace. */
   private final String name;
 
   private boolean closed;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * it directly, from their own thread too, which never waits. Paths are those of the machine's one
  * file system; the real one is never touched.
  *
- * <p>What a crash leaves is decided for each file's content and for each directory's names on their
- * own, so a file that was forced in a directory that was not is lost.
+ * <p>A crash treats each file's content and each directory's names separately. So a forced file is
+ * lost if its directory was not forced.
  */
 public final class SimulatedDisk implements Disk {
   /** A change of the disk. */
@@ -93,14 +93,14 @@ public final class SimulatedDisk implements Disk {
     hung = paths;
   }
 
-  /** Ends the faults and the slowness; what they lost stays lost. */
+  /** Ends the faults and the slowness. Lost data stays lost. */
   public void heal() {
     faults.heal();
     slowness = null;
     hung = path -> false;
   }
 
-  /** Changes the size of the disk, below what is used too: then it is full. */
+  /** Changes the size of the disk. A size below the used bytes makes the disk full. */
   public void resize(long newTotalBytes) {
     totalBytes = newTotalBytes;
   }
@@ -139,7 +139,7 @@ public final class SimulatedDisk implements Disk {
     return tree.file(path).content().copy();
   }
 
-  /** Leaves on the disk what a crash leaves; the machine is not touched. */
+  /** Changes the disk as a crash does. The machine is not touched. */
   void crash(CrashMode mode) {
     tree.crash(mode, random);
     usedBytes = tree.usedBytes();
@@ -331,7 +331,7 @@ public final class SimulatedDisk implements Disk {
   /**
    * Carries out a change.
    *
-   * @param torn what a power loss meanwhile may leave of it
+   * @param torn the part of the change that a power loss meanwhile may leave
    */
   void change(DiskOperation operation, Path path, Change change, Change torn) throws IOException {
     enter(path);

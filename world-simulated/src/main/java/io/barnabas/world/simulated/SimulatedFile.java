@@ -41,7 +41,7 @@ final class SimulatedFile implements DiskFile {
     return node.content().read(target, position);
   }
 
-  /** No for some places, so that what is done then is tried, too. */
+  /** False for some positions, so that tests also run the code for data that is not in memory. */
   @Override
   public boolean isInMemory(long position, long count) throws IOException {
     checkOpen();
@@ -74,7 +74,7 @@ final class SimulatedFile implements DiskFile {
     disk.trace("bytes", Arrays.hashCode(bytes));
     int room = disk.reserve(node, bytes.length);
     if (bytes.length > 0) {
-      // A full disk takes what still fits and then refuses, as a real one may.
+      // A full disk takes the bytes that still fit and then refuses, as a real disk may.
       node.append(Arrays.copyOf(bytes, room), disk.nowMillis());
     }
     if (room < bytes.length) {

@@ -95,7 +95,7 @@ public final class SimulatedMachine implements World {
 
   /**
    * Lets its threads stand still, as a process that is stopped: time goes on, connections stay,
-   * what others send waits, and others can connect.
+   * incoming bytes wait, and other machines can connect.
    */
   public void pause() {
     if (isCaller()) {
@@ -123,8 +123,8 @@ public final class SimulatedMachine implements World {
   }
 
   /**
-   * Takes the power away. Its threads never run again, its connections break, its disk keeps what
-   * the mode says. A thread of the machine itself does not come back from this call.
+   * Takes the power away. Its threads never run again, its connections break, and the mode says
+   * which data its disk keeps. A thread of the machine itself does not come back from this call.
    */
   public void crash(CrashMode mode) {
     if (crashed) {

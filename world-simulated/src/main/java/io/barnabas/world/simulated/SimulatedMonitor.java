@@ -3,7 +3,9 @@ package io.barnabas.world.simulated;
 import io.barnabas.world.Monitor;
 import org.jspecify.annotations.Nullable;
 
-/** Harsh within the promise: who gets the lock is chance, and waits wake without a reason. */
+/**
+ * As harsh as the interface allows: a random thread gets the lock, and waits wake without a reason.
+ */
 final class SimulatedMonitor implements Monitor {
   private static final DelayRange SPURIOUS_WAKE_AFTER = DelayRange.ofMicros(0, 10_000);
 
@@ -54,7 +56,7 @@ final class SimulatedMonitor implements Monitor {
         long wakeAfter = Math.min(remaining, SPURIOUS_WAKE_AFTER.pick(scheduler.random()));
         waiters.await(now + wakeAfter);
       } else {
-        // A deadline so far away that it wraps round is none.
+        // A deadline so far away that it wraps round counts as no deadline.
         waiters.await(deadlineNanos < now ? Scheduler.NO_DEADLINE : deadlineNanos);
       }
       take(held);

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * the scheduler knows whose turn it is asked for.
  */
 final class SimulatedThread implements WorldThread, Executor {
-  /** What a thread does; whatever it throws fails the run. */
+  /** The work of a thread. Any exception from it fails the run. */
   @FunctionalInterface
   interface Body {
     void run() throws Exception;
@@ -65,7 +65,7 @@ final class SimulatedThread implements WorldThread, Executor {
     end();
   }
 
-  /** It has ended, or will never run again. */
+  /** The thread has ended, or will never run again. */
   void end() {
     ended = true;
     joiners.wakeAll();

@@ -31,7 +31,7 @@ public final class SimulatedWorld implements World {
   /** The body of a run. */
   @FunctionalInterface
   public interface Body {
-    /** Whatever this throws fails the run. */
+    /** Any exception from this fails the run. */
     void run() throws Exception;
   }
 
@@ -104,7 +104,7 @@ public final class SimulatedWorld implements World {
     return scheduler.trace().hash();
   }
 
-  /** What happened, if {@link SimulationOptions#recordEvents} is on. */
+  /** The events so far, if {@link SimulationOptions#recordEvents} is on. */
   public List<String> events() {
     return scheduler.trace().events();
   }

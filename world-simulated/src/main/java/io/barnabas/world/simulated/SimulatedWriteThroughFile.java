@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 
-/** An open file of fixed length. Refuses what a real disk refuses of direct writes. */
+/** An open file of fixed length. Refuses the direct writes that a real disk refuses. */
 final class SimulatedWriteThroughFile implements WriteThroughFile {
   private final SimulatedDisk disk;
   private final FileNode node;

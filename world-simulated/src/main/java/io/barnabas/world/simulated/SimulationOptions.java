@@ -3,7 +3,8 @@ package io.barnabas.world.simulated;
 import java.util.function.Consumer;
 
 /**
- * How a simulation behaves. Start from {@link #defaults()} and change what the test is about.
+ * How a simulation behaves. Start from {@link #defaults()} and change the options that the test
+ * needs.
  *
  * @param maxSteps how many turns all threads may take together before the run is given up as
  *     endless

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What happened, as a hash, as text when asked for, and as events for an observer. */
+/** A simulation's events: as a hash, as text when asked for, and as objects for an observer. */
 final class Trace {
   private final boolean recordEvents;
   private final Optional<TraceFile> file;

@@ -12,8 +12,8 @@ import java.util.Optional;
 /**
  * The events of a world, a line each, in a file of the real disk. With {@code
  * -Dsimulation.traces=DIRECTORY} each world of the process writes one. The same tests in another
- * process must write the same files; the first line that differs is near what the seed does not
- * decide.
+ * process must write the same files; the first line that differs is near an event that the seed
+ * does not decide.
  */
 final class TraceFile {
   private final BufferedWriter writer;

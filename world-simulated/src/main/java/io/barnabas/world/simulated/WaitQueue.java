@@ -26,7 +26,7 @@ final class WaitQueue {
     }
   }
 
-  /** Wakes one that still waits, any of them. */
+  /** Wakes a random thread that still waits. */
   void wakeOne() {
     waiters.removeIf(Waiter::isWoken);
     if (!waiters.isEmpty()) {

@@ -5,7 +5,7 @@ package io.barnabas.world.simulated.mutation;
  * MutatedClasses} has its own.
  */
 public final class ActiveMutation {
-  /** None, as long as it is 0. */
+  /** The number of the active bug; 0 for none. */
   @SuppressWarnings("NonFinalStaticField")
   public static int number;
 

@@ -8,7 +8,10 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 
-/** All classes of the program and its tests anew, with bugs of which one at a time is active. */
+/**
+ * Loads all classes of the program and its tests anew, with planted bugs. One bug at a time is
+ * active.
+ */
 public final class MutatedClasses extends ClassLoader {
   private static final String HOUSE = "io.barnabas.";
 
@@ -25,12 +28,12 @@ public final class MutatedClasses extends ClassLoader {
    *
    * @param count of the seeds from the first one on; those that do not suit the bug are left out,
    *     and those below the rule's likely one come last
-   * @return what the simulation says; empty if it does not find the bug
+   * @return the simulation's failure; empty if it does not find the bug
    * @throws IllegalStateException if the program no longer has the code that the bug changes
    */
   public Optional<String> failure(SafetyRule rule, long first, int count)
       throws ReflectiveOperationException {
-    // At once, as a simulation would take a missing class for one of many failures.
+    // Loaded at once, because a simulation would report a missing class as an ordinary failure.
     loadClass(rule.bug().className());
     loadClass(ActiveMutation.class.getName())
         .getField("number")

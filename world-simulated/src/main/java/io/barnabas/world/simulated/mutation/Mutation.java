@@ -76,11 +76,11 @@ public record Mutation(String className, Change change) {
   }
 
   /**
-   * Calls in a method do something else.
+   * Replaces calls in a method with other code.
    *
    * @param owner the class of the method called, as the caller knows it
    * @param called the name of the method called
-   * @param instead takes the call's arguments from the stack, and leaves what the call returns
+   * @param instead takes the call's arguments from the stack, and leaves the call's result there
    */
   public static Mutation call(
       String className,

@@ -7,9 +7,9 @@ import java.util.function.LongPredicate;
  *
  * @param text the rule in one sentence
  * @param simulation has a static method {@code run(long seed)}, which throws an {@link
- *     AssertionError} for what is wrong
- * @param seeds those whose faults suit the bug
- * @param signs what the failure says of the bug, as a regular expression
+ *     AssertionError} for a broken rule
+ * @param seeds the seeds whose faults suit the bug
+ * @param signs a regular expression for the text of the bug's failure
  * @param likelySeed the search begins with it
  */
 public record SafetyRule(
