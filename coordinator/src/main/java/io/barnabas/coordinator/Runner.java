@@ -222,7 +222,7 @@ final class Runner<S, C, T> {
   /** Returns the attempt that has the command's decision: a new one if the last one was full. */
   private Attempt decideAfter(Attempt before, Asked<C> asked) {
     Attempt attempt = before;
-    Optional<Decision<S, T>> decision = decide(asked, attempt);
+    Optional<ShardDecision<S, T>> decision = decide(asked, attempt);
     if (decision.isPresent() && !attempt.hasRoomFor(decision.get())) {
       carryOutOrSplit(attempt);
       attempt = new Attempt();
@@ -237,9 +237,9 @@ final class Runner<S, C, T> {
   }
 
   /** Empty if a defect has kept the command from being decided. Its client is told then. */
-  private Optional<Decision<S, T>> decide(Asked<C> asked, Attempt after) {
+  private Optional<ShardDecision<S, T>> decide(Asked<C> asked, Attempt after) {
     try {
-      Decision<S, T> decision =
+      ShardDecision<S, T> decision =
           machine.decide(after.state, asked.command(), asked.waiter(), asked.image(), nowMs());
       after.check(decision);
       return Optional.of(decision);
@@ -263,7 +263,7 @@ final class Runner<S, C, T> {
     private S state = Runner.this.state;
     private long bytes;
 
-    boolean hasRoomFor(Decision<S, T> decision) {
+    boolean hasRoomFor(ShardDecision<S, T> decision) {
       boolean fits =
           decision.records().isEmpty()
               || records.isEmpty()
@@ -271,12 +271,12 @@ final class Runner<S, C, T> {
       return asked.isEmpty() || (fits && bytes + bytes(decision) <= options.maxBatchBytes());
     }
 
-    private long bytes(Decision<S, T> decision) {
+    private long bytes(ShardDecision<S, T> decision) {
       return decision.records().stream().mapToLong(CoordinatorRecord::maxBytes).sum();
     }
 
     /** Refuses a decision that answers a client twice, before anything of it is appended. */
-    Set<Long> check(Decision<S, T> decision) {
+    Set<Long> check(ShardDecision<S, T> decision) {
       Set<Long> answers = new HashSet<>();
       for (Effect<T> effect : decision.effects()) {
         if (effect instanceof Effect.Answer<T>(long waiter, Object answer)
@@ -289,7 +289,7 @@ final class Runner<S, C, T> {
       return answers;
     }
 
-    void add(Decision<S, T> decision) {
+    void add(ShardDecision<S, T> decision) {
       answered.addAll(check(decision));
       records.addAll(decision.records());
       transaction = decision.records().isEmpty() ? transaction : decision.transaction();

@@ -40,7 +40,7 @@ public interface StateMachine<S, C, T> {
    *
    * @param image of the cluster, at least as new as any that the records were decided with
    */
-  Decision<S, T> loaded(S state, ClusterImage image, long nowMs);
+  ShardDecision<S, T> loaded(S state, ClusterImage image, long nowMs);
 
   /**
    * Decides a command. This decision or a later one answers it by an {@link Effect.Answer}, exactly
@@ -50,15 +50,15 @@ public interface StateMachine<S, C, T> {
    * @param image of the cluster, the newest in which this node coordinates the partition
    * @param nowMs by the wall clock
    */
-  Decision<S, T> decide(S state, C command, long waiter, ClusterImage image, long nowMs);
+  ShardDecision<S, T> decide(S state, C command, long waiter, ClusterImage image, long nowMs);
 
   /**
    * Decides on topics that were deleted since the partition was loaded. The decision must have no
    * records, as the log could refuse them. A timer can write them: it runs out again until they are
    * appended.
    */
-  Decision<S, T> deleted(S state, Set<NamedTopic> topics, long nowMs);
+  ShardDecision<S, T> deleted(S state, Set<NamedTopic> topics, long nowMs);
 
   /** Decides on a timer that has run out. The timer is gone unless it is set again. */
-  Decision<S, T> expired(S state, T timer, long nowMs);
+  ShardDecision<S, T> expired(S state, T timer, long nowMs);
 }

@@ -124,40 +124,40 @@ final class Notes implements StateMachine<Notes.State, Notes.Command, String> {
   }
 
   @Override
-  public Decision<State, String> loaded(State state, ClusterImage image, long nowMs) {
+  public ShardDecision<State, String> loaded(State state, ClusterImage image, long nowMs) {
     if (state.texts().containsValue(DEFECT)) {
       throw new IllegalStateException("a defect");
     }
-    return Decision.nothing(state);
+    return ShardDecision.nothing(state);
   }
 
   private static CoordinatorRecord record(String name, String text) {
     return new CoordinatorRecord(bytes(name), Optional.of(bytes(text)));
   }
 
-  private static Decision<State, String> write(
+  private static ShardDecision<State, String> write(
       State state, String name, String text, List<Effect<String>> effects) {
     List<Effect<String>> all = new ArrayList<>(effects);
     Long waiter = state.waiting().get(name);
     if (waiter != null) {
       all.add(new Answer<>(waiter, text));
     }
-    return new Decision<>(
+    return new ShardDecision<>(
         List.of(record(name, text)),
         state.with(name, text).withWaiting(state.waiting().minus(name)),
         all);
   }
 
   @Override
-  public Decision<State, String> deleted(State state, Set<NamedTopic> topics, long nowMs) {
+  public ShardDecision<State, String> deleted(State state, Set<NamedTopic> topics, long nowMs) {
     if (state.texts().containsValue(DEFECT)) {
       throw new IllegalStateException("a defect");
     }
-    return Decision.nothing(state);
+    return ShardDecision.nothing(state);
   }
 
   @Override
-  public Decision<State, String> decide(
+  public ShardDecision<State, String> decide(
       State state, Command command, long waiter, ClusterImage image, long nowMs) {
     return switch (command) {
       case Command.Write(String name, String text) ->
@@ -167,13 +167,13 @@ final class Notes implements StateMachine<Notes.State, Notes.Command, String> {
               text,
               List.of(new Answer<>(waiter, state.texts().getOrDefault(name, ""))));
       case Command.Await(String name) ->
-          new Decision<>(
+          new ShardDecision<>(
               List.of(), state.withWaiting(state.waiting().plus(name, waiter)), List.of());
       case Command.WriteLater(String name, long delayMs) ->
-          new Decision<>(
+          new ShardDecision<>(
               List.of(), state, List.of(new SetTimer<>(name, delayMs), new Answer<>(waiter, name)));
       case Command.WriteIn(OpenTransaction transaction, String name, String text) ->
-          new Decision<>(
+          new ShardDecision<>(
               List.of(record(name, text)),
               Optional.of(transaction),
               replay(state, record(name, text), transaction.producer()),
@@ -185,7 +185,7 @@ final class Notes implements StateMachine<Notes.State, Notes.Command, String> {
   }
 
   @Override
-  public Decision<State, String> expired(State state, String name, long nowMs) {
+  public ShardDecision<State, String> expired(State state, String name, long nowMs) {
     if (DEFECT.equals(state.texts().get(name))) {
       throw new IllegalStateException("a defect");
     }

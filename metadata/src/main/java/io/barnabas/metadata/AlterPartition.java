@@ -42,7 +42,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
    */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
-    BrokerEpochs.check(image, brokerId, brokerEpoch);
+    BrokerEpochCheck.check(image, brokerId, brokerEpoch);
     Elections elections = new Elections(image);
     Map<Uuid, Set<Integer>> seen = new HashMap<>();
     List<Fact> facts = new ArrayList<>();

@@ -35,7 +35,7 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
    */
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
-    BrokerEpochs.check(image, brokerId, brokerEpoch);
+    BrokerEpochCheck.check(image, brokerId, brokerEpoch);
     Elections elections = new Elections(image);
     Map<Uuid, Set<Integer>> seen = new HashMap<>();
     List<Fact> facts = new ArrayList<>();

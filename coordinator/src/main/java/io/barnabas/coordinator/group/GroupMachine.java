@@ -2,9 +2,9 @@ package io.barnabas.coordinator.group;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;
-import io.barnabas.coordinator.Decision;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.Producer;
+import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.StateMachine;
 import io.barnabas.metadata.ClusterImage;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   private final ConsumerLimits consumerLimits;
   private final Rebalance rebalance;
   private final Joining joining;
-  private final Members members;
+  private final ClassicMembers members;
   private final Offsets offsets;
   private final Downgrade downgrade;
   private final ConsumerMembers consumers;
@@ -34,7 +34,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     this.consumerLimits = consumerLimits;
     rebalance = new Rebalance(limits);
     joining = new Joining(limits, rebalance);
-    members = new Members(rebalance);
+    members = new ClassicMembers(rebalance);
     offsets = new Offsets(limits);
     downgrade = new Downgrade(limits, consumerLimits, rebalance);
     consumers = new ConsumerMembers(downgrade);
@@ -98,7 +98,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   /** Each member may be silent for its whole session from now on. */
   @Override
-  public Decision<GroupsState, GroupTimer> loaded(
+  public ShardDecision<GroupsState, GroupTimer> loaded(
       GroupsState state, ClusterImage image, long nowMs) {
     Step step = new Step(state, nowMs);
     for (Group group : state.groups().values()) {
@@ -132,7 +132,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
-  public Decision<GroupsState, GroupTimer> deleted(
+  public ShardDecision<GroupsState, GroupTimer> deleted(
       GroupsState state, Set<NamedTopic> topics, long nowMs) {
     Step step = new Step(state, nowMs);
     DeletedTopics.deleted(step, topics);
@@ -140,7 +140,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
-  public Decision<GroupsState, GroupTimer> decide(
+  public ShardDecision<GroupsState, GroupTimer> decide(
       GroupsState state, GroupCommand command, long waiter, ClusterImage image, long nowMs) {
     Step step = new Step(state, nowMs);
     switch (command) {
@@ -190,7 +190,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   /** A refused heartbeat changes nothing. */
-  private Decision<GroupsState, GroupTimer> heartbeat(
+  private ShardDecision<GroupsState, GroupTimer> heartbeat(
       Step step, GroupCommand.ConsumerHeartbeat beat, long waiter) {
     GroupsState before = step.state();
     try {
@@ -208,7 +208,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
-  public Decision<GroupsState, GroupTimer> expired(
+  public ShardDecision<GroupsState, GroupTimer> expired(
       GroupsState state, GroupTimer timer, long nowMs) {
     Step step = new Step(state, nowMs);
     switch (timer) {

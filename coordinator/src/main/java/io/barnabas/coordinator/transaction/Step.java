@@ -1,8 +1,8 @@
 package io.barnabas.coordinator.transaction;
 
 import io.barnabas.coordinator.CoordinatorRecord;
-import io.barnabas.coordinator.Decision;
 import io.barnabas.coordinator.Effect;
+import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.transaction.TransactionsState.Held;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +27,8 @@ final class Step {
     return state;
   }
 
-  Decision<TransactionsState, TransactionTimer> decision() {
-    return new Decision<>(records, state, effects);
+  ShardDecision<TransactionsState, TransactionTimer> decision() {
+    return new ShardDecision<>(records, state, effects);
   }
 
   /** Keeps a change that need not outlast the leadership. */

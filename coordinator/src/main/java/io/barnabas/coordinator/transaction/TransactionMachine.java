@@ -1,9 +1,9 @@
 package io.barnabas.coordinator.transaction;
 
 import io.barnabas.coordinator.CoordinatorRecord;
-import io.barnabas.coordinator.Decision;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.Producer;
+import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.StateMachine;
 import io.barnabas.coordinator.transaction.TransactionsState.Held;
 import io.barnabas.metadata.ClusterImage;
@@ -55,7 +55,7 @@ public final class TransactionMachine
 
   /** Transactions that end now need no timer: they are tasks. */
   @Override
-  public Decision<TransactionsState, TransactionTimer> loaded(
+  public ShardDecision<TransactionsState, TransactionTimer> loaded(
       TransactionsState state, ClusterImage image, long nowMs) {
     Step step = new Step(state, nowMs);
     for (Transaction transaction : state.transactions().values()) {
@@ -72,13 +72,13 @@ public final class TransactionMachine
 
   /** A deleted partition needs no marker, which the task notices when the transaction ends. */
   @Override
-  public Decision<TransactionsState, TransactionTimer> deleted(
+  public ShardDecision<TransactionsState, TransactionTimer> deleted(
       TransactionsState state, Set<NamedTopic> topics, long nowMs) {
-    return Decision.nothing(state);
+    return ShardDecision.nothing(state);
   }
 
   @Override
-  public Decision<TransactionsState, TransactionTimer> decide(
+  public ShardDecision<TransactionsState, TransactionTimer> decide(
       TransactionsState state,
       TransactionCommand command,
       long waiter,
@@ -106,7 +106,7 @@ public final class TransactionMachine
   }
 
   @Override
-  public Decision<TransactionsState, TransactionTimer> expired(
+  public ShardDecision<TransactionsState, TransactionTimer> expired(
       TransactionsState state, TransactionTimer timer, long nowMs) {
     Step step = new Step(state, nowMs);
     switch (timer) {

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;
-import io.barnabas.coordinator.Decision;
 import io.barnabas.coordinator.Effect;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.coordinator.Producer;
+import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.group.ClassicGroup.State;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact;
@@ -125,7 +125,7 @@ final class MachineDriver {
     return answer(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
   }
 
-  private void take(Decision<GroupsState, GroupTimer> decision) {
+  private void take(ShardDecision<GroupsState, GroupTimer> decision) {
     Optional<Producer> producer = decision.transaction().map(OpenTransaction::producer);
     decision
         .records()

@@ -3,9 +3,9 @@ package io.barnabas.coordinator.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.coordinator.CoordinatorRecord;
-import io.barnabas.coordinator.Decision;
 import io.barnabas.coordinator.Effect;
 import io.barnabas.coordinator.Producer;
+import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -158,7 +158,7 @@ final class TransactionDriver {
     assertThat(ask(new TransactionCommand.Marked(ending, done), Ending.class)).isEqualTo(ending);
   }
 
-  private void take(Decision<TransactionsState, TransactionTimer> decision) {
+  private void take(ShardDecision<TransactionsState, TransactionTimer> decision) {
     log.addAll(decision.records());
     state = decision.state();
     for (Effect<TransactionTimer> effect : decision.effects()) {

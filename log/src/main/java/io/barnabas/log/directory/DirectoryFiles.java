@@ -21,7 +21,7 @@ public record DirectoryFiles(
     OffsetCheckpoints bounds,
     Watermarks watermarks,
     CleanerCheckpoint cleaned,
-    UnforcedTopics unforced,
+    UnforcedTopicsFile unforced,
     FailureMark failure) {
   /** Reads the files. */
   public static DirectoryFiles read(Disk disk, Path path) throws IOException {
@@ -32,7 +32,7 @@ public record DirectoryFiles(
         new OffsetCheckpoints(disk, path, folders),
         new Watermarks(disk, path),
         new CleanerCheckpoint(disk, path),
-        new UnforcedTopics(disk, path),
+        new UnforcedTopicsFile(disk, path),
         new FailureMark(disk, path));
   }
 }

@@ -345,7 +345,7 @@ public final class LogLoader {
       good = walk(segment, 0, next);
       indexed = false;
     }
-    segment.unchecked.begin(indexed ? unread : 0);
+    segment.unverified.begin(indexed ? unread : 0);
     boolean agrees = indexed && segment.indexFilesEndBelow(disk, knownBelow);
     if (good == segment.size()) {
       segment.dirty = logEndOffset > recoveryPoint;

@@ -178,8 +178,8 @@ public final class LogTruncation {
     fresh.cutTo(bytes);
     fresh.file.force();
     fresh.dirty = false;
-    if (!cut.unchecked.isEmpty()) {
-      fresh.unchecked.begin(bytes);
+    if (!cut.unverified.isEmpty()) {
+      fresh.unverified.begin(bytes);
     }
     long end = cut.baseOffset;
     int at = 0;

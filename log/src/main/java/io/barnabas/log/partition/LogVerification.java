@@ -117,11 +117,11 @@ public final class LogVerification {
    */
   void beforeReading(Segment segment, long fromOffset, int stop, int end)
       throws DamagedLogException {
-    if (segment.unchecked.isEmpty()) {
+    if (segment.unverified.isEmpty()) {
       return;
     }
     int start = segment.offsetIndex.positionAtOrBefore(fromOffset - segment.baseOffset);
-    if (segment.unchecked.isIn(start, stop)
+    if (segment.unverified.isIn(start, stop)
         && walk(segment, start, end, segment.baseOffset, stop - start).problem != null) {
       // Finds nothing if the segment was truncated or removed meanwhile. The reader notices that.
       var _ = verify(segment.baseOffset, Integer.MAX_VALUE);
@@ -170,7 +170,7 @@ public final class LogVerification {
       return new Walked(next, at, "cannot be read (%s)".formatted(e.getMessage()));
     }
     if (checkedFrom >= 0) {
-      segment.unchecked.compared(checkedFrom, at);
+      segment.unverified.compared(checkedFrom, at);
     }
     return new Walked(next, at, null);
   }

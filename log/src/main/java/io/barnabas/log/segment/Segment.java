@@ -36,7 +36,7 @@ public final class Segment {
   public volatile TimeIndex timeIndex = new TimeIndex();
 
   /** The bytes from before the node's start that were not compared with their checksums since. */
-  public final Unchecked unchecked = new Unchecked();
+  public final UnverifiedBytes unverified = new UnverifiedBytes();
 
   public final TransactionIndex transactions = new TransactionIndex();
 

@@ -14,24 +14,24 @@ import java.util.Optional;
  * @param <S> the state
  * @param <T> names the timers
  */
-public record Decision<S, T>(
+public record ShardDecision<S, T>(
     List<CoordinatorRecord> records,
     Optional<OpenTransaction> transaction,
     S state,
     List<Effect<T>> effects) {
   /** Copies the lists. */
-  public Decision {
+  public ShardDecision {
     records = List.copyOf(records);
     effects = List.copyOf(effects);
   }
 
   /** With records that count at once. */
-  public Decision(List<CoordinatorRecord> records, S state, List<Effect<T>> effects) {
+  public ShardDecision(List<CoordinatorRecord> records, S state, List<Effect<T>> effects) {
     this(records, Optional.empty(), state, effects);
   }
 
   /** Nothing changes. */
-  public static <S, T> Decision<S, T> nothing(S state) {
-    return new Decision<>(List.of(), state, List.of());
+  public static <S, T> ShardDecision<S, T> nothing(S state) {
+    return new ShardDecision<>(List.of(), state, List.of());
   }
 }

@@ -5,7 +5,7 @@ package io.barnabas.log.segment;
  * Bytes that this node wrote since then count as compared. Thread-safe: a lost update costs another
  * comparison.
  */
-public final class Unchecked {
+public final class UnverifiedBytes {
   private record Stretch(int from, int to) {}
 
   /** The end of the old bytes that are not verified yet; 0 once all of them were compared. */

@@ -3,8 +3,8 @@ package io.barnabas.metadata;
 import org.apache.kafka.common.errors.StaleBrokerEpochException;
 
 /** Whether a request comes from the newest incarnation of a broker. */
-final class BrokerEpochs {
-  private BrokerEpochs() {}
+final class BrokerEpochCheck {
+  private BrokerEpochCheck() {}
 
   /**
    * Checks a broker's epoch.

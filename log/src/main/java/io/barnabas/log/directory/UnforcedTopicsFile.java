@@ -21,11 +21,11 @@ import org.slf4j.LoggerFactory;
  * or was not at some time since the last clean stop. A topic is in the file before its first such
  * acknowledgement. Thread-safe.
  */
-public final class UnforcedTopics {
+public final class UnforcedTopicsFile {
   /** Above this number the file has an entry for all topics instead. */
   public static final int MOST = 1_000;
 
-  private static final Logger LOG = LoggerFactory.getLogger(UnforcedTopics.class);
+  private static final Logger LOG = LoggerFactory.getLogger(UnforcedTopicsFile.class);
   private static final String FILE = "unforced-topics";
   private static final String ALL = "*";
 
@@ -38,7 +38,7 @@ public final class UnforcedTopics {
   private boolean all;
 
   /** Reads a directory's file. */
-  public UnforcedTopics(Disk disk, Path directory) throws IOException {
+  public UnforcedTopicsFile(Disk disk, Path directory) throws IOException {
     this.disk = disk;
     file = directory.resolve(FILE);
     if (disk.exists(file)) {

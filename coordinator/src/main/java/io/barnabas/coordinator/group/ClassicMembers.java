@@ -19,10 +19,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Decides the requests of a classic group's members: SyncGroup, Heartbeat and LeaveGroup. */
-final class Members {
+final class ClassicMembers {
   private final Rebalance rebalance;
 
-  Members(Rebalance rebalance) {
+  ClassicMembers(Rebalance rebalance) {
     this.rebalance = rebalance;
   }
 

@@ -7,7 +7,7 @@ import static io.barnabas.log.Samples.config;
 import static io.barnabas.log.Samples.open;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.log.directory.UnforcedTopics;
+import io.barnabas.log.directory.UnforcedTopicsFile;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.CrashMode;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a crash a directory knows which topics may lack acknowledged records. */
-class UnforcedTopicsTest {
+class UnforcedTopicsFileTest {
   private static final TopicIdPartition FORCED = new TopicIdPartition(new Uuid(3, 4), 0, "forced");
   private static final long DISK_BYTES = 1L << 30;
 
@@ -138,21 +138,22 @@ class UnforcedTopicsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {UnforcedTopics.MOST, UnforcedTopics.MOST + 1})
+  @ValueSource(ints = {UnforcedTopicsFile.MOST, UnforcedTopicsFile.MOST + 1})
   void tooManyAreAll(int count) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     RunEnd end =
         world.run(
             () -> {
-              UnforcedTopics topics = new UnforcedTopics(world.disk(), Samples.DIRECTORY);
+              UnforcedTopicsFile topics = new UnforcedTopicsFile(world.disk(), Samples.DIRECTORY);
               world.disk().createDirectories(Samples.DIRECTORY);
               for (int i = 0; i < count; i++) {
                 topics.note(new Uuid(1, i), config("flush.messages", "2"));
               }
-              UnforcedTopics again = new UnforcedTopics(world.disk(), Samples.DIRECTORY);
+              UnforcedTopicsFile again = new UnforcedTopicsFile(world.disk(), Samples.DIRECTORY);
               assertThat(again.known()).isEqualTo(topics.known());
               assertThat(again.known().map(Set::size))
-                  .isEqualTo(count > UnforcedTopics.MOST ? Optional.empty() : Optional.of(count));
+                  .isEqualTo(
+                      count > UnforcedTopicsFile.MOST ? Optional.empty() : Optional.of(count));
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
