@@ -84,7 +84,7 @@ final class Shard<S, C> {
   /** Whether a defect keeps the records from being loaded. */
   private volatile boolean broken;
 
-  private final Obstacles obstacles = new Obstacles();
+  private final ShardFailures failures;
 
   /** Null until all is loaded, and again from the end on. */
   private volatile @Nullable Serving<S, C> serving;
@@ -112,6 +112,7 @@ final class Shard<S, C> {
     this.place = place;
     partition = place.partition();
     this.image = image;
+    failures = new ShardFailures(world.clock());
     monitor = world.threads().newMonitor();
   }
 
@@ -154,13 +155,13 @@ final class Shard<S, C> {
     } catch (ApiException e) {
       // This node no longer leads, or its disk has failed: the next image says so. Or the log is
       // being opened anew.
-      if (obstacles.isNews(e)) {
+      if (failures.isDue(e)) {
         LOG.info("{} cannot be loaded for now: {}", partition, e.getMessage());
       }
       world.clock().schedule(RETRY_NANOS, () -> start(threads));
     } catch (IOException e) {
       // A disk may answer the next time. A damaged log gets another leader, or is mended here.
-      if (obstacles.isNews(e)) {
+      if (failures.isDue(e)) {
         LOG.error("{} cannot be loaded. The node keeps trying", partition, e);
       }
       world.clock().schedule(FAILED_NANOS, () -> start(threads));
@@ -172,14 +173,14 @@ final class Shard<S, C> {
   /** Costs this partition alone. Another node would fail at the same record. */
   private void notLoaded(LoadThreads threads, Throwable defect) {
     broken = true;
-    if (obstacles.isNews(defect)) {
+    if (failures.isDue(defect)) {
       LOG.error(
           "A defect: {} cannot be loaded. The node tries again every {} s",
           partition,
-          TimeUnit.NANOSECONDS.toSeconds(Obstacles.MAX_PAUSE_NANOS),
+          TimeUnit.NANOSECONDS.toSeconds(ShardFailures.MAX_PAUSE_NANOS),
           defect);
     }
-    world.clock().schedule(Obstacles.MAX_PAUSE_NANOS, () -> start(threads));
+    world.clock().schedule(ShardFailures.MAX_PAUSE_NANOS, () -> start(threads));
   }
 
   /** A newer epoch counts, too: the next image reports it. */
@@ -242,8 +243,8 @@ final class Shard<S, C> {
       notLoaded(threads, defect);
       return;
     }
-    long pauseNanos = obstacles.pauseNanos(world.clock().nanoTime() - served.sinceNanos());
-    if (obstacles.isNews(defect)) {
+    long pauseNanos = failures.pauseNanos(world.clock().nanoTime() - served.sinceNanos());
+    if (failures.isDue(defect)) {
       LOG.error("A defect: the node loads {} again, with growing pauses", partition, defect);
     }
     world.clock().schedule(pauseNanos, () -> start(threads));

@@ -1,27 +1,35 @@
 package io.barnabas.coordinator;
 
+import io.barnabas.world.Clock;
+import io.barnabas.world.RareLog;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The recent failures of a shard. Says how long the next load waits after a defect, and whether a
- * failure was logged already. For one thread at a time.
+ * The recent failures of a shard. Limits their log lines, and says how long the next load waits
+ * after a defect. For one thread at a time.
  */
-final class Obstacles {
+final class ShardFailures {
   /** The pause after the first defect in a state that was served. */
   private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The pause after a defect that recurs. A shard that is served for as long is sound. */
   static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private volatile String told = "";
+  /** The pause between two log lines about the same failure. */
+  private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private static final int MAX_LOGGED = 16;
+
+  private final RareLog lines;
   private volatile long pauseNanos = MIN_PAUSE_NANOS;
 
-  /** Whether the node's log does not have this obstacle as the last one. */
-  boolean isNews(Throwable obstacle) {
-    String why = String.valueOf(obstacle.getMessage());
-    boolean isNews = !why.equals(told);
-    told = why;
-    return isNews;
+  ShardFailures(Clock clock) {
+    lines = new RareLog(clock, LOG_PAUSE_NANOS, MAX_LOGGED);
+  }
+
+  /** Whether a line about the failure may be logged now. If so, it counts as logged. */
+  boolean isDue(Throwable failure) {
+    return lines.isDue(failure.toString());
   }
 
   /**
@@ -33,7 +41,6 @@ final class Obstacles {
    */
   long pauseNanos(long servedNanos) {
     if (servedNanos >= MAX_PAUSE_NANOS) {
-      told = "";
       pauseNanos = MIN_PAUSE_NANOS;
     }
     long pause = pauseNanos;
