@@ -1,5 +1,6 @@
 package io.barnabas.log;
 
+import static io.barnabas.log.Samples.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -135,7 +136,7 @@ class LogMoveTest {
   }
 
   private static void append(PartitionLog log, AtomicLong flushedEnd) throws IOException {
-    long next = log.append(batch(log.view().logEndOffset()), CLIENT).lastOffset() + 1;
+    long next = log.append(batch(value(log.view().logEndOffset())), CLIENT).lastOffset() + 1;
     CompletableFuture<Void> flushed = new CompletableFuture<>();
     log.whenFlushed(next, () -> flushed.complete(null));
     flushed.join();
@@ -179,8 +180,8 @@ class LogMoveTest {
                 }
                 assertThat(move.endOffset()).isEqualTo(BEFORE);
                 log.truncateTo(6, 1);
-                log.append(batch(60), new AppendContext(1, Origin.CLIENT));
-                log.append(batch(61), new AppendContext(1, Origin.CLIENT));
+                log.append(batch(value(60)), new AppendContext(1, Origin.CLIENT));
+                log.append(batch(value(61)), new AppendContext(1, Origin.CLIENT));
                 log.deleteRecordsBefore(3);
                 move.finish(log, Samples.directory(log));
                 PartitionLog moved = node.open();
@@ -209,7 +210,7 @@ class LogMoveTest {
                 assertThat(move.copy(log, STEP_BYTES)).isZero();
                 log.truncateFullyAndStartAt(5, 2);
                 for (int i = 0; i < BEFORE; i++) {
-                  log.append(batch(i), new AppendContext(2, Origin.CLIENT));
+                  log.append(batch(value(i)), new AppendContext(2, Origin.CLIENT));
                 }
                 List<String> expected = values(log);
                 assertThat(expected).hasSize(BEFORE);
@@ -236,7 +237,7 @@ class LogMoveTest {
                 PartitionLog log = node.first.openOrCreate(ID, small);
                 log.watchHighWatermark(() -> log.view().logEndOffset());
                 for (int i = 0; i < BEFORE; i++) {
-                  log.append(batch(i), CLIENT);
+                  log.append(batch(value(i)), CLIENT);
                 }
                 LogMove move = LogMove.begin(log, node.second);
                 while (move.copy(log, STEP_BYTES) > 0) {
@@ -361,14 +362,14 @@ class LogMoveTest {
                     MemoryRecords.withTransactionalRecords(
                             Compression.NONE, 5, (short) 0, 0, record)
                         .buffer());
-                log.append(batch(1), CLIENT);
-                log.append(batch(2), CLIENT);
+                log.append(batch(value(1)), CLIENT);
+                log.append(batch(value(2)), CLIENT);
                 LogMove move = LogMove.begin(log, node.second);
                 assertThat(move.copy(log, 1 << 20)).isPositive();
                 log.truncateFullyAndStartAt(2, 1);
                 // A new segment has a snapshot of the producers.
                 while (log.segmentCount() < 2) {
-                  log.append(batch(3), new AppendContext(1, Origin.CLIENT));
+                  log.append(batch(value(3)), new AppendContext(1, Origin.CLIENT));
                 }
                 long logEnd = log.view().logEndOffset();
                 assertThat(log.lastStableOffset(logEnd)).isEqualTo(logEnd);
@@ -476,10 +477,5 @@ class LogMoveTest {
 
   private static String value(long number) {
     return "value-" + number;
-  }
-
-  private static ByteBuffer batch(long number) {
-    byte[] value = value(number).getBytes(StandardCharsets.UTF_8);
-    return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000, value)).buffer();
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.log;
 
+import static io.barnabas.log.Samples.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,13 +31,6 @@ class PartitionLogTest {
   private static final AppendContext CLIENT = new AppendContext(3, Origin.CLIENT);
 
   @TempDir Path directory;
-
-  private static ByteBuffer batch(Compression compression, String value) {
-    return MemoryRecords.withRecords(
-            compression,
-            new SimpleRecord(1_000, value.getBytes(java.nio.charset.StandardCharsets.UTF_8)))
-        .buffer();
-  }
 
   private LogDirectory open() throws IOException {
     return LogDirectory.open(RealWorld.create(), directory, LogDirectoryOptions.defaults());
@@ -49,7 +42,8 @@ class PartitionLogTest {
     try (LogDirectory logs = open()) {
       PartitionLog log = logs.openOrCreate(ID, config);
       for (int i = 0; i < 20; i++) {
-        assertThat(log.append(batch(Compression.gzip().build(), "v" + i), CLIENT).firstOffset())
+        assertThat(
+                log.append(batch(Compression.gzip().build(), 1_000, "v" + i), CLIENT).firstOffset())
             .isEqualTo(i);
       }
       CompletableFuture<Void> flushed = new CompletableFuture<>();
@@ -73,7 +67,7 @@ class PartitionLogTest {
             .satisfies(r -> assertThat(r.offset()).isEqualTo(7));
       }
       log.truncateTo(5, 100);
-      assertThat(log.append(batch(Compression.NONE, "new"), CLIENT).firstOffset()).isEqualTo(5);
+      assertThat(log.append(batch("new"), CLIENT).firstOffset()).isEqualTo(5);
     }
   }
 
@@ -81,7 +75,7 @@ class PartitionLogTest {
   void corruptBatchIsRefused() throws IOException {
     try (LogDirectory logs = open()) {
       PartitionLog log = logs.openOrCreate(ID, LogConfig.of(Map.of()));
-      ByteBuffer bad = batch(Compression.NONE, "value");
+      ByteBuffer bad = batch("value");
       bad.put(bad.limit() - 2, (byte) 0);
       assertThatThrownBy(() -> log.append(bad, CLIENT)).isInstanceOf(CorruptRecordException.class);
       assertThat(log.view().logEndOffset()).isZero();
@@ -92,10 +86,10 @@ class PartitionLogTest {
   void batchThatDoesNotFitIntoASegmentIsRefused() throws IOException {
     try (LogDirectory logs = open()) {
       PartitionLog log = logs.openOrCreate(ID, LogConfig.of(Map.of("segment.bytes", "300")));
-      ByteBuffer fits = batch(Compression.NONE, "x".repeat(200));
+      ByteBuffer fits = batch("x".repeat(200));
       assertThat(fits.remaining()).isLessThan(300);
       log.append(fits, CLIENT);
-      assertThatThrownBy(() -> log.append(batch(Compression.NONE, "x".repeat(300)), CLIENT))
+      assertThatThrownBy(() -> log.append(batch("x".repeat(300)), CLIENT))
           .isInstanceOf(RecordBatchTooLargeException.class);
       assertThat(log.view().logEndOffset()).isEqualTo(1);
     }

@@ -1,5 +1,6 @@
 package io.barnabas.log;
 
+import static io.barnabas.log.Samples.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.batch.Origin;
@@ -25,10 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -81,7 +80,7 @@ class PowerLossTest {
     try (LogDirectory logs = open(world)) {
       PartitionLog log = logs.openOrCreate(ID, CONFIG);
       for (int i = 0; i < BATCHES; i++) {
-        long next = log.append(batch(i), CLIENT).lastOffset() + 1;
+        long next = log.append(batch("value-" + i), CLIENT).lastOffset() + 1;
         if (i % 2 == 0) {
           CompletableFuture<Void> flushed = new CompletableFuture<>();
           log.whenFlushed(next, () -> flushed.complete(null));
@@ -103,7 +102,7 @@ class PowerLossTest {
         expected.add("value-" + i);
       }
       assertThat(values(log, end)).as(where).isEqualTo(expected);
-      assertThat(log.append(batch((int) end), CLIENT).firstOffset()).as(where).isEqualTo(end);
+      assertThat(log.append(batch("value-" + end), CLIENT).firstOffset()).as(where).isEqualTo(end);
     }
   }
 
@@ -126,10 +125,5 @@ class PowerLossTest {
 
   private static LogDirectory open(World world) throws IOException {
     return LogDirectory.open(world, DIRECTORY, LogDirectoryOptions.defaults());
-  }
-
-  private static ByteBuffer batch(int number) {
-    byte[] value = ("value-" + number).getBytes(StandardCharsets.UTF_8);
-    return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000, value)).buffer();
   }
 }
