@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.coordinator.group.ClassicGroup.State;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
@@ -112,6 +113,22 @@ class ClassicGroupTest {
     assertThat(joined(first).leader()).isEqualTo(joined(first).memberId());
     assertThat(joined(first).members()).hasSize(2);
     assertThat(joined(second).members()).isEmpty();
+  }
+
+  /**
+   * A topic that is created again with as many partitions may cause no rebalance. The member then
+   * resets its position, and commits for the new topic in its old generation.
+   */
+  @Test
+  void aCommitForATopicThatWasCreatedAgainIsKeptInTheSameGeneration() {
+    String member = twoMembers()[0];
+    assertThat(commit(member, 1, 1_000)).isEqualTo(Errors.NONE);
+    driver.delete(T0.topic(), true);
+    driver.create(T0.topic(), new Uuid(1, 2));
+    driver.advance(1);
+    assertThat(driver.offset(GROUP, T0)).isEmpty();
+    assertThat(commit(member, 1, 3)).isEqualTo(Errors.NONE);
+    assertThat(driver.offset(GROUP, T0).map(CommittedOffset::offset)).contains(3L);
   }
 
   @Test
