@@ -1,20 +1,33 @@
 package io.barnabas.control;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.peers.NotSentException;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.quorum.Leadership;
 import java.net.InetSocketAddress;
-import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Sends this node's own requests to the active controller: directly if that is this node's
- * controller, else over the network. Thread-safe; never waits.
+ * Decides where a request to the active controller goes, and sends this node's own requests there.
+ * Thread-safe; never waits.
  */
 public final class ActiveController {
+  /** The destination of a request to the active controller. */
+  public sealed interface Destination {
+    /** This node's own controller. */
+    record Here() implements Destination {}
+
+    /** Another node, at its listener for nodes. */
+    record There(InetSocketAddress address) implements Destination {}
+
+    /** This node knows no leader of the quorum, or lacks its address. */
+    record Unknown() implements Destination {}
+  }
+
   private final Controller controller;
   private final int nodeId;
   private final String peerListener;
@@ -26,7 +39,7 @@ public final class ActiveController {
    *
    * @param peerListener the name of the listener that nodes use among each other
    * @param peers the connections to other nodes
-   * @param here answers requests while this node's controller is active
+   * @param here answers requests while this node leads the quorum
    */
   public ActiveController(
       Controller controller,
@@ -42,6 +55,26 @@ public final class ActiveController {
   }
 
   /**
+   * Every request goes to the leader of the quorum, even before that leader is active. Its
+   * controller then queues the request or answers NOT_CONTROLLER, for its own node as for others.
+   *
+   * @param peerListener the name of the listener that nodes use among each other
+   */
+  public static Destination destination(
+      Leadership leadership, ClusterImage image, int nodeId, String peerListener) {
+    OptionalInt leader = leadership.leaderId();
+    if (leader.isEmpty()) {
+      return new Destination.Unknown();
+    }
+    if (leader.getAsInt() == nodeId) {
+      return new Destination.Here();
+    }
+    return ControllerEndpoints.of(image, leader.getAsInt(), peerListener)
+        .<Destination>map(Destination.There::new)
+        .orElseGet(Destination.Unknown::new);
+  }
+
+  /**
    * Sends a request once.
    *
    * @param timeoutMs the time limit for another node's answer
@@ -49,20 +82,14 @@ public final class ActiveController {
    *     request was not sent; or another {@link java.io.IOException} if the outcome is unknown
    */
   public CompletableFuture<? extends ApiMessage> ask(ApiMessage request, int timeoutMs) {
-    Leadership leadership = controller.leadership();
-    if (leadership.active()) {
-      return here.apply(request);
-    }
-    int leader = leadership.leaderId().orElse(nodeId);
-    Optional<InetSocketAddress> address =
-        leader == nodeId
-            ? Optional.empty()
-            : ControllerEndpoints.of(controller.image(), leader, peerListener);
-    if (address.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new NotSentException("No controller is known to be active"));
-    }
     ApiKeys api = ApiKeys.forId(request.apiKey());
-    return peers.send(address.get(), api, api.latestVersion(), request, timeoutMs);
+    return switch (destination(controller.leadership(), controller.image(), nodeId, peerListener)) {
+      case Destination.Here() -> here.apply(request);
+      case Destination.There(InetSocketAddress address) ->
+          peers.send(address, api, api.latestVersion(), request, timeoutMs);
+      case Destination.Unknown() ->
+          CompletableFuture.failedFuture(
+              new NotSentException("No controller is known to be active"));
+    };
   }
 }

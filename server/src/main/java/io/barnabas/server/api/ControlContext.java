@@ -139,35 +139,34 @@ public record ControlContext(
   }
 
   /**
-   * Has the active controller carry out a request of this node itself; the error in the answer says
-   * if there is none.
+   * Sends a request of this node itself to the active controller. The answer has an error if no
+   * controller is active.
    *
-   * @param handler does it if that is this node
+   * @param handler used if this node is the active controller
    */
-  <Q extends ApiMessage> CompletableFuture<ApiMessage> ask(
-      ApiHandler<Q> handler, Q request, Asking asking) {
-    EnclosedRequest enclosed =
-        new EnclosedRequest(handler.api(), handler.newestVersion(), 0, "node-" + nodeId(), request);
+  <Q extends ApiMessage> CompletableFuture<ApiMessage> ask(ApiHandler<Q> handler, Q request) {
+    short version = handler.newestVersion();
     return forwarder
-        .map(way -> asking.by(way, handler, enclosed, SELF))
-        .orElseGet(() -> Forwarder.here(handler, enclosed, SELF, Access.UNLIMITED));
+        .map(present -> present.ask(handler, enclose(handler, version, request), SELF))
+        .orElseGet(() -> askHere(handler, version, request));
   }
 
-  /** Has a handler of this node answer a request of this node itself. Fails only by a defect. */
+  /** As {@link #ask}, but in a client's name. A lone node asks in its own name. */
+  <Q extends ApiMessage> CompletableFuture<ApiMessage> askFor(
+      Client client, ApiHandler<Q> handler, Q request) {
+    short version = handler.newestVersion();
+    return forwarder
+        .map(present -> present.forward(handler, enclose(handler, version, request), client))
+        .orElseGet(() -> askHere(handler, version, request));
+  }
+
+  /** Gives this node's own request to one of its handlers. Fails only by a defect. */
   CompletableFuture<ApiMessage> askHere(ApiHandler<?> handler, short version, ApiMessage request) {
-    return Forwarder.here(
-        handler,
-        new EnclosedRequest(handler.api(), version, 0, "node-" + nodeId(), request),
-        SELF,
-        Access.UNLIMITED);
+    return Forwarder.here(handler, enclose(handler, version, request), SELF, Access.UNLIMITED);
   }
 
-  /** How the active controller is asked. */
-  @FunctionalInterface
-  interface Asking {
-    /** One of the forwarder's ways. */
-    CompletableFuture<ApiMessage> by(
-        Forwarder forwarder, ApiHandler<?> handler, EnclosedRequest request, Client self);
+  private EnclosedRequest enclose(ApiHandler<?> handler, short version, ApiMessage request) {
+    return new EnclosedRequest(handler.api(), version, 0, "node-" + nodeId(), request);
   }
 
   /** Asks for a block of producer ids that only this node gets. */
@@ -178,7 +177,7 @@ public record ControlContext(
             .setBrokerId(nodeId())
             .setBrokerEpoch(self == null ? NOT_REGISTERED : self.epoch());
     return ask(
-            new AllocateProducerIdsHandler(new BrokerRequests(controller)), request, Forwarder::ask)
+            new AllocateProducerIdsHandler(new BrokerRequests(controller)), request)
         .thenApply(answer -> block((AllocateProducerIdsResponseData) answer));
   }
 

@@ -6,13 +6,13 @@ import io.barnabas.metadata.PartitionQuota;
 import io.barnabas.metadata.TopicDefaults;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.Client;
-import io.barnabas.server.forwarding.Forwarder;
 import io.barnabas.server.settings.GroupCoordinatorSettings;
 import io.barnabas.server.settings.TransactionSettings;
 import io.barnabas.world.RareLog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,12 +70,12 @@ final class TopicCreator {
 
   /** Begins to create a topic because a client asked for it; the client will ask again. */
   void begin(String name, Client client) {
-    begin(name, (way, handler, request, self) -> way.forward(handler, request, client));
+    begin(name, Optional.of(client));
   }
 
   /** Begins to create a topic that this node itself needs. */
   void begin(String name) {
-    begin(name, Forwarder::ask);
+    begin(name, Optional.empty());
   }
 
   /**
@@ -88,7 +88,7 @@ final class TopicCreator {
     return underWay.getOrDefault(name, CompletableFuture.completedFuture(null));
   }
 
-  private void begin(String name, ControlContext.Asking asking) {
+  private void begin(String name, Optional<Client> client) {
     if (underWay.size() >= MAX_UNDER_WAY
         || underWay.putIfAbsent(name, new CompletableFuture<>()) != null) {
       return;
@@ -99,9 +99,11 @@ final class TopicCreator {
     }
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
     request.topics().add(topic(name));
+    CreateTopicsHandler handler = new CreateTopicsHandler(context);
     CompletableFuture<ApiMessage> _ =
-        context
-            .ask(new CreateTopicsHandler(context), request, asking)
+        client
+            .map(asker -> context.askFor(asker, handler, request))
+            .orElseGet(() -> context.ask(handler, request))
             .whenComplete(
                 (answer, failure) -> ended(name, (CreateTopicsResponseData) answer, failure));
   }
@@ -117,7 +119,7 @@ final class TopicCreator {
             .setTopics(List.of(new DeleteTopicState().setName(null).setTopicId(topic)));
     CompletableFuture<ApiMessage> _ =
         context
-            .ask(new DeleteTopicsHandler(context), request, Forwarder::ask)
+            .ask(new DeleteTopicsHandler(context), request)
             .whenComplete((answer, failure) -> end(TransactionTopic.NAME));
   }
 

@@ -9,6 +9,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -62,12 +63,14 @@ final class Answers {
         .findFirst();
   }
 
-  /** Whether an answer contains NOT_CONTROLLER. The node that gave it has changed nothing then. */
+  /**
+   * Whether an answer contains NOT_CONTROLLER. The node that gave it has changed nothing then. Each
+   * API keeps its errors in other fields. Only Kafka's response classes know those fields, and
+   * their one factory for all APIs takes bytes.
+   */
   static boolean saysNotController(ApiMessage answer, ApiKeys api, short version) {
-    ObjectSerializationCache cache = new ObjectSerializationCache();
-    ByteBuffer bytes = ByteBuffer.allocate(answer.size(cache, version));
-    answer.write(new ByteBufferAccessor(bytes), cache, version);
-    return AbstractResponse.parseResponse(api, new ByteBufferAccessor(bytes.flip()), version)
+    return AbstractResponse.parseResponse(
+            api, MessageUtil.toByteBufferAccessor(answer, version), version)
         .errorCounts()
         .containsKey(Errors.NOT_CONTROLLER);
   }
@@ -75,11 +78,8 @@ final class Answers {
   /** An answer with this error for everything that the request asks for. */
   static ApiMessage refusal(EnclosedRequest request, Errors error) {
     short version = request.version();
-    ObjectSerializationCache cache = new ObjectSerializationCache();
-    ByteBuffer bytes = ByteBuffer.allocate(request.message().size(cache, version));
-    request.message().write(new ByteBufferAccessor(bytes), cache, version);
     return AbstractRequest.parseRequest(
-            request.api(), version, new ByteBufferAccessor(bytes.flip()))
+            request.api(), version, MessageUtil.toByteBufferAccessor(request.message(), version))
         .request
         .getErrorResponse(0, error.exception())
         .data();

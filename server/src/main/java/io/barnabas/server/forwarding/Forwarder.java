@@ -1,7 +1,7 @@
 package io.barnabas.server.forwarding;
 
+import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
-import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.net.Access;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
@@ -9,8 +9,6 @@ import io.barnabas.net.Client;
 import io.barnabas.net.EnclosedRequest;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.world.World;
-import java.net.InetSocketAddress;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -18,9 +16,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Takes requests to the active controller: to this node's own handler, or in an Envelope to another
- * node (KIP-590). If no controller is active, or another one has taken over, it tries again until
- * the request times out. It never repeats a try that may have changed something. Thread-safe; never
+ * Repeats a request until the active controller answers it or its time is up. {@link
+ * ActiveController} decides where each try goes. A client's request goes to another node in an
+ * Envelope (KIP-590). A try that may have changed something is never repeated. Thread-safe; never
  * waits.
  */
 public final class Forwarder {
@@ -87,7 +85,7 @@ public final class Forwarder {
   }
 
   /**
-   * Carries out a request of this node itself, of an API between nodes.
+   * Carries out a request of this node itself.
    *
    * @return the answer, which contains an error if there is no active controller
    */
@@ -97,7 +95,7 @@ public final class Forwarder {
   }
 
   /**
-   * Has a handler of this node answer, even if this is not the active controller. Fails only by a
+   * Calls a handler of this node, even if this is not the active controller. Fails only by a
    * defect.
    */
   public static CompletableFuture<ApiMessage> here(
@@ -129,15 +127,10 @@ public final class Forwarder {
     return forwarding.answer().whenComplete((answer, failure) -> underWay.decrementAndGet());
   }
 
-  /** Whether this node leads the quorum, as far as it knows. */
-  boolean leadsHere() {
-    return controller.leadership().leaderId().orElse(-1) == nodeId;
-  }
-
-  /** The address of the quorum's leader, if it is known. */
-  Optional<InetSocketAddress> leader() {
-    int leader = controller.leadership().leaderId().orElse(-1);
-    return ControllerEndpoints.of(controller.image(), leader, peerListener);
+  /** The destination of the next try. */
+  ActiveController.Destination destination() {
+    return ActiveController.destination(
+        controller.leadership(), controller.image(), nodeId, peerListener);
   }
 
   World world() {

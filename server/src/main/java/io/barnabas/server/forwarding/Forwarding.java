@@ -1,5 +1,6 @@
 package io.barnabas.server.forwarding;
 
+import io.barnabas.control.ActiveController.Destination;
 import io.barnabas.control.Failures;
 import io.barnabas.net.Access;
 import io.barnabas.net.ApiHandler;
@@ -12,7 +13,6 @@ import io.barnabas.server.forwarding.Forwarder.Way;
 import io.barnabas.world.Clock;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -73,19 +73,15 @@ final class Forwarding {
   }
 
   private void tryIt(boolean first) {
-    long leftMs = TimeUnit.NANOSECONDS.toMillis(leftNanos());
-    if (leftMs <= 0 && !first) {
+    if (!first && TimeUnit.NANOSECONDS.toMillis(leftNanos()) <= 0) {
       refuse(Errors.REQUEST_TIMED_OUT);
       return;
     }
     try {
-      Optional<InetSocketAddress> there = forwarder.leader();
-      if (forwarder.leadsHere()) {
-        here();
-      } else if (there.isPresent()) {
-        there(there.get(), Math.toIntExact(Math.clamp(leftMs, 1, Integer.MAX_VALUE)));
-      } else {
-        later();
+      switch (forwarder.destination()) {
+        case Destination.Here() -> here();
+        case Destination.There(InetSocketAddress address) -> there(address);
+        case Destination.Unknown() -> later();
       }
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       // A defect. The connection is closed, as after an exception of a handler.
@@ -153,11 +149,11 @@ final class Forwarding {
     }
   }
 
-  private void there(InetSocketAddress address, int timeoutMs) {
+  private void there(InetSocketAddress address) {
     Peers peers = forwarder.peers(request.api());
     CompletableFuture<ApiMessage> reply =
         way == Way.DIRECT
-            ? peers.send(address, request.api(), request.version(), request.message(), timeoutMs)
+            ? peers.send(address, request.api(), request.version(), request.message(), leftMs())
             : inTime(peers.versions(address))
                 .thenCompose(
                     versions ->

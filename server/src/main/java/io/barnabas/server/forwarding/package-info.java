@@ -1,6 +1,6 @@
 /**
- * Takes requests that only the active controller can carry out there, from any node that a client
- * asks.
+ * Only the active controller can carry out some requests. This package takes them there from any
+ * node.
  *
  * <p>A client sees an acknowledged change at the node that acknowledged it. A request is repeated
  * only if it cannot have changed anything. This package does not interpret the requests. Start at
