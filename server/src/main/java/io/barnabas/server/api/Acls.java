@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class Acls {
   private Acls() {}
 
-  /** What a rule is about; a name that is missing means any. */
+  /** The resources that a rule covers. A null name matches all resources. */
   record Pattern(byte resourceType, @Nullable String name, byte patternType) {}
 
-  /** Whom a rule is about and what; what is missing means any. */
+  /** The user, host, operation and permission of a rule. A null matches any value. */
   record Entry(
       @Nullable String principal, @Nullable String host, byte operation, byte permissionType) {}
 
-  /** The filter; it may be of kinds that are unknown. */
+  /** Builds the filter. Codes that this node does not know become UNKNOWN. */
   static AclBindingFilter filter(Pattern pattern, Entry entry) {
     return new AclBindingFilter(
         new ResourcePatternFilter(

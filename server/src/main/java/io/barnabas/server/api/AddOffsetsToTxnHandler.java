@@ -73,7 +73,8 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
   }
 
   /**
-   * Some clients do not ask again soon enough to find the topic, so they wait until it is there.
+   * Waits until the topic of the offsets exists, because some clients do not repeat the request
+   * soon enough.
    */
   private CompletableFuture<TopicImage> offsets() {
     Optional<TopicImage> known = context.image().topicByName(Topic.GROUP_METADATA_TOPIC_NAME);

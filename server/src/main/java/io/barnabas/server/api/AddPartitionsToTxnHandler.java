@@ -129,13 +129,13 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
     return CompletableFuture.completedFuture(errors);
   }
 
-  /** What is wrong with each partition; NONE if nothing is. */
+  /** The error of each partition; NONE for a partition that may be added. */
   private Map<TopicPartition, Errors> check(AddPartitionsToTxnTransaction asked, Call call) {
     ClusterImage image = context.image();
     Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
     for (AddPartitionsToTxnTopic topic : asked.topics()) {
       Optional<TopicImage> found = image.topicByName(topic.name());
-      // The image's own text, as the coordinator keeps it.
+      // The coordinator keeps the name, so it shares the image's string.
       String name = found.map(TopicImage::name).orElse(topic.name());
       boolean mayWrite = mayWrite(name, call);
       for (int number : topic.partitions()) {

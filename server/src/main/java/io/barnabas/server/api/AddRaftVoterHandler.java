@@ -15,14 +15,14 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Gives a node that follows the quorum a vote.
  *
- * <p>Versions 0 to 1. Version 1 can be answered before the change is committed; here it is not. Of
- * the addresses in the request, which are those that the node was given itself, nothing is used:
- * the quorum knows where it reaches the node already.
+ * <p>Versions 0 to 1. Version 1 allows an answer before the change is committed, but this handler
+ * always waits. The quorum ignores the addresses in the request, because it already knows the
+ * node's address.
  */
 final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
   private final ControlContext context;
 
-  /** Through the controller's quorum. */
+  /** Adds voters through the controller's quorum. */
   AddRaftVoterHandler(ControlContext context) {
     super(ApiKeys.ADD_RAFT_VOTER, 0, 1);
     this.context = context;
@@ -60,7 +60,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
           new Refusal(
               Errors.INVALID_REQUEST, "Add voter request didn't include the voter's endpoints"));
     }
-    // A node that is alone knows of no controllers, and has a better reason to refuse.
+    // A lone node knows no controllers. Its quorum refuses with a better reason.
     Set<Integer> controllers = context.image().controllers().keySet();
     if (!controllers.isEmpty() && !controllers.contains(request.voterId())) {
       return Optional.of(
@@ -70,7 +70,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
                       + " process.roles, and must be running")
                   .formatted(request.voterId())));
     }
-    // The quorum could put the new directory in the old one's place; Kafka has the old one removed.
+    // The quorum could replace the old directory, but Kafka demands its removal first.
     boolean known =
         context.controller().quorumStatus().voters().stream()
             .map(QuorumStatus.Progress::member)

@@ -16,10 +16,11 @@ import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsReso
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Gives topics, brokers, groups and subscriptions to clients' metrics all their settings anew: one
- * that is not named gets its default again. Answers when they are in effect on this node.
+ * Replaces all settings of topics, brokers, groups and subscriptions to clients' metrics. A setting
+ * that the request omits returns to its default. Answers when the settings are in effect on this
+ * node.
  *
- * <p>Any node takes the settings of any broker, where Kafka wants to be asked at that broker.
+ * <p>Any node accepts the settings of any broker. Kafka accepts them only at that broker.
  *
  * <p>Versions 0 to 2. Version 1 changed nothing on the wire; 2 has tagged fields.
  */

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * A leader says which replicas of its partitions are in sync. For brokers; the active controller
  * decides.
  *
- * <p>Versions 2 and 3. Version 3 says of each replica the epoch of its broker.
+ * <p>Versions 2 and 3. Version 3 has the broker epoch of each replica.
  */
 final class AlterPartitionHandler extends Handler<AlterPartitionRequestData> {
   private final BrokerRequests requests;

@@ -16,14 +16,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Moves partitions to other brokers, or stops that. Answers when it is decided; the data follows
- * then.
+ * Moves partitions to other brokers, or cancels such moves. Answers when the controller has
+ * decided. The brokers copy the data afterwards.
  *
  * <p>Versions 0 and 1. Version 1 can forbid to change how many replicas a partition has.
  *
  * <p>Replicas that are being added do not count for min.insync.replicas until all of them are in
- * sync. In Kafka they do from the first moment on, so that a partition with fewer replicas than
- * that takes no records with acks=all as long as they copy it.
+ * sync. Kafka counts them from the start. There, a partition with fewer replicas than that minimum
+ * refuses acks=all until the copies are done.
  */
 final class AlterPartitionReassignmentsHandler
     extends Handler<AlterPartitionReassignmentsRequestData> {
@@ -49,7 +49,10 @@ final class AlterPartitionReassignmentsHandler
         error -> refusal(request, error));
   }
 
-  /** Kafka's admin client counts the partitions, and takes an error without them for a bug. */
+  /**
+   * Lists all partitions, because Kafka's admin client reports a bug if an error comes without
+   * them.
+   */
   private static AlterPartitionReassignmentsResponseData refusal(
       AlterPartitionReassignmentsRequestData request, Errors error) {
     List<Result> results =

@@ -18,17 +18,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Has replicas of this node go to other data directories. Answers when that has begun;
+ * Moves replicas of this node to other data directories. Answers when the moves have begun;
  * DescribeLogDirs shows the copies.
  *
- * <p>Versions 1 and 2. Version 2 has tagged fields. A replica that is not here yet is not
- * remembered: the answer is REPLICA_NOT_AVAILABLE, as Kafka's is, and whoever asks again later
- * moves it.
+ * <p>Versions 1 and 2. Version 2 has tagged fields. A replica that this node does not have yet gets
+ * REPLICA_NOT_AVAILABLE, as in Kafka. The node does not remember the request, so the client must
+ * repeat it later.
  */
 final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsRequestData> {
   private final ControlContext context;
 
-  /** Moves what this node has. */
+  /** Moves the replicas of this node. */
   AlterReplicaLogDirsHandler(ControlContext context) {
     super(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2);
     this.context = context;

@@ -19,7 +19,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param type as the client sent it, known or not
  */
 record AlteredConfigs(byte type, String name, List<Op> ops) {
-  /** Which resource it is for the controller. */
+  /** The resource as the controller names it. */
   ConfigResource resource() {
     return new ConfigResource(ConfigResource.Type.forId(type), name);
   }
@@ -47,10 +47,10 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
   }
 
   /**
-   * Separates what the client may not alter.
+   * Sorts out the resources that the client may not alter.
    *
-   * @param forbidden receives the answers for that
-   * @return what the client may alter
+   * @param forbidden receives the answers for those resources
+   * @return the resources that the client may alter
    */
   static List<AlteredConfigs> allowed(
       List<AlteredConfigs> asked, Access access, List<Answer> forbidden) {
@@ -66,7 +66,7 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
     return allowed;
   }
 
-  /** What became of each resource. */
+  /** The outcome for each resource. */
   static List<Answer> answers(List<AlteredConfigs> asked, List<ResourceResult> results) {
     Map<ConfigResource, AlteredConfigs> byResource = new HashMap<>();
     asked.forEach(one -> byResource.putIfAbsent(one.resource(), one));
@@ -74,14 +74,14 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
     for (ResourceResult result : results) {
       AlteredConfigs one = byResource.get(result.resource());
       if (one == null) {
-        throw new IllegalStateException("Nobody asked for " + result.resource());
+        throw new IllegalStateException("The request did not name " + result.resource());
       }
       answers.add(new Answer(one.type(), one.name(), result.error(), result.message().orElse("")));
     }
     return answers;
   }
 
-  /** The same for all. */
+  /** The same error for all resources. */
   static List<Answer> answers(List<AlteredConfigs> asked, Errors error) {
     return asked.stream()
         .map(one -> new Answer(one.type(), one.name(), error, error.message()))
@@ -89,9 +89,9 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
   }
 
   /**
-   * What became of one resource.
+   * The outcome for one resource.
    *
-   * @param message empty if it was not refused
+   * @param message empty if the change was not refused
    */
   record Answer(byte type, String name, Errors error, String message) {}
 }

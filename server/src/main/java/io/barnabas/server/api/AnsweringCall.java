@@ -7,7 +7,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The same call, whose answer somebody else completes and sends. */
+/**
+ * Wraps a call. Its answer goes to {@code completing}, which may change the answer and must send
+ * it.
+ */
 record AnsweringCall(Call call, Consumer<ApiMessage> completing) implements Call {
   @Override
   public short version() {

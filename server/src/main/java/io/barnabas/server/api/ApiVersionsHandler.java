@@ -26,8 +26,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Which APIs are served, in which versions, and the cluster's features.
  *
  * <p>Versions 0 to 5. Version 1 has a throttle time; 2 changed nothing; 3 has the client's name and
- * version, tagged fields and features; 4 allows features to begin at level 0; 5 has the cluster and
- * node that the client believes to talk to, and refuses if they are others.
+ * version, tagged fields and features; 4 allows features to begin at level 0; 5 names the cluster
+ * and node that the client expects, and the node refuses a mismatch.
  */
 final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
   private static final int FIRST_WITH_LEVEL_ZERO = 4;
@@ -39,8 +39,8 @@ final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
   /** The versions in which an API is served. */
   record Served(ApiKeys api, int oldest, int newest) {
     ApiVersion entry() {
-      // Old librdkafka looks for version 0 of Produce before it uses any compression, so Kafka too
-      // says that it serves what it does not.
+      // Old librdkafka compresses only if it finds Produce version 0. So that version is advertised
+      // but not served, as in Kafka.
       return new ApiVersion()
           .setApiKey(api.id)
           .setMinVersion(api == ApiKeys.PRODUCE ? 0 : (short) oldest)
@@ -64,7 +64,7 @@ final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
         .forEach(each -> table.add(each.entry()));
   }
 
-  /** Of a node that serves these handlers beside this one. */
+  /** For a node that serves these other handlers. */
   static ApiVersionsHandler of(
       Collection<? extends ApiHandler<?>> others, Supplier<ClusterImage> image, int nodeId) {
     return new ApiVersionsHandler(
@@ -96,7 +96,7 @@ final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
   private ApiVersionsResponseData all(ApiVersionsResponseData answer, short version) {
     SupportedFeatureKeyCollection supported = new SupportedFeatureKeyCollection();
     for (FeatureRange range : Features.supported()) {
-      // Older clients do not take a level 0 for one.
+      // Older clients do not accept level 0.
       if (range.minLevel() > 0 || version >= FIRST_WITH_LEVEL_ZERO) {
         supported.add(
             new SupportedFeatureKey()
@@ -110,7 +110,7 @@ final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
     return answer;
   }
 
-  /** Without them, the answer says that the levels are unknown. */
+  /** Adds the finalized levels. An answer without them means that the levels are unknown. */
   private static void addLevels(ApiVersionsResponseData answer, ClusterImage now) {
     FinalizedFeatureKeyCollection levels = new FinalizedFeatureKeyCollection();
     new TreeMap<>(now.features())

@@ -52,7 +52,7 @@ final class AuditLog {
     beganNanos = clock.nanoTime();
   }
 
-  /** Logs what became of a client's request, unless all of it was refused. */
+  /** Logs the outcome of a client's request, unless all of its changes were refused. */
   void answered(Client client, ApiKeys api, List<Change> changes) {
     line(client, changes).ifPresent(LOG::info);
     if (trail.isOn()) {
@@ -89,7 +89,7 @@ final class AuditLog {
     }
     String line = "%s at %s %s".formatted(client.principal(), client.host(), words(changes));
     String start = line.length() > MAX_LENGTH ? line.substring(0, MAX_LENGTH) + " and more" : line;
-    // A name may be any text, also one that looks like another line.
+    // A name may contain line breaks, and could forge another log line.
     String safe = CONTROL_CHARACTER.matcher(start).replaceAll("?");
     return Optional.of(
         before.getAsLong() == 0
@@ -98,7 +98,7 @@ final class AuditLog {
                 .formatted(safe, before.getAsLong()));
   }
 
-  /** Names what was changed before what was not. */
+  /** Lists the changes, the refused ones last. */
   private static String words(List<Change> changes) {
     String named =
         changes.stream()
@@ -111,7 +111,7 @@ final class AuditLog {
         : named;
   }
 
-  /** How many lines were left out since the last one; empty if this one is, too. */
+  /** The number of lines left out since the last one. Empty if this line must be left out too. */
   private OptionalLong take() {
     lock.lock();
     try {

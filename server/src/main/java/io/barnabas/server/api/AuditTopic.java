@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the audit's records to their topic, on a thread of its own. While the topic takes none,
- * the thread tries again, so that a record may come twice. The trail bounds what waits meanwhile.
+ * Writes the audit's records to their topic, on a thread of its own. The thread repeats a failed
+ * write, so the topic may get a record twice. The trail limits the records that wait meanwhile.
  */
 public final class AuditTopic implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditTopic.class);
@@ -39,7 +39,7 @@ public final class AuditTopic implements AutoCloseable {
   private static final int TIMEOUT_MS = 2_000;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** A new topic, or another leader, takes records sooner. */
+  /** Failures are logged only after this time. A new topic or a new leader needs less. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -72,11 +72,11 @@ public final class AuditTopic implements AutoCloseable {
   }
 
   /**
-   * Begins to write, if there is to be a topic.
+   * Begins to write, if the settings name a topic.
    *
    * @param amongNodes connects to other nodes
    * @param handlers answer for this node
-   * @return what stops it
+   * @return stops the writing when it is closed
    */
   public static AutoCloseable start(
       ControlContext context, World amongNodes, Handlers handlers, AuditTrail trail) {
@@ -98,12 +98,14 @@ public final class AuditTopic implements AutoCloseable {
     boolean goesOn = true;
     while (goesOn) {
       List<Line> lines = trail.next();
-      // A node that stops tries once, and does not wait for a topic that takes nothing.
+      // A stopping node tries once, and does not wait for a topic that refuses records.
       goesOn = !lines.isEmpty() && (write(lines) || !trail.isClosed());
     }
   }
 
-  /** Returns when the records are written, or never can be: false then. */
+  /**
+   * Repeats the write until it succeeds or is hopeless. Returns whether all records were written.
+   */
   private boolean write(List<Line> lines) {
     long beganNanos = context.world().clock().nanoTime();
     boolean isLast = trail.isClosed();
@@ -195,7 +197,7 @@ public final class AuditTopic implements AutoCloseable {
     return request;
   }
 
-  /** Writes what waits, if the topic takes it at once, and ends. */
+  /** Tries once to write the waiting records, then ends the thread. */
   @Override
   public void close() {
     trail.close();

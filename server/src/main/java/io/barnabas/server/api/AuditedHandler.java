@@ -6,8 +6,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Has another handler carry out a client's request, and logs what it has changed. Runs on the node
- * that has the client's connection, and so knows the client's address.
+ * Has another handler carry out a client's request, and logs the changes. Runs on the node that has
+ * the client's connection, and so knows the client's address.
  */
 record AuditedHandler<Q extends ApiMessage>(ApiHandler<Q> handler, AuditLog log)
     implements ApiHandler<Q> {

@@ -7,10 +7,10 @@ import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * A broker says how it is; only the active controller listens.
+ * A broker reports its state to the active controller.
  *
- * <p>Versions 0 to 2. Version 1 has failed log directories; 2 has those that are to take no new
- * partitions, which none of this node's are.
+ * <p>Versions 0 to 2. Version 1 has failed log directories; 2 has cordoned ones, which take no new
+ * partitions.
  */
 final class BrokerHeartbeatHandler extends Handler<BrokerHeartbeatRequestData> {
   private final Members members;

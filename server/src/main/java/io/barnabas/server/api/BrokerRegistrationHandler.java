@@ -6,10 +6,10 @@ import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * A broker joins; only the active controller lets it.
+ * A broker joins the cluster. Only the active controller decides that.
  *
  * <p>Versions 0 to 4. Version 1 has migrating brokers, of which there are none any more; 2 has log
- * directories; 3 the epoch before, if the broker stopped in good order; 4 allows features to begin
+ * directories; 3 has the previous epoch, if the broker stopped cleanly; 4 allows features to begin
  * at level 0.
  */
 final class BrokerRegistrationHandler extends Handler<BrokerRegistrationRequestData> {

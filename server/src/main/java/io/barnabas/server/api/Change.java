@@ -3,40 +3,40 @@ package io.barnabas.server.api;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One thing that a client asked to change, and what became of it.
+ * One change that a client asked for, with its outcome.
  *
  * @param what its kind and name, such as "topic orders"
  * @param detail continues the sentence about it, such as " to 6 partitions"; may be empty
  * @param error NONE if it was changed
  */
 record Change(Deed deed, String what, String detail, Errors error) {
-  /** What a client can do. */
+  /** The kinds of changes. */
   enum Deed {
-    /** Of topics and rules. */
+    /** Creates a topic or an access rule. */
     CREATE("create the", "created the"),
-    /** Of topics and rules. */
+    /** Deletes a topic or an access rule. */
     DELETE("delete the", "deleted the"),
     /** Gives a topic more partitions. */
     EXTEND("extend the", "extended the"),
     /** Changes settings. */
     CONFIGURE("change settings of the", "changed settings of the"),
-    /** The data follows later. */
+    /** Begins to move a partition. The brokers copy the data later. */
     MOVE("order the move of the", "ordered the move of the"),
-    /** Ends a move before the data has followed. */
+    /** Ends a move before the data is copied. */
     CANCEL_MOVE("cancel the move of the", "cancelled the move of the"),
     /** Gives a partition another leader. */
     ELECT_LEADER("elect a leader of the", "elected a leader of the"),
     /** Sets the level of a feature. */
     SET_FEATURE("set the", "set the"),
-    /** Of users and clients. */
+    /** Changes the quotas of a user or a client. */
     CHANGE_QUOTAS("change the quotas of the", "changed the quotas of the"),
-    /** Of a user, new or not. */
+    /** Sets a password of a new or an existing user. */
     SET_PASSWORD("set a password of the", "set a password of the"),
-    /** Of a user, who may have another one. */
+    /** Deletes one password. The user may have another one. */
     DELETE_PASSWORD("delete a password of the", "deleted a password of the"),
-    /** Of voters. */
+    /** Adds a voter. */
     ADD("add the", "added the"),
-    /** Of voters and brokers. */
+    /** Removes a voter or a broker. */
     REMOVE("remove the", "removed the");
 
     private final String toDo;
@@ -63,7 +63,7 @@ record Change(Deed deed, String what, String detail, Errors error) {
     return error == Errors.REQUEST_TIMED_OUT || error == Errors.UNKNOWN_SERVER_ERROR;
   }
 
-  /** What happened, in words that follow the client's name. */
+  /** The change and its outcome, in words that follow the client's name. */
   @Override
   public String toString() {
     if (error == Errors.NONE) {

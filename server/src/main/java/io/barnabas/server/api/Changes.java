@@ -36,8 +36,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of each thing that a request asked to change in the cluster, by its answer. Leaves
- * out the values of settings, which may be secret.
+ * Lists the changes that a request asked for, with the outcomes from its answer. Leaves out the
+ * values of settings, which may be secret.
  */
 final class Changes {
   /** Further settings of a resource are not named. */
@@ -45,7 +45,7 @@ final class Changes {
 
   private Changes() {}
 
-  /** One for each thing in a request; none if the client only asked what would happen. */
+  /** The changes of a request; none if the request only validates. */
   static List<Change> of(ApiMessage request, ApiMessage answer) {
     return isTrial(request) ? List.of() : ofTopics(request, answer).toList();
   }

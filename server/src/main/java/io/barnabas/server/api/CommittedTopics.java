@@ -7,9 +7,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Topics of requests about committed offsets, which say names, and from some version on ids.
+ * Finds the topics of requests about committed offsets. Older versions give names, newer ones ids.
  *
- * @param byId whether this one says ids
+ * @param byId whether the request gives ids
  */
 record CommittedTopics(ClusterImage image, boolean byId) {
   /** The topic that is meant, if there is one. */
@@ -17,7 +17,7 @@ record CommittedTopics(ClusterImage image, boolean byId) {
     return byId ? image.topicById(id) : image.topicByName(name);
   }
 
-  /** What is said of one that there is not. */
+  /** The error for a topic that does not exist. */
   Errors unknown() {
     return byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
   }

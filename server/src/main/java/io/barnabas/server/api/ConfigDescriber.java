@@ -22,8 +22,8 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings with their values, and where those come from, as of one image. For one answer and one
- * thread, as it remembers what all topics have in common.
+ * Lists settings with their values and sources, as of one image. For one answer and one thread,
+ * because it caches the defaults of topics.
  */
 final class ConfigDescriber {
   private final LiveSettings settings;
@@ -105,7 +105,7 @@ final class ConfigDescriber {
         .setDocumentation(setting.documentation());
   }
 
-  /** What was changed for all nodes while they ran, and nothing else. */
+  /** Only the settings that were changed for all nodes while they ran. */
   List<DescribeConfigsResourceResult> allNodes() {
     return settings.atStart().all().stream().flatMap(s -> changedForAll(s).stream()).toList();
   }
@@ -123,8 +123,8 @@ final class ConfigDescriber {
   }
 
   /**
-   * All settings of a group, whether it is there or not. Those that Kafka keeps to itself are shown
-   * where they are set.
+   * All settings of a group, even if the group does not exist. Kafka's internal settings appear
+   * only if they are set.
    */
   List<DescribeConfigsResourceResult> group(String name) {
     Map<String, String> own = image.configsOf(new ConfigResource(ConfigResource.Type.GROUP, name));
@@ -150,7 +150,7 @@ final class ConfigDescriber {
     return all;
   }
 
-  /** What holds for groups that have nothing of their own, the strongest first. */
+  /** The values for a group without one of its own, the strongest first. */
   private List<DescribeConfigsSynonym> inheritedByGroup(ConfigDef.ConfigKey key) {
     String name = GroupSettings.brokerSynonym(key.name);
     return settings
@@ -162,7 +162,7 @@ final class ConfigDescriber {
         .orElseGet(() -> List.of(synonym(name, defaultOf(key), ConfigSource.DEFAULT_CONFIG)));
   }
 
-  /** All settings of a subscription to clients' metrics, whether it is there or not. */
+  /** All settings of a subscription to clients' metrics, even if it does not exist. */
   List<DescribeConfigsResourceResult> clientMetrics(String name) {
     Map<String, String> own =
         image.configsOf(new ConfigResource(ConfigResource.Type.CLIENT_METRICS, name));

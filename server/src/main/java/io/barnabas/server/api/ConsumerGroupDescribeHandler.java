@@ -16,8 +16,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * ConsumerGroupDescribe, versions 0 and 1: groups of the consumer protocol with their members, what
- * these have and are to have. Version 1 says by which protocol each member speaks.
+ * ConsumerGroupDescribe, versions 0 and 1: groups of the consumer protocol with their members, and
+ * the present and target assignment of each. Version 1 has each member's protocol.
  */
 final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRequestData> {
   private final ControlContext context;

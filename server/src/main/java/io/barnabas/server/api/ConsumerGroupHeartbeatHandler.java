@@ -26,9 +26,9 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * ConsumerGroupHeartbeat, versions 0 and 1: a member of a group of the consumer protocol (KIP-848)
- * joins, reports what it has and reads, learns what it is to have, or leaves. Answered when what
- * was decided is replicated; nobody waits for other members. In version 1 members bring their own
- * ids, and may subscribe by a regular expression.
+ * joins, reports its partitions and subscription, learns its assignment, or leaves. Answers when
+ * the decision is replicated. No member waits for other members. In version 1 members bring their
+ * own ids, and may subscribe by a regular expression.
  */
 final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeatRequestData> {
   /** The epoch of a member that joins. */
@@ -39,7 +39,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
   private final GroupMemory memory;
   private final RegexSearch search;
 
-  /** What members have said last that is not decided yet, as it waits for a search. */
+  /** The last heartbeat of each member, while it waits for the search of a regular expression. */
   private final Map<Member, CompletableFuture<?>> undecided = new ConcurrentHashMap<>();
 
   private record Member(String group, String id) {}
@@ -99,7 +99,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
         ConsumerGroupHeartbeatHandler::refusal);
   }
 
-  /** Most heartbeats say nothing new. */
+  /** The size of the subscribed topic names. Most heartbeats have none. */
   private static long bytes(ConsumerGroupHeartbeatRequestData request) {
     return request.subscribedTopicNames() == null
         ? 0
@@ -119,8 +119,8 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
   }
 
   /**
-   * Submits what a member says after all that it said before: if it left while the search for its
-   * regular expression goes on, it would join after that, and nobody would be there.
+   * Submits a member's heartbeats in their order. Otherwise a member's leave could overtake its
+   * join, which waits for a search, and the group would keep a member that is gone.
    */
   private CompletableFuture<Submitted> inTurn(
       Member member,
@@ -149,7 +149,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
           .read(request.groupId(), state -> search.matches(request, version, state, image))
           .thenApply(found -> found.map(matches -> matches.visible(isVisible)));
     } catch (ApiException e) {
-      // It is not coordinated here, or not yet, which the answer to the command says.
+      // This node does not coordinate the group now. The command's answer will say so.
       return CompletableFuture.completedFuture(Optional.empty());
     }
   }

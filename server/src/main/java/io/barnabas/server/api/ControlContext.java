@@ -32,12 +32,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What the handlers of the control plane work with.
+ * The parts of a node that the handlers of the control plane use.
  *
- * @param carriedOut completes when this node's replicas are as the newest image wants them
- * @param admission what clients may do
- * @param forwarder takes what the active controller must decide to it
- * @param quotas what clients have taken of theirs
+ * @param carriedOut completes when this node's replicas match the newest image
+ * @param admission the rights of clients
+ * @param forwarder takes requests to the active controller; empty on a lone node
+ * @param quotas the quotas of clients, and their use
  */
 public record ControlContext(
     World world,
@@ -56,7 +56,7 @@ public record ControlContext(
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final Client SELF = new Client(-1, "", NO_CONNECTION, NO_CONNECTION);
 
-  /** Of a node that is alone, and so always decides itself. */
+  /** For a lone node, which always decides itself. */
   public ControlContext(
       World world,
       LiveSettings settings,
@@ -81,9 +81,9 @@ public record ControlContext(
   }
 
   /**
-   * The newest image as clients of a listener are to see it. A node that stands aside as a leader
-   * does not show itself: a client that knows of it asks it again and again, as it is connected to
-   * it, and nobody knows less of who leads now.
+   * The newest image as the clients of a listener see it. A node that stands aside as a leader
+   * hides itself. Otherwise its clients would keep asking it, and it is the last to learn of new
+   * leaders.
    */
   PartitionView view(String listenerName) {
     return new PartitionView(image(), listenerName, replicas::standsAside);
@@ -108,11 +108,11 @@ public record ControlContext(
   }
 
   /**
-   * Has something changed by the controller, and waits until this node's replicas are as it wants
-   * them: not if nothing was changed, as all partitions may still have to be recovered.
+   * Submits a command, then waits until this node's replicas match the new image. Skips that wait
+   * if nothing has changed, because the node may still be recovering all partitions.
    *
-   * @param error what became of one item
-   * @param timeoutMs after which the future fails, although what was begun goes on
+   * @param error the outcome of one item
+   * @param timeoutMs the future fails after this time, but the change goes on
    */
   <R> CompletableFuture<List<R>> change(
       Command<List<R>> command, boolean validateOnly, Function<R, Errors> error, int timeoutMs) {
@@ -129,9 +129,9 @@ public record ControlContext(
   }
 
   /**
-   * Has something changed by the controller that this node's replicas have nothing to do with.
+   * Submits a command that does not concern this node's replicas.
    *
-   * @return fails after the usual time limit of clients, although what was begun goes on
+   * @return fails after the usual time limit of clients, but the change goes on
    */
   <A> CompletableFuture<A> alter(Command<A> command) {
     return Later.within(
@@ -176,8 +176,7 @@ public record ControlContext(
         new AllocateProducerIdsRequestData()
             .setBrokerId(nodeId())
             .setBrokerEpoch(self == null ? NOT_REGISTERED : self.epoch());
-    return ask(
-            new AllocateProducerIdsHandler(new BrokerRequests(controller)), request)
+    return ask(new AllocateProducerIdsHandler(new BrokerRequests(controller)), request)
         .thenApply(answer -> block((AllocateProducerIdsResponseData) answer));
   }
 

@@ -11,10 +11,10 @@ final class ControllerApis {
   private ControllerApis() {}
 
   /**
-   * Those that clients ask any node for, which takes them to the active controller; but for {@link
-   * IncrementalAlterConfigsHandler}, of which each node does a part itself.
+   * The APIs that clients send to any node, which forwards them to the active controller. {@link
+   * IncrementalAlterConfigsHandler} is not among them, because each node does a part of it itself.
    *
-   * @param members those of a cluster of several
+   * @param members the members of the cluster; empty on a lone node
    */
   static List<ApiHandler<?>> ofClients(ControlContext context, Optional<Members> members) {
     return List.of(
@@ -35,7 +35,9 @@ final class ControllerApis {
         new UnregisterBrokerHandler(context));
   }
 
-  /** Those that nodes ask the active controller for themselves; others answer NOT_CONTROLLER. */
+  /**
+   * The APIs that nodes send straight to the active controller. Other nodes answer NOT_CONTROLLER.
+   */
   static List<ApiHandler<?>> ofNodes(ControlContext context) {
     BrokerRequests requests = new BrokerRequests(context.controller());
     return List.of(

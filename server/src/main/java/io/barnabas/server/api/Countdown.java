@@ -7,20 +7,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an action once: when all that a request waits for has happened, or when its time is up. The
- * action runs on the thread that brought the end, without any lock, and must not block.
+ * Runs an action once: when all events that a request waits for have happened, or when its time is
+ * up. The thread of the last event or of the clock runs the action, without any lock. The action
+ * must not block.
  */
 final class Countdown {
   /**
-   * The time of a client that allows none. Kafka writes to memory, and has an answer for it at
-   * once. Here the disk comes first.
+   * The time limit for a request with a limit of 0. Kafka writes to memory and can answer it at
+   * once. This node must wait for the disk.
    */
   private static final int WITHOUT_TIME_MS = 1_000;
 
   private final Runnable end;
   private final AtomicBoolean ended = new AtomicBoolean();
 
-  /** What is awaited, and one for the handler that still adds to it. */
+  /** The awaited events, plus one until {@link #start}. */
   private final AtomicInteger pending = new AtomicInteger(1);
 
   private volatile Clock.@Nullable Timer timer;
@@ -29,12 +30,12 @@ final class Countdown {
     this.end = end;
   }
 
-  /** One more thing is awaited; only before {@link #start}. */
+  /** Adds an event to wait for; only before {@link #start}. */
   void add() {
     pending.incrementAndGet();
   }
 
-  /** One of the things awaited has happened. */
+  /** One of the awaited events has happened. */
   void done() {
     if (pending.decrementAndGet() == 0) {
       end();
@@ -47,7 +48,7 @@ final class Countdown {
   }
 
   /**
-   * Nothing more will be added; the time runs from now on if there is anything to wait for.
+   * Ends the adding. Starts the timer if an event is still awaited.
    *
    * @param timeoutMs zero or less counts as {@link #WITHOUT_TIME_MS}
    */

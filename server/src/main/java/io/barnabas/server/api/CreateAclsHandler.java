@@ -27,7 +27,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * Adds access rules. A node without an authorizer keeps the rules of {@code ./barnabas acls}, and
  * refuses those of other clients before this handler.
  *
- * <p>A rule that is of no definite kind is refused as invalid, where Kafka answers
+ * <p>A rule with an unknown or unspecific field is refused as invalid. Kafka answers
  * UNKNOWN_SERVER_ERROR or closes the connection.
  *
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
@@ -50,7 +50,7 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
         bindings.add(binding(creation));
         refused.add(Optional.empty());
       } catch (IllegalArgumentException e) {
-        String reason = Optional.ofNullable(e.getMessage()).orElse("The rule cannot be");
+        String reason = Optional.ofNullable(e.getMessage()).orElse("The rule is invalid");
         refused.add(
             Optional.of(new CreateAcls.Result(Errors.INVALID_REQUEST, Optional.of(reason))));
       }
@@ -83,7 +83,7 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
             AclPermissionType.fromCode(creation.permissionType())));
   }
 
-  /** The results of what was decided, among those of what was refused before. */
+  /** Merges the controller's results with this handler's refusals, in the order of the request. */
   private static CreateAclsResponseData answer(
       List<Optional<CreateAcls.Result>> refused, List<CreateAcls.Result> decided) {
     Iterator<CreateAcls.Result> next = decided.iterator();

@@ -10,16 +10,16 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Who leads a partition, for answers that send a client on to the right broker (KIP-951). Thread-
- * safe.
+ * Finds the leader of a partition, for answers that send a client to the right broker (KIP-951).
+ * Thread-safe.
  */
 final class CurrentLeaders {
   /**
    * The leader of a partition, as the cluster knows it.
    *
-   * @param id -1 if nobody leads
-   * @param epoch -1 if the partition is unknown, or who leads it
-   * @param endpoint where it can be reached on the client's listener
+   * @param id -1 if the partition has no leader
+   * @param epoch -1 if the partition is unknown, or its leader stands aside
+   * @param endpoint the leader's address at the client's listener
    */
   record Leader(int id, int epoch, Optional<Fact.Endpoint> endpoint, Optional<String> rack) {}
 
@@ -29,17 +29,17 @@ final class CurrentLeaders {
   private final IntPredicate absent;
 
   /**
-   * Of an image.
+   * Reads the leaders from the newest image.
    *
-   * @param images gives the newest one, at once
-   * @param absent which brokers lead nothing, whatever it says
+   * @param images returns that image, without waiting
+   * @param absent the brokers that do not count as leaders, even if the image names them
    */
   CurrentLeaders(Supplier<ClusterImage> images, IntPredicate absent) {
     this.images = images;
     this.absent = absent;
   }
 
-  /** By the topic's id, or by its name if the id is zero. */
+  /** Finds the topic by its id, or by its name if the id is zero. */
   Leader leader(Uuid topicId, String topic, int partition, String listener) {
     ClusterImage image = images.get();
     Optional<TopicImage> found =

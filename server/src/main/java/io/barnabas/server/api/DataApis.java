@@ -13,11 +13,11 @@ import java.util.function.Supplier;
 /** The APIs that append, read and look into partitions on this node. */
 public final class DataApis {
   /**
-   * What they must know of the node's settings.
+   * The node's settings for these APIs.
    *
-   * @param fetchMaxBytes of records in one answer (fetch.max.bytes)
+   * @param fetchMaxBytes the limit for the records in one answer (fetch.max.bytes)
    * @param fetchSessionSlots how many sessions are kept (max.incremental.fetch.session.cache.slots)
-   * @param servesNodes whether followers are believed at a listener, by its name
+   * @param servesNodes whether the listener of this name accepts followers
    * @param readsByRack whether consumers are sent to a follower in their rack
    *     (replica.selector.class)
    */
@@ -28,7 +28,7 @@ public final class DataApis {
       boolean readsByRack) {}
 
   /**
-   * What they learn of other nodes.
+   * The sources of these APIs for facts about other nodes.
    *
    * @param images gives the newest image, at once
    * @param verifier asks the coordinators of transactions
@@ -37,7 +37,7 @@ public final class DataApis {
 
   private DataApis() {}
 
-  /** A handler for each. */
+  /** One handler for each API. */
   public static List<ApiHandler<?>> handlers(
       World world, Replicas replicas, Quotas quotas, Others others, Limits limits) {
     return List.of(

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * and bring the high watermark, and an answer for it alone would double the rounds. Thread-safe.
  */
 final class DelayedWatermark {
-  /** The most by which a consumer sees a record later if it reads from a follower. */
+  /** The longest extra delay of a record for a consumer that reads from a follower. */
   private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final Clock clock;

@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatching
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Removes the access rules that match filters. One of an unknown kind is refused, where Kafka may
+ * Removes the access rules that match filters. A filter of an unknown kind is refused. Kafka may
  * close the connection.
  *
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.

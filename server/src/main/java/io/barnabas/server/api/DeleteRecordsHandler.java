@@ -25,16 +25,16 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * DeleteRecords, versions 0 to 2 (2: compact encoding): makes an offset, or the high watermark if
- * it is -1, the first that can be read. Answers when that is on the disks of all that are in sync,
- * or REQUEST_TIMED_OUT for what took longer than the request allows and goes on. Internal topics
- * are not cut. Of a partition that is named more than once the last mention counts.
+ * DeleteRecords, versions 0 to 2 (2: compact encoding): moves the start of a log to an offset; -1
+ * means the high watermark. Answers when all in-sync replicas have the new start on disk. A
+ * deletion that takes longer than the request allows gets REQUEST_TIMED_OUT and goes on. Internal
+ * topics are refused. If a request names a partition more than once, the last mention counts.
  *
- * <p>Kafka waits for all replicas on live brokers, also for those that still copy the partition,
- * but not for dead ones, however few are left. Here as many have to be in sync as for acks=all, and
- * who gets in sync has deleted the same before: so no leader has the records again. While there are
- * fewer, the leader deletes, and answers NOT_ENOUGH_REPLICAS_AFTER_APPEND, on which clients ask
- * again.
+ * <p>Kafka waits for all replicas on live brokers, including those that still copy the partition.
+ * It does not wait for dead brokers, however few replicas are left. Here as many replicas must be
+ * in sync as for acks=all. A replica deletes the records before it gets in sync, so no later leader
+ * has them. With too few replicas in sync, the leader deletes and answers
+ * NOT_ENOUGH_REPLICAS_AFTER_APPEND. Clients then ask again.
  */
 final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
   private static final long UNKNOWN = -1;
@@ -139,7 +139,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
 
   private record Outcome(Errors error, long lowWatermark) {}
 
-  /** One partition that is being cut; told by any thread. */
+  /** The deletion in one partition. Any thread may set its outcome. */
   private static final class Deleting {
     private final DeleteRecordsPartitionResult result;
     private volatile Outcome outcome = new Outcome(Errors.REQUEST_TIMED_OUT, UNKNOWN);

@@ -22,7 +22,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * Deletes topics. Answers when they are gone from this node.
  *
  * <p>Versions 1 to 6. Versions 2 and 3 changed nothing on the wire; 4 has tagged fields; 5 has a
- * message beside the error, and refuses what is beyond the client's quota; 6 can ask by topic id.
+ * message beside the error, and refuses topics beyond the client's quota; 6 can ask by topic id.
  */
 final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   private static final int STRICT_SINCE = 5;
@@ -68,13 +68,13 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
 
   /**
    * The answer for a topic that the client may not delete. If the client may not see it either, the
-   * answer does not tell the name to an id, nor whether there is a topic of a name.
+   * answer reveals neither the name behind an id nor whether a name exists.
    */
   private Optional<DeletableTopicResult> forbidden(Named topic, Access access) {
     boolean byId = topic.name().isEmpty();
     Optional<String> name =
         byId ? context.image().topicById(topic.id()).map(TopicImage::name) : topic.name();
-    // Requests that are wrong, or name an unknown id, are refused for that.
+    // The controller refuses invalid requests and unknown ids with their own errors.
     if (name.isEmpty()
         || (!byId && !topic.id().equals(Uuid.ZERO_UUID))
         || access.shows(AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {

@@ -26,21 +26,21 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The settings of topics, of this node, of its loggers, of groups and of subscriptions to clients'
- * metrics. What is secret has no value here.
+ * metrics. The answer omits the values of secrets.
  *
- * <p>A resource that is named more than once is answered once, where Kafka answers each mention: a
- * small request could ask for an answer without bounds. For the same reason this node is 1 and not
- * 01, which Kafka takes for the same.
+ * <p>A resource that is named more than once is answered once. Kafka answers each mention, so a
+ * small request can get a huge answer. For the same reason node 1 refuses the name 01, which Kafka
+ * accepts.
  *
  * <p>Versions 1 to 4. Version 2 changed nothing on the wire; 3 has types and documentation; 4 has
  * tagged fields.
  */
 final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
-  /** Of these kinds a resource is described under any name, whether it is there or not. */
+  /** Resources of these kinds are described under any name, even if they do not exist. */
   private static final Set<Byte> OF_ANY_NAME =
       Set.of(ConfigResource.Type.GROUP.id(), ConfigResource.Type.CLIENT_METRICS.id());
 
-  /** How many of them one request may name. */
+  /** The most such resources in one request. */
   private static final int MAX_OF_ANY_NAME = 10_000;
 
   private static final String TOO_MANY =
@@ -92,7 +92,7 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
         : Optional.of(of(resource).setErrorCode(error.code()).setErrorMessage(error.message()));
   }
 
-  /** Which resource is meant. */
+  /** Identifies a resource. */
   private record Key(byte type, String name) {}
 
   private static DescribeConfigsResult of(DescribeConfigsResource resource) {
@@ -182,7 +182,7 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
       DescribeConfigsResource resource,
       DescribeConfigsRequestData request) {
     List<String> names = resource.configurationKeys();
-    // No names mean all, as null does: so does Kafka.
+    // An empty list means all settings, like null. Kafka does the same.
     Set<String> keys = names == null ? Set.of() : new HashSet<>(names);
     List<DescribeConfigsResourceResult> wanted =
         all.stream().filter(c -> keys.isEmpty() || keys.contains(c.name())).toList();

@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
  *   <li>3: authorized operations
  *   <li>4: static members
  *   <li>5: compact encoding
- *   <li>6: a group that there is not is GROUP_ID_NOT_FOUND; before it was one in the state Dead
+ *   <li>6: a missing group gets GROUP_ID_NOT_FOUND; older versions show it in the state Dead
  * </ul>
  */
 final class DescribeGroupsHandler extends Handler<DescribeGroupsRequestData> {

@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data directories of this node and what each partition takes there.
+ * The data directories of this node and the size of each partition in them.
  *
- * <p>Versions 1 to 5. Version 2 has tagged fields; 3 has an error for the whole; 4 has the size of
- * the disk and what is left; 5 says whether a directory takes no new partitions.
+ * <p>Versions 1 to 5. Version 2 has tagged fields; 3 has an error for the whole; 4 has the disk's
+ * size and free space; 5 says whether a directory takes no new partitions.
  */
 final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
   private static final Logger LOG = LoggerFactory.getLogger(DescribeLogDirsHandler.class);

@@ -21,8 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * DescribeProducers, version 0: which producers with an id a partition remembers, and which of them
- * have a transaction open. Each replica tells what its own log has; tools ask the leader unless
- * they are told otherwise.
+ * have a transaction open. Each replica answers from its own log. Tools ask the leader by default.
  */
 final class DescribeProducersHandler extends Handler<DescribeProducersRequestData> {
   private final Replicas replicas;

@@ -20,13 +20,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Tells who votes on the cluster's metadata and who follows, and how far each is. Entries of the
+ * Lists the voters and observers of the metadata quorum, with the progress of each. Entries of the
  * quorum stand for Kafka's offsets in the topic {@code __cluster_metadata}.
  *
  * <p>Versions 0 to 2. Version 1 has times; 2 has directory ids and addresses.
  */
 final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
-  /** What Kafka calls the listener of its quorum, if it is not named otherwise. */
+  /** Kafka's usual name for the listener of its quorum. */
   private static final String LISTENER = "CONTROLLER";
 
   private static final int FIRST_WITH_PLACES = 2;
@@ -132,7 +132,7 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
         version);
   }
 
-  /** Where the voters take part in the quorum, in the versions that tell. */
+  /** The quorum addresses of the voters; none in versions without that field. */
   static NodeCollection nodes(List<Voter> voters, int version) {
     NodeCollection nodes = new NodeCollection();
     for (Voter voter : version < FIRST_WITH_PLACES ? List.<Voter>of() : voters) {

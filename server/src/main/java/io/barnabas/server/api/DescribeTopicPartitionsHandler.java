@@ -25,7 +25,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>Version 0. No topics means all.
  */
 final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitionsRequestData> {
-  /** The most partitions of one page, whatever the client wants. */
+  /** The most partitions of one page, even if the client wants more. */
   private static final int MAX_PARTITIONS = 2000;
 
   private final ControlContext context;
@@ -60,7 +60,10 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
     call.answer(answer);
   }
 
-  /** Whether the client may see a topic. Otherwise it hears that only if it has named the topic. */
+  /**
+   * Whether the client may see a topic. A hidden topic gets an error only if the client has named
+   * it.
+   */
   private static boolean isVisible(
       String name,
       boolean all,

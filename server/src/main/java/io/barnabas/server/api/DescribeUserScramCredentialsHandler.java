@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Which users have credentials, by which mechanisms; nothing of the credentials themselves.
+ * Lists the users that have credentials, with their mechanisms. Never shows the credentials.
  *
  * <p>Version 0.
  */

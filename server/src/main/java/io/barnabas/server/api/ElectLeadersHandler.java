@@ -20,8 +20,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Has leaders elected: the preferred ones, or any for partitions without one. Of these the newest
- * replica leads that can be reached.
+ * Elects preferred leaders, or holds unclean elections for partitions without a leader. An unclean
+ * election takes the reachable replica with the newest records.
  *
  * <p>Versions 0 to 2. Version 0 elects preferred leaders only; 1 says which kind, and has an error
  * for the whole; 2 has tagged fields.
@@ -33,7 +33,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
   /**
    * Elects through the controller.
    *
-   * @param replicas where the logs of other brokers end, if there are others
+   * @param replicas asks other brokers for the ends of their logs; empty on a lone node
    */
   ElectLeadersHandler(ControlContext context, Optional<ReplicaEnds> replicas) {
     super(ApiKeys.ELECT_LEADERS, 0, 2);
@@ -63,7 +63,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
         error -> refusal(partitions, error));
   }
 
-  /** An unclean election loses as little as it can. */
+  /** Finds the replicas with the newest records, so that an unclean election loses the fewest. */
   private CompletableFuture<Map<TopicPartition, ElectNewest.Newest>> newest(
       ElectionType type, Optional<List<TopicPartition>> partitions) {
     return replicas

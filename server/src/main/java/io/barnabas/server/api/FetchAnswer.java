@@ -22,10 +22,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Puts what was read into an answer. Every read that is given to it is in the answer afterwards, or
- * closed.
- */
+/** Builds the answer to a fetch. Each read that it gets ends up in the answer, or is closed. */
 final class FetchAnswer {
   private static final int FIRST_WITH_LEADERS = 16;
 
@@ -52,9 +49,9 @@ final class FetchAnswer {
   }
 
   /**
-   * All partitions, and a session for the next request if one is wanted and there is room.
+   * Answers with all partitions. Opens a session if the client wants one and there is room.
    *
-   * @param broker whose follower asks, if one does
+   * @param broker the follower's broker; empty for other clients
    */
   FetchResponseData full(
       FetchContext.Full context, FetchResult result, FetchSessions sessions, OptionalInt broker) {
@@ -78,7 +75,7 @@ final class FetchAnswer {
     return any;
   }
 
-  /** Those of a session's partitions of which there is something new. */
+  /** Answers with those partitions of a session that have news. */
   FetchResponseData incremental(FetchContext.Incremental context, FetchResult result) {
     FetchSession session = context.session();
     boolean current =
@@ -108,7 +105,7 @@ final class FetchAnswer {
     }
   }
 
-  /** Whether a session's client has to hear of a partition; what it will have heard is noted. */
+  /** Whether a partition has news for a session's client. Notes that news as sent. */
   private static boolean isNews(FetchResult result, int place) {
     FetchedPartition partition = result.partition(place);
     ReplicaRead read = result.read(place);

@@ -16,7 +16,7 @@ import org.apache.kafka.common.requests.FetchRequest;
  * The partitions that a fetch request names, each once: the last mention counts.
  *
  * @param usesTopicIds whether topics are named by id, in which case their names are empty
- * @param forgotten what the session shall no longer fetch
+ * @param forgotten the partitions to remove from the session
  */
 record FetchAsked(
     FetchMetadata metadata,

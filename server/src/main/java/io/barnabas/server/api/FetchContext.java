@@ -3,7 +3,7 @@ package io.barnabas.server.api;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** What a fetch request is about, now that its session is known. */
+/** The partitions to fetch, after the request's session was looked up. */
 sealed interface FetchContext {
   /**
    * All partitions are in the request, and all are answered.
@@ -14,9 +14,9 @@ sealed interface FetchContext {
       implements FetchContext {}
 
   /**
-   * The session's partitions, of which only what is new is answered.
+   * The request continues a session. The answer has only the partitions with news.
    *
-   * @param nextEpoch what the session's epoch has to be for the answer to be still of use
+   * @param nextEpoch the answer is out of date if the session has another epoch by then
    */
   record Incremental(FetchSession session, int nextEpoch) implements FetchContext {}
 

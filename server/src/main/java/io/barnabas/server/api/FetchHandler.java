@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /**
- * Fetch, versions 4 to 18: reads record batches, waiting for some if the client wants that.
+ * Fetch, versions 4 to 18: reads record batches, and waits for them if the client allows that.
  *
  * <ul>
  *   <li>4: isolation level, last stable offset, aborted transactions
@@ -30,25 +30,26 @@ import org.apache.kafka.common.requests.FetchRequest;
  *   <li>7: incremental fetch sessions (KIP-227)
  *   <li>9: the client may say which leader epoch it believes in, and is fenced
  *   <li>10: zstd batches may be answered
- *   <li>11: the client's rack, and the replica that it had better read from
+ *   <li>11: the client's rack, and the replica that the client should read from
  *   <li>12: compact encoding; the epoch of the client's last record, and where the logs diverge
  *   <li>13: topic ids instead of names
- *   <li>14: errors of tiered storage, which there is none of
- *   <li>15: a follower says who it is in a tagged field
+ *   <li>14: errors of tiered storage, which Barnabas does not have
+ *   <li>15: a follower's id and epoch are in a tagged field
  *   <li>16: NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH come with the leader (KIP-951)
  *   <li>17: a follower says which directory it writes to
  *   <li>18: a follower says how far it knows records to be replicated
  * </ul>
  *
- * Nobody reads beyond the high watermark but followers, which say by what they ask for how far they
- * are. Only what comes in at a listener for nodes and has the epoch that its broker is registered
- * with is a follower; what else says so is answered as Kafka answers a stranger. Who wants
- * committed records only reads up to the last stable offset, and hears of the aborted transactions.
+ * Only followers read beyond the high watermark. Their fetch offsets tell the leader how far they
+ * are. A follower must use a listener for nodes and send its broker's registered epoch. Any other
+ * client that claims to be a follower gets Kafka's answer to an unknown replica. A consumer of
+ * committed records reads up to the last stable offset, and gets a list of the aborted
+ * transactions.
  *
  * <p>A consumer of version 11 or newer may read from any replica in sync; if it tells its rack, the
  * leader sends it to one there (KIP-392), unless the node's settings say otherwise. A follower that
- * is not in sync, or has no leader, answers NOT_LEADER_OR_FOLLOWER, where Kafka lets the consumer
- * wait there for records until its metadata expire.
+ * is not in sync, or has no leader, answers NOT_LEADER_OR_FOLLOWER. Kafka lets the consumer wait
+ * there for records until its metadata expire.
  */
 final class FetchHandler extends Handler<FetchRequestData> {
   private static final int FIRST_FROM_FOLLOWERS = 11;
@@ -144,7 +145,7 @@ final class FetchHandler extends Handler<FetchRequestData> {
         readsByRack ? inRack(request.rackId(), call.client().listenerName()) : Set.of());
   }
 
-  /** The brokers in a rack that take part, and can be reached where the client has come in. */
+  /** The unfenced brokers in a rack that have the client's listener. */
   private Set<Integer> inRack(String rack, String listener) {
     if (rack.isEmpty()) {
       return Set.of();
@@ -160,14 +161,14 @@ final class FetchHandler extends Handler<FetchRequestData> {
     return found;
   }
 
-  /** What a follower proves itself with; nothing is a proof where clients come in. */
+  /** The broker epoch that proves a follower's identity. It counts only at a listener for nodes. */
   private long proof(FetchRequestData request, Call call) {
     return servesNodes.test(call.client().listenerName())
         ? request.replicaState().replicaEpoch()
         : FollowerFetch.NO_PROOF;
   }
 
-  /** The broker whose follower asks, if it proves that it is one. */
+  /** The follower's broker id; empty unless the request has that broker's registered epoch. */
   private OptionalInt member(FetchRequestData request, Call call) {
     int id = FetchRequest.replicaId(request);
     long proof = proof(request, call);

@@ -31,11 +31,11 @@ final class FetchReader {
   private final Consumer consumer;
 
   /**
-   * What matters of a reader that is no follower.
+   * The options of a reader that is no follower.
    *
    * @param committedOnly whether it skips the records of aborted transactions
    * @param leaderOnly whether it can read from leaders only
-   * @param near the brokers from which it had better read
+   * @param near the brokers in its rack, which it should prefer
    */
   record Consumer(boolean committedOnly, boolean leaderOnly, Set<Integer> near) {
     private static final Consumer NONE = new Consumer(false, true, Set.of());
@@ -61,7 +61,7 @@ final class FetchReader {
   /**
    * For one request of a consumer.
    *
-   * @param maxBytes of records, except that the first batch is given whole
+   * @param maxBytes the limit for all records; the first batch may be longer
    */
   static FetchReader forConsumer(
       Replicas replicas, FetchRights rights, int maxBytes, Consumer consumer) {
@@ -83,7 +83,7 @@ final class FetchReader {
         new FollowerFetch(broker, brokerEpoch, false));
   }
 
-  /** Hears which replica of a partition is about to be read. */
+  /** Is called before each read, with the replica that will be read. */
   @FunctionalInterface
   interface Watcher {
     void found(FetchedPartition partition, Replica replica);
@@ -92,8 +92,8 @@ final class FetchReader {
   /**
    * Reads some partitions; the caller takes the result over.
    *
-   * @param others how many the fetch has beside these
-   * @param first whether the reader has just asked, which tells how far a follower is
+   * @param others the number of the fetch's other partitions
+   * @param first whether this is the request's first read, which reports a follower's progress
    */
   FetchResult read(List<FetchedPartition> partitions, int others, boolean first, Watcher watcher) {
     FetchResult result = new FetchResult(partitions, others, upTo);
@@ -135,8 +135,8 @@ final class FetchReader {
   }
 
   /**
-   * As {@link FetchResult#isQuiet}. A follower that is not in sync is looked after, as it may be
-   * allowed to be later than it has all.
+   * As {@link FetchResult#isQuiet}. A partition is never quiet for a follower that is out of sync.
+   * That follower may have all records before it is allowed back in sync.
    */
   boolean isQuiet(FetchResult result, int place) {
     Replica replica = result.replica(place);
@@ -165,7 +165,7 @@ final class FetchReader {
     } catch (UnknownTopicIdException | UnknownTopicOrPartitionException e) {
       result.unknown(place, Errors.forException(e));
     } catch (OffsetOutOfRangeException e) {
-      // A follower begins anew where the log begins.
+      // A follower needs the log's start offset to begin again there.
       result.failed(
           place, Errors.forException(e), follower == null ? -1 : partition.foundLogStart());
     } catch (KafkaStorageException e) {

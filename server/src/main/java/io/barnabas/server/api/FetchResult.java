@@ -12,11 +12,11 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one pass over the partitions of a fetch found, by their places. Owns the reads until they
- * are taken or closed. For one thread at a time.
+ * The results of one pass over the partitions of a fetch, by their places in the list. Owns the
+ * reads until they are taken or closed. For one thread at a time.
  */
 final class FetchResult {
-  /** In place of a nearer replica. */
+  /** Means that no other replica is nearer to the client. */
   static final int NONE_NEARER = FetchResponse.INVALID_PREFERRED_REPLICA_ID;
 
   private final List<FetchedPartition> partitions;
@@ -32,9 +32,9 @@ final class FetchResult {
   private int known;
 
   /**
-   * Nothing was found yet.
+   * Has no results yet.
    *
-   * @param others how many partitions the fetch has beside these, of which there is nothing new
+   * @param others the number of the fetch's other partitions, which have no news
    */
   FetchResult(List<FetchedPartition> partitions, int others, ReadLimit upTo) {
     this.partitions = partitions;
@@ -67,9 +67,9 @@ final class FetchResult {
   }
 
   /**
-   * A partition that the client had better read elsewhere, and must hear so at once.
+   * Notes a partition that the client should read at another broker. The fetch must not wait then.
    *
-   * @param read without records
+   * @param read has no records
    */
   void nearer(int place, Replica replica, ReplicaRead read, int broker) {
     found(place, replica, read);
@@ -77,14 +77,14 @@ final class FetchResult {
     urgent = true;
   }
 
-  /** Where the client had better read, or {@link #NONE_NEARER}. */
+  /** The broker that the client should read from, or {@link #NONE_NEARER}. */
   int nearerReplica(int place) {
     return nearerReplicas[place];
   }
 
   /**
-   * A partition with more than its limit counts as full, though the last batch of what is there did
-   * not fit: waiting would not bring more.
+   * The bytes that count towards the fetch's minimum. A read that the limit has cut counts as full,
+   * because waiting would not add to it.
    */
   private int wanted(int place, LogSlice records) {
     return records.isCut()
@@ -92,15 +92,18 @@ final class FetchResult {
         : records.sizeBytes();
   }
 
-  /** A partition that the cluster does not know; no reason to hurry, as it may come into being. */
+  /**
+   * Notes a partition that the cluster does not know. The fetch may wait, because the partition may
+   * be created soon.
+   */
   void unknown(int place, Errors error) {
     errors[place] = error;
   }
 
   /**
-   * A partition that cannot be read, of which the client must hear at once.
+   * Notes a partition that cannot be read. The fetch must not wait then.
    *
-   * @param logStartOffset if it is of use, else -1
+   * @param logStartOffset -1 if the client does not need it
    */
   void failed(int place, Errors error, long logStartOffset) {
     errors[place] = error;
@@ -120,7 +123,7 @@ final class FetchResult {
     return error(place) == Errors.OFFSET_OUT_OF_RANGE ? logStarts[place] : -1;
   }
 
-  /** The read there; looking at it is still possible after it was closed. */
+  /** The read at a place. Its offsets stay available after it was closed. */
   @Nullable ReplicaRead read(int place) {
     return reads[place];
   }
@@ -130,15 +133,15 @@ final class FetchResult {
     return replicas[place];
   }
 
-  /** Whether there are records in the read there. */
+  /** Whether the read at a place has records. */
   boolean hasRecords(int place) {
     ReplicaRead read = reads[place];
     return read != null && read.records().sizeBytes() > 0;
   }
 
   /**
-   * Whether a client that has been told what it was told has nothing to hear of the partition, and
-   * will not until something happens to its replica. Under the lock of the client's session.
+   * Whether the partition has no news for the client until its replica changes. The caller holds
+   * the lock of the client's session.
    */
   boolean isQuiet(int place) {
     ReplicaRead read = reads[place];
@@ -150,7 +153,7 @@ final class FetchResult {
             .hasAll(read.highWatermark(), read.logStartOffset(), read.readableEnd());
   }
 
-  /** Whether another pass might find more, or no longer what this one found. */
+  /** Whether another pass might have another result. */
   boolean isOutdated() {
     for (int i = 0; i < reads.length; i++) {
       Replica replica = replicas[i];
@@ -171,15 +174,15 @@ final class FetchResult {
     return bytes >= minBytes || urgent || known == 0;
   }
 
-  /** Whether there is something for a follower beside records. */
+  /** Whether a follower lacks a newer high watermark or log start offset. */
   boolean hasNews() {
     return news;
   }
 
   /**
-   * Counts what is sent.
+   * Adds the sent bytes to the metrics.
    *
-   * @param toFollower whether another node gets it
+   * @param toFollower whether another node gets them
    */
   void sent(Traffic traffic, boolean toFollower) {
     for (int i = 0; i < reads.length; i++) {

@@ -10,9 +10,8 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The right to fetch: consumers need one for each topic, followers one for all. It is checked
- * whenever partitions are read, also for a fetch that waits, so a right that is taken back counts
- * at once.
+ * Checks the right to fetch. Consumers need it for each topic, followers once for the cluster.
+ * Every read checks it again, so a revoked right also stops a waiting fetch.
  *
  * @param access gives the client's present rights
  */

@@ -12,14 +12,11 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
- * What a client fetches, remembered so that its next request needs to say only what changed
- * (KIP-227), and so that only those partitions are read of which there may be something new.
- * Thread-safe.
+ * The partitions that a client fetches (KIP-227). The client's next request names only the changes,
+ * and the node reads only the partitions that may have news. Thread-safe.
  */
 final class FetchSession {
-  /**
-   * How often all are read nevertheless: where a log begins may change without anybody being told.
-   */
+  /** All partitions are read this often, because a log's start can move without a callback. */
   private static final long ALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final int id;
@@ -36,12 +33,12 @@ final class FetchSession {
   /** The epoch that the next request must have. */
   private int epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
 
-  /** Guarded by the sessions' lock, as what they evict by. */
+  /** Guarded by the lock of {@link FetchSessions}, which evicts by these values. */
   private long lastUsedMs;
 
   private int size;
 
-  /** All of it has yet to be read. */
+  /** All partitions are due for a read. */
   FetchSession(int id, boolean usesTopicIds, long nowMs, List<FetchedPartition> fetched) {
     this.id = id;
     this.usesTopicIds = usesTopicIds;
@@ -62,7 +59,7 @@ final class FetchSession {
     return usesTopicIds;
   }
 
-  /** Runs something while the session stands still. */
+  /** Runs an action under the session's lock. */
   <T> T locked(Supplier<T> action) {
     lock.lock();
     try {
@@ -72,12 +69,15 @@ final class FetchSession {
     }
   }
 
-  /** Those of which the client may have to hear something. */
+  /** The partitions that may have news for the client. */
   ReadyPartitions ready() {
     return ready;
   }
 
-  /** Takes what is to be read now; what is not quiet then has to be added again. */
+  /**
+   * Takes the partitions that are due for a read. The caller must add back those that are not
+   * quiet.
+   */
   ReadyPartitions.Taken takeReady(long nowNanos) {
     lock.lock();
     try {
@@ -91,7 +91,7 @@ final class FetchSession {
     }
   }
 
-  /** Those that are still in the session. */
+  /** The partitions with these keys that are still in the session. */
   List<FetchedPartition> partitions(List<FetchedPartition.Key> keys) {
     lock.lock();
     try {
@@ -108,11 +108,11 @@ final class FetchSession {
     }
   }
 
-  /** Has it ready whenever something happens to its replica; to be called before that is read. */
+  /** Makes the partition ready whenever its replica changes. Must be called before the read. */
   void listenTo(FetchedPartition partition, Replica replica, FetchReader reader) {
     lock.lock();
     try {
-      // If another one has taken its place, that one is ready, and listened to when it is read.
+      // A partition that has replaced this one is ready, and begins to listen at its own read.
       if (!closed && partition.equals(partitions.get(partition.key()))) {
         partition.listenTo(replica, reader, () -> ready.changed(partition.key()));
       }
@@ -130,7 +130,7 @@ final class FetchSession {
     }
   }
 
-  /** Listens to nothing any more. */
+  /** Stops listening to all replicas. */
   void close() {
     lock.lock();
     try {
@@ -147,7 +147,7 @@ final class FetchSession {
     return epoch;
   }
 
-  /** Takes what a request changes; the next request must have the next epoch. */
+  /** Applies a request's changes. The next request must have the next epoch. */
   void update(Collection<FetchedPartition> asked, Collection<FetchedPartition.Key> forgotten) {
     for (FetchedPartition partition : asked) {
       FetchedPartition before = partitions.put(partition.key(), partition);
@@ -179,7 +179,7 @@ final class FetchSession {
     lastUsedMs = nowMs;
   }
 
-  /** How many partitions it was last counted with. */
+  /** The number of partitions at the last count. */
   int size() {
     return size;
   }

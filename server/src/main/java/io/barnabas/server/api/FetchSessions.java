@@ -16,18 +16,17 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetch sessions of all clients, a bounded number of them. A new one takes the place of one
- * that was not used for two minutes, or else of the smallest one that is smaller and two minutes
- * old; if there is none, the client goes on without a session. Thread-safe.
+ * The fetch sessions of all clients. Their number is limited. A new session replaces one that was
+ * not used for two minutes. Failing that, it replaces the smallest session that is smaller than
+ * itself and two minutes old. Failing that, the client goes on without a session. Thread-safe.
  *
- * <p>Followers have sessions beside those, one for each broker, so that no other client can take
- * them away: a broker that follows thousands of partitions and had to name all of them in each
- * request would fall out of sync.
+ * <p>Each broker's follower has one more session, which no other client can evict. A follower that
+ * had to name thousands of partitions in each request would fall out of sync.
  */
 final class FetchSessions {
   private static final long EVICTION_MS = 120_000;
 
-  /** Over all sessions, so that a few clients cannot fill the memory with names. */
+  /** The limit for all sessions together, so that a few clients cannot fill the memory. */
   private static final int MAX_PARTITIONS = 500_000;
 
   private final World world;
@@ -37,7 +36,7 @@ final class FetchSessions {
   /** The least recently used one first. */
   private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Those of brokers' followers, by broker. */
+  /** The sessions of followers, by broker. */
   private final Map<Integer, FetchSession> ofBrokers = new HashMap<>();
 
   private long partitionCount;
@@ -47,7 +46,7 @@ final class FetchSessions {
     this.slots = slots;
   }
 
-  /** Finds out what a request is about, and notes in its session what it changes. */
+  /** Finds a request's session, and applies the request's changes to it. */
   FetchContext context(FetchAsked asked) {
     FetchMetadata metadata = asked.metadata();
     if (metadata.isFull()) {
@@ -87,8 +86,7 @@ final class FetchSessions {
   }
 
   /**
-   * Opens a session if there is room for one; for a broker's follower there always is, in place of
-   * its last one.
+   * Opens a session if there is room. A follower always gets one, which replaces its previous one.
    */
   Optional<FetchSession> open(
       List<FetchedPartition> fetched, boolean usesTopicIds, OptionalInt broker) {
@@ -213,7 +211,7 @@ final class FetchSessions {
     session.close();
   }
 
-  /** The clock that never goes back. */
+  /** The time on the monotonic clock. */
   private long nowMs() {
     return TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime());
   }

@@ -1,8 +1,11 @@
 package io.barnabas.server.api;
 
-/** What one fetch reads, perhaps several times until there is enough. For one thread at a time. */
+/**
+ * The partitions of one fetch, which may read them several times until it has enough. For one
+ * thread at a time.
+ */
 interface FetchSource {
-  /** Reads for the first time, which tells how far a follower is; the caller takes the result. */
+  /** Reads for the first time, and reports a follower's progress. The caller takes the result. */
   FetchResult readFirst();
 
   /** Reads again; the caller takes the result. */

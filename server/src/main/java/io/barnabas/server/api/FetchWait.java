@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A fetch that waits until there is enough to read, or its time is up. Holds no files meanwhile.
- * Whoever moves a high watermark, and the clock, only wake it; it reads on a thread of its own, one
- * at a time, and gives the last result away once.
+ * Replicas and the clock only wake it. It reads on a thread of its own, one read at a time, and
+ * hands over the last result once.
  */
 final class FetchWait {
   private static final Logger LOG = LoggerFactory.getLogger(FetchWait.class);
@@ -41,7 +41,7 @@ final class FetchWait {
   /**
    * Does not wait yet.
    *
-   * @param source was read once
+   * @param source has been read once
    * @param answer takes the result over; not called if the client has gone away
    * @param close ends the client's connection with a reason, if a defect leaves no answer
    */
@@ -61,9 +61,9 @@ final class FetchWait {
   }
 
   /**
-   * Waits from now on; whatever has moved since the last read wakes at once.
+   * Begins to wait. Wakes at once if a replica has changed since the last read.
    *
-   * @param hasNews whether that read found something to be told a little later
+   * @param hasNews whether that read found news for a follower, which is sent after a short delay
    */
   void start(int maxWaitMs, boolean hasNews) {
     long waitNanos = TimeUnit.MILLISECONDS.toNanos(maxWaitMs);
@@ -84,7 +84,7 @@ final class FetchWait {
     release();
   }
 
-  /** Its time is up. */
+  /** The time is up. */
   void expire() {
     expired = true;
     wake();
@@ -144,7 +144,9 @@ final class FetchWait {
     }
   }
 
-  /** Who wants many bytes at once is not looked after with every record. */
+  /**
+   * Pauses a fetch that waits for many bytes, so that it does not read again after every record.
+   */
   private void pause() {
     long left = deadlineNanos - world.clock().nanoTime();
     if (minBytes > 1 && left > 0) {

@@ -14,13 +14,13 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition that a client fetches, and from where. What the client asked for never changes: when
- * it asks for something else, a session puts a new one in its place. What a session remembers of
- * its last answer is guarded by the session's lock.
+ * A partition that a client fetches, with its fetch offset. The requested values never change: a
+ * session replaces the whole object when the client changes them. The session's lock guards the
+ * values of the last answer.
  */
 final class FetchedPartition {
   /**
-   * Which partition it is to the client.
+   * The partition as the client names it.
    *
    * @param byId whether the topic is named by its id and its name is empty; else its id is zero
    */
@@ -42,12 +42,12 @@ final class FetchedPartition {
   private final int currentLeaderEpoch;
   private final int lastFetchedEpoch;
 
-  /** What a follower says of itself. Some consumers send zeros there, which mean nothing. */
+  /** The offsets that a follower reports. Some consumers send meaningless zeros in these fields. */
   private final long knownHighWatermark;
 
   private final long logStart;
 
-  /** Found again only when it cannot be read, so that a session looks each partition up once. */
+  /** Cached until it cannot be read, so that a session looks up each partition only once. */
   private volatile @Nullable Replica replica;
 
   /** Kept for the next read, which mostly is the same; immutable, so a race does no harm. */
@@ -72,14 +72,14 @@ final class FetchedPartition {
     return key;
   }
 
-  /** Of records, 0 or more. */
+  /** The limit for the records, 0 or more. */
   int maxBytes() {
     return maxBytes;
   }
 
   /**
-   * Whether a follower can use a high watermark that it does not know of (KIP-1166), or has records
-   * that were deleted here, for which somebody may wait.
+   * Whether a follower needs a newer high watermark (KIP-1166), or still has records that this node
+   * has deleted. A DeleteRecords request may wait for the follower to delete them.
    */
   boolean awaits(long highWatermark, long logStartOffset) {
     return Math.min(highWatermark, fetchOffset) > knownHighWatermark
@@ -111,13 +111,13 @@ final class FetchedPartition {
     return Optional.of(name).filter(each -> !each.isEmpty());
   }
 
-  /** Where the log begins that was found last, -1 if none was. */
+  /** The log start offset of the replica that was found last; -1 if none was found. */
   long foundLogStart() {
     Replica known = replica;
     return known == null ? -1 : known.view().logStartOffset();
   }
 
-  /** What to read, within what the request still has room for. */
+  /** The order for a read, limited to the room that is left in the answer. */
   FetchSpec spec(int roomBytes, boolean atLeastOneBatch, ReadLimit upTo, boolean leaderOnly) {
     int most = Math.min(maxBytes, roomBytes);
     FetchSpec last = lastSpec;
@@ -146,9 +146,9 @@ final class FetchedPartition {
     return epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch);
   }
 
-  // --- what its session remembers, under the session's lock
+  // --- the session's state, under the session's lock
 
-  /** Takes over what was sent for the one that this one replaces. */
+  /** Takes over the state of the partition that this one replaces. */
   void follows(FetchedPartition before) {
     replica = before.replica;
     listenedTo = before.listenedTo;
@@ -157,7 +157,7 @@ final class FetchedPartition {
     sentLogStartOffset = before.sentLogStartOffset;
   }
 
-  /** Hears of whatever happens to a replica, and of no other one. */
+  /** Listens to this replica, and stops listening to any other. */
   void listenTo(Replica found, FetchReader reader, Runnable changed) {
     if (!found.equals(listenedTo)) {
       registration.cancel();
@@ -166,15 +166,15 @@ final class FetchedPartition {
     }
   }
 
-  /** Hears of nothing any more. */
+  /** Stops listening. */
   void ignore() {
     registration.cancel();
     listenedTo = null;
   }
 
   /**
-   * Whether a client that has been told of these bounds has all that there is to know. A follower
-   * may have forgotten them since, as it does in each new leader epoch.
+   * Whether the client has these bounds and all readable records. A follower forgets the bounds in
+   * each new leader epoch, so its own report counts too.
    */
   boolean hasAll(long highWatermark, long logStartOffset, long readableEnd) {
     return highWatermark == sentHighWatermark
@@ -183,7 +183,7 @@ final class FetchedPartition {
         && !awaits(highWatermark, logStartOffset);
   }
 
-  /** Whether the client has not been told these bounds yet; from now on it has. */
+  /** Whether these bounds are new to the client. Notes them as sent. */
   boolean boundsChanged(long highWatermark, long logStartOffset) {
     boolean changed = highWatermark != sentHighWatermark || logStartOffset != sentLogStartOffset;
     sentHighWatermark = highWatermark;

@@ -21,12 +21,12 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * FindCoordinator, versions 0 to 6: the broker that coordinates a group or the transactions of a
- * producer. The first question creates the topic of these coordinators. Until it is there the
- * answer is COORDINATOR_NOT_AVAILABLE, which clients repeat.
+ * producer. The first request creates the topic of these coordinators. Until it exists the answer
+ * is COORDINATOR_NOT_AVAILABLE, and clients ask again.
  *
  * <ul>
  *   <li>1: asks for coordinators of transactions, too; an error message and a throttle time
- *   <li>2: nothing that can be seen
+ *   <li>2: no change on the wire
  *   <li>3: compact encoding
  *   <li>4: many keys in one request
  *   <li>5: TRANSACTION_ABORTABLE may be answered
@@ -39,7 +39,7 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
   private static final int FIRST_WITH_MANY = 4;
-  private static final int NOBODY = -1;
+  private static final int NONE = -1;
 
   private final ControlContext context;
   private final TopicCreator creator;
@@ -50,10 +50,10 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     creator = new TopicCreator(context);
   }
 
-  /** What is answered for one key. */
+  /** The answer for one key. */
   private record Found(Errors error, String message, int node, String host, int port) {
     static Found none(Errors error, String message) {
-      return new Found(error, message, NOBODY, "", NOBODY);
+      return new Found(error, message, NONE, "", NONE);
     }
   }
 

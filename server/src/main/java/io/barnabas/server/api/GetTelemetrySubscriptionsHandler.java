@@ -20,7 +20,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * node for a while.
  */
 final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscriptionsRequestData> {
-  /** Clients take the first that they know. */
+  /** Clients use the first one that they know. */
   private static final List<Byte> COMPRESSIONS =
       List.of(
           CompressionType.ZSTD.id,

@@ -14,7 +14,7 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Makes the coordinator of groups from the settings. */
 public final class GroupCoordination {
-  /** Of each partition of the topic; what clients send waits in them for a moment only. */
+  /** The limit for each partition of the topic. Commands wait in the queue only briefly. */
   private static final int MAX_QUEUED = 10_000;
 
   /** Well below the largest batch that a topic takes by default. */
@@ -22,7 +22,7 @@ public final class GroupCoordination {
 
   private GroupCoordination() {}
 
-  /** Has nothing to coordinate until it is told of an image. */
+  /** The coordinator has no groups until it gets an image. */
   public static Coordinator<GroupsState, GroupCommand> of(
       World world, NodeSettings settings, Replicas replicas) {
     GroupCoordinatorSettings groups = settings.groups();

@@ -9,14 +9,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the memory for what the members of all groups here say about themselves. Newcomers beyond
- * that ask again until others have left. Without a bound they would fill the heaps of one
- * coordinator after the other.
+ * Limits the memory for the subscriptions and metadata of all group members on this node. Beyond
+ * the limit, new members must ask again until others have left. Without it they would fill the heap
+ * of one coordinator after the other.
  */
 final class GroupMemory {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMemory.class);
 
-  /** Refused clients ask again at once, and counting takes time for each member. */
+  /**
+   * The least time between two counts. Refused clients ask again at once, and a count visits every
+   * member.
+   */
   private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Groups groups;
@@ -25,7 +28,7 @@ final class GroupMemory {
   private final RareLog refusals;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** What was counted last, and all that was said since. Nothing is subtracted for who leaves. */
+  /** The last count, plus all bytes received since. Members that leave are not subtracted. */
   private long saidBytes;
 
   private long countedNanos;
@@ -39,9 +42,9 @@ final class GroupMemory {
   }
 
   /**
-   * Whether a member may say so much. If so, it counts as said.
+   * Whether there is room for a member's bytes. Counts them if so.
    *
-   * @param isNew whether it joins; members that belong to a group are never refused
+   * @param isNew whether the member joins; members that belong to a group are never refused
    */
   boolean take(long bytes, boolean isNew) {
     lock.lock();
@@ -55,9 +58,9 @@ final class GroupMemory {
       }
       if (refusals.isDue("")) {
         LOG.warn(
-            "Consumers cannot join groups at present: what the members of all groups here say about"
-                + " themselves takes {} MiB, and {} MiB is the most, a quarter of the heap. Give"
-                + " the node a larger heap (-Xmx in BARNABAS_JVM_OPTIONS)",
+            "Consumers cannot join groups at present: the subscriptions and metadata of this"
+                + " node's group members take {} MiB. The limit is {} MiB, a quarter of the heap."
+                + " Give the node a larger heap (-Xmx in BARNABAS_JVM_OPTIONS)",
             saidBytes >> 20,
             maxBytes >> 20);
       }

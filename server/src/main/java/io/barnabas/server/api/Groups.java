@@ -11,10 +11,10 @@ import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** How handlers ask the coordinator of groups. */
+/** The handlers' access to the coordinator of groups. */
 record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
   /**
-   * Has a command decided by the coordinator of a group here, and answers with the outcome.
+   * Submits a command to this node's coordinator of a group, and answers with the outcome.
    *
    * @param operation the client needs this right on the group
    * @param refusal the answer if there is no outcome
@@ -33,25 +33,25 @@ record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
     }
   }
 
-  /** Answers with what comes out of a command. */
+  /** Answers with the outcome of a command. */
   <A extends ApiMessage> void answer(
       Call call,
       CompletableFuture<A> decided,
       Function<A, ApiMessage> answer,
       Function<Errors, ApiMessage> refusal) {
-    // Members may wait for each other for minutes; another node coordinates them soon.
+    // Members may wait minutes for each other, so a stopping node sends them away.
     call.onDrain(
         () -> decided.completeExceptionally(new NotCoordinatorException("The node stops")));
     Later.answer(call, decided, answer, refusal);
   }
 
-  /** Who asks. */
+  /** The client of a call, as the coordinator records it. */
   static GroupCommand.Client client(Call call) {
     return new GroupCommand.Client(
         call.clientId(), "/" + call.client().remoteAddress().getAddress().getHostAddress());
   }
 
-  /** What a client is told of a failed look at a group. */
+  /** Reads the state of a group's partition. Fails as {@link Coordinator#read} does. */
   <R> R read(String group, Function<GroupsState, R> reader) {
     return coordinator.read(group, reader);
   }

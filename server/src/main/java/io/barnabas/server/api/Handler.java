@@ -4,7 +4,7 @@ import io.barnabas.net.ApiHandler;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** What all handlers have in common: which API and which versions they serve. */
+/** The base of all handlers. Holds the API and the versions that a handler serves. */
 abstract class Handler<Q extends ApiMessage> implements ApiHandler<Q> {
   private final ApiKeys api;
   private final short oldestVersion;

@@ -26,28 +26,28 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * All APIs that a node serves, one handler for each.
  *
  * @param forClients the APIs that clients use
- * @param forNodes these and the APIs between nodes. Their callers are believed to be nodes, so
- *     access rules or the network must protect them
+ * @param forNodes these and the APIs between nodes. The handlers trust their callers to be nodes,
+ *     so access rules or the network must protect them
  */
 public record Handlers(
     Map<ApiKeys, ApiHandler<?>> forClients, Map<ApiKeys, ApiHandler<?>> forNodes) {
 
-  /** Makes them immutable. */
+  /** Copies the maps. */
   public Handlers {
     forClients = Map.copyOf(forClients);
     forNodes = Map.copyOf(forNodes);
   }
 
   /**
-   * What some of the handlers need beside the context.
+   * The parts that some handlers need beside the context.
    *
-   * @param members what other nodes ask for, if there may be any
-   * @param groups coordinates those that this node has to
-   * @param transactions likewise
+   * @param members answers the registrations and heartbeats of nodes; empty on a lone node
+   * @param groups the coordinator of this node's groups
+   * @param transactions the coordinator of this node's transactions
    * @param coordinators the connections to other nodes that coordinate transactions; empty on a
    *     lone node
    * @param clientMetrics takes the metrics of clients; if it is empty, clients are not asked
-   * @param audit gets what clients change
+   * @param audit records the changes that clients make
    */
   public record Parts(
       Optional<Members> members,
@@ -57,7 +57,7 @@ public record Handlers(
       Optional<ClientMetricsReceiver> clientMetrics,
       AuditTrail audit) {}
 
-  /** Of a node. */
+  /** Builds the handlers of a node. */
   public static Handlers of(ControlContext context, Parts parts) {
     NodeSettings settings = context.atStart();
     List<ApiHandler<?>> handlers = new ArrayList<>();
@@ -140,8 +140,8 @@ public record Handlers(
   }
 
   /**
-   * The same handlers for clients, with quotas for requests. What only nodes ask for has no quota,
-   * nor has what this node asks itself for with the other handlers.
+   * Adds request quotas to the handlers for clients. The APIs between nodes have no quota. Neither
+   * have this node's own requests, which use the unmetered handlers.
    */
   public AtListeners metered(ControlContext context) {
     Map<ApiKeys, ApiHandler<?>> all = new EnumMap<>(forNodes);
@@ -166,9 +166,9 @@ public record Handlers(
   }
 
   /**
-   * What nodes ask each other for; nothing if there is but one.
+   * The handlers of the APIs between nodes; none on a lone node.
    *
-   * @param decided what other nodes may ask for on behalf of clients
+   * @param decided the handlers of the requests that other nodes forward for clients
    */
   private static List<ApiHandler<?>> ofNodes(
       ControlContext context, Optional<Members> members, List<ApiHandler<?>> decided) {

@@ -9,11 +9,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Heartbeat, versions 0 to 4: a member of a classic group lives, and learns whether it has to join
- * again. Version 1 has a throttle time, 3 static members, 4 the compact encoding.
+ * Heartbeat, versions 0 to 4: a member of a classic group shows that it is alive, and learns
+ * whether it has to join again. Version 1 has a throttle time, 3 static members, 4 the compact
+ * encoding.
  *
- * <p>While the groups are being loaded nobody knows whether the member has to join again. It is
- * told that all is well: some clients give up all that they read for any error.
+ * <p>While the coordinator loads its groups, it cannot know whether the member has to join again.
+ * The answer has no error then, because some clients give up all their partitions after any error.
  */
 final class HeartbeatHandler extends Handler<HeartbeatRequestData> {
   private final Groups groups;

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Changes settings of topics, brokers, groups and subscriptions to clients' metrics. Answers when
  * they are in effect on this node.
  *
- * <p>Any node takes the settings of any broker, where Kafka wants to be asked at that broker.
+ * <p>Any node accepts the settings of any broker. Kafka accepts them only at that broker.
  *
  * <p>Versions 0 and 1. Version 1 has tagged fields.
  */
@@ -55,7 +55,7 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
         error -> answer(forbidden, AlteredConfigs.answers(asked, error)));
   }
 
-  /** A resource of a request, as what it asks for. */
+  /** The changes that a request asks for in one resource. */
   static AlteredConfigs asked(AlterConfigsResource resource) {
     List<Op> ops =
         resource.configs().stream()
@@ -71,7 +71,7 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
     return answer(all);
   }
 
-  /** The message that says what became of resources. */
+  /** The answer with the outcome for each resource. */
   static IncrementalAlterConfigsResponseData answer(List<AlteredConfigs.Answer> answers) {
     IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
     for (AlteredConfigs.Answer one : answers) {

@@ -27,15 +27,16 @@ import org.jspecify.annotations.Nullable;
  *   <li>5: TRANSACTION_ABORTABLE may be answered
  * </ul>
  *
- * A producer without a transactional id always gets a new id with epoch 0, whatever it had before,
- * as from Kafka: such producers raise their epoch themselves, and come here when it has run out. An
- * id without an epoch, or an epoch without an id, is INVALID_REQUEST. While the controller gives no
- * ids, the answer is COORDINATOR_LOAD_IN_PROGRESS, which producers repeat.
+ * A producer without a transactional id always gets a new id with epoch 0, as from Kafka. Such
+ * producers raise their epoch themselves, and ask again when the epochs have run out. An id without
+ * an epoch, or an epoch without an id, is INVALID_REQUEST. While the controller gives no ids, the
+ * answer is COORDINATOR_LOAD_IN_PROGRESS, and producers ask again.
  *
- * <p>With a transactional id, the coordinator first aborts what an earlier producer left open.
- * Kafka has the client ask again meanwhile. Here the answer waits for the markers for a moment. A
- * producer whose transaction timed out goes on with its next epoch, where older clients are fenced
- * by Kafka. Version 6, with two-phase commits, is not served, as in Kafka unless it is told to.
+ * <p>With a transactional id, the coordinator first aborts the transaction that an earlier producer
+ * left open. Kafka has the client ask again meanwhile. Here the answer waits for the markers for a
+ * moment. A producer whose transaction timed out goes on with its next epoch. Kafka fences older
+ * clients then. Version 6, with two-phase commits, is not served. Kafka does not serve it by
+ * default either.
  */
 final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
   private static final short FIRST_EPOCH = 0;
@@ -114,6 +115,6 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
   }
 
   private static InitProducerIdResponseData refusal(Errors error) {
-    return answer(ProducerAnswer.NOBODY).setErrorCode(error.code());
+    return answer(ProducerAnswer.refusal(error).producer()).setErrorCode(error.code());
   }
 }

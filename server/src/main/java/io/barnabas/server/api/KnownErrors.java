@@ -4,9 +4,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The error codes that clients know, by the version of the API that they speak. An unknown code
- * ends what a client is at, or has it try the same broker again for minutes. So it gets a code that
- * has it ask who leads.
+ * Translates errors for clients of older API versions. A client that gets an unknown code gives up,
+ * or tries the same broker for minutes. So it gets a code that makes it look up the leader again.
  */
 final class KnownErrors {
   private KnownErrors() {}
@@ -25,8 +24,8 @@ final class KnownErrors {
   }
 
   /**
-   * Kafka 1.0 brought the code, with Produce 4 and Fetch 6. The other two got their next versions
-   * with 2.0. Kafka itself translates it for Fetch only.
+   * Kafka 1.0 brought the code, with Produce 4 and Fetch 6. ListOffsets and DeleteRecords got their
+   * next versions with 2.0. Kafka itself translates it for Fetch only.
    */
   private static int firstWithStorageError(ApiKeys api) {
     return switch (api) {

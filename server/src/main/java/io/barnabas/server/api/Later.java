@@ -13,14 +13,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers that wait for something, with a limit. */
+/** Answers calls when futures complete, and gives futures a time limit. */
 final class Later {
   private static final Logger LOG = LoggerFactory.getLogger(Later.class);
 
   private Later() {}
 
   /**
-   * The same outcome, or a {@link TimeoutException} if it takes longer. What was begun goes on.
+   * The same outcome, or a {@link TimeoutException} if it takes longer. The work itself goes on.
    *
    * @param timeoutMs zero or less means at once
    */
@@ -50,9 +50,7 @@ final class Later {
     return limited;
   }
 
-  /**
-   * Answers a call with the outcome: with what came out, or with the error that the client is told.
-   */
+  /** Answers a call with the future's result, or with the error for its failure. */
   static <A> void answer(
       Call call,
       CompletableFuture<A> future,

@@ -15,9 +15,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a node answers to DescribeQuorum while no controller is active: an error, so that clients
- * ask again, and beside it what this node alone knows, for the operator. A voter that cannot be
- * reached has -1 for the time of its last fetch. Thread-safe.
+ * Answers DescribeQuorum while no controller is active. The answer has an error, so that clients
+ * ask again. It also has this node's own view of the quorum, for the operator. A voter that cannot
+ * be reached has -1 for the time of its last fetch. Thread-safe.
  */
 public final class LeaderlessQuorum {
   private static final int NO_LEADER = -1;
@@ -27,11 +27,11 @@ public final class LeaderlessQuorum {
   private final ReachableVoters reachable;
 
   /**
-   * What a node knows.
+   * This node's view of the quorum.
    *
-   * @param error why it gives no better answer
-   * @param sentence the same for a person
-   * @param epoch of the quorum's last leader; -1 if the node belongs to no cluster yet
+   * @param error the reason why the node has no better answer
+   * @param sentence that reason for a person
+   * @param epoch the epoch of the quorum's last leader; -1 if the node belongs to no cluster yet
    */
   public record Known(Errors error, String sentence, int epoch, List<Voter> voters) {
     /** Copies the list. */
@@ -40,7 +40,7 @@ public final class LeaderlessQuorum {
     }
   }
 
-  /** Of a node that is none of the voters, or one of them. */
+  /** For any node, voter or not. */
   public LeaderlessQuorum(World world, int nodeId) {
     this.world = world;
     reachable = new ReachableVoters(world, nodeId);

@@ -48,7 +48,7 @@ final class LeaveGroupHandler extends Handler<LeaveGroupRequestData> {
         error -> new LeaveGroupResponseData().setErrorCode(error.code()));
   }
 
-  /** The error of the only member is the error of all. */
+  /** Older versions have one member, so its error becomes the error of the answer. */
   private static ApiMessage ofOne(LeaveGroupResponseData answer) {
     short error =
         answer.members().isEmpty() ? answer.errorCode() : answer.members().getFirst().errorCode();

@@ -15,11 +15,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What can be described by its settings: all topics and brokers, and those groups and subscriptions
- * to clients' metrics that have settings of their own.
+ * Lists the resources that have settings: all topics and brokers, and those groups and
+ * subscriptions to clients' metrics that have settings of their own.
  *
- * <p>Versions 0 and 1. Version 0 knows of subscriptions alone; 1 asks for kinds, of which none
- * means all.
+ * <p>Versions 0 and 1. Version 0 knows of subscriptions alone; 1 asks for kinds of resources, and
+ * an empty list means all kinds.
  */
 final class ListConfigResourcesHandler extends Handler<ListConfigResourcesRequestData> {
   private static final List<ConfigResource.Type> ALL =

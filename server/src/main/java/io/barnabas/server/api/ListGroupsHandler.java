@@ -14,8 +14,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * ListGroups, versions 0 to 5: the groups that this node coordinates, or an error if it does not
- * know all of them. Version 1 has a throttle time, 3 the compact encoding, 4 states, which can be
- * asked for, and 5 types, which can be too.
+ * know all of them. Version 1 has a throttle time, 3 the compact encoding, 4 states and a filter
+ * for them, 5 types and a filter for them.
  */
 final class ListGroupsHandler extends Handler<ListGroupsRequestData> {
   private final Groups groups;

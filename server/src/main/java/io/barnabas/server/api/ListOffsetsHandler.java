@@ -39,9 +39,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * </ul>
  *
  * A special timestamp that is newer than the request's version is UNSUPPORTED_VERSION; a partition
- * named twice is INVALID_REQUEST. So is whoever says to be a broker, as the request has nothing to
- * prove it with. A broker here asks as whoever looks for defects does, with -2 for a replica: of a
- * log that is not served, as its end may be torn, the answer says with the error how far it goes.
+ * named twice is INVALID_REQUEST. A request with a broker's replica id is INVALID_REQUEST too,
+ * because it cannot prove that id. Brokers use Kafka's replica id for debugging, -2. If a log is
+ * not served because its end may be torn, they get its readable end beside the error.
  */
 final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
   /** The first versions that know -1, -2, and so on. */
@@ -139,7 +139,7 @@ final class ListOffsetsHandler extends Handler<ListOffsetsRequestData> {
             && version >= FIRST_WITH_SPECIAL[(int) -timestamp - 1]);
   }
 
-  /** Only whoever looks for defects may know of records that are not replicated yet. */
+  /** Only a request with the replica id for debugging sees records that are not replicated yet. */
   private static ReadLimit limit(ListOffsetsRequestData request) {
     if (request.replicaId() != ListOffsetsRequest.CONSUMER_REPLICA_ID) {
       return ReadLimit.LOG_END;

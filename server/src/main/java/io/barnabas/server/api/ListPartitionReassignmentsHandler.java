@@ -12,8 +12,8 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The partitions that are on their way to other brokers; of all topics, or of those named. What is
- * not on its way or does not exist is left out.
+ * The partitions that are on their way to other brokers; of all topics, or of those named. The
+ * answer omits partitions that do not move or do not exist.
  *
  * <p>Version 0.
  */

@@ -12,7 +12,7 @@ public interface LoggerLevels {
   /** The logger from which all others inherit. */
   String ROOT = "root";
 
-  /** The level in effect of every logger that is there, the root included. */
+  /** The level in effect of every existing logger, the root included. */
   Map<String, String> levels();
 
   /**
@@ -23,7 +23,7 @@ public interface LoggerLevels {
    */
   void change(String logger, Optional<String> level);
 
-  /** Those of this program; empty if they cannot be changed while it runs. */
+  /** The levels of this program; empty if they cannot be changed while it runs. */
   static Optional<LoggerLevels> ofProgram() {
     return LoggerFactory.getILoggerFactory() instanceof LoggerLevels levels
         ? Optional.of(levels)

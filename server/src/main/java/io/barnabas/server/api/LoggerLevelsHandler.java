@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Changes the levels of this node's loggers itself, and leaves the settings of all other resources
- * of a request to the handler behind it. Levels are as long as the process.
+ * of a request to the handler behind it. The levels last until the process ends.
  */
 final class LoggerLevelsHandler implements ApiHandler<IncrementalAlterConfigsRequestData> {
   private static final byte LOGGERS = ConfigResource.Type.BROKER_LOGGER.id();
@@ -41,7 +41,7 @@ final class LoggerLevelsHandler implements ApiHandler<IncrementalAlterConfigsReq
   private final Optional<LoggerLevels> loggers;
 
   /**
-   * Before the handler for everything else.
+   * Wraps the handler for all other resources.
    *
    * @param loggers empty if the program's loggers cannot be changed while it runs
    */

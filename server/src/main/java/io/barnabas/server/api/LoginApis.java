@@ -7,14 +7,14 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * What a starting node serves to clients that have yet to log in. Many clients ask only once which
- * APIs a node serves, and before their login, so they get the whole list although the handlers do
- * not exist yet.
+ * The APIs of a starting node for clients that have yet to log in. Many clients ask for a node's
+ * APIs only once, before their login. So they get the whole list, although the handlers do not
+ * exist yet.
  */
 public final class LoginApis {
   /**
-   * The APIs that clients find at each node that runs. Those of clients' metrics are not among
-   * them, because not each node takes such metrics.
+   * The APIs that every running node serves to clients. The APIs for clients' metrics are missing,
+   * because some nodes do not serve them.
    */
   static final List<Served> SERVED_LATER =
       List.of(

@@ -10,11 +10,11 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** The way of markers to the leaders of partitions, on this node and on others. */
+/** Sends markers to the leaders of partitions, on this node and on others. */
 final class MarkerLink implements MarkerQueues.Brokers {
   private static final short VERSION = 2;
 
-  /** A little more than the leaders take. */
+  /** A little longer than the leaders' own time limit. */
   private static final int TIMEOUT_MS = WriteTxnMarkersHandler.TIMEOUT_MS + 5_000;
 
   private final ControlContext context;

@@ -25,13 +25,13 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brokers, topics and who leads their partitions.
+ * Lists brokers, topics and the leaders of their partitions.
  *
  * <p>Versions 0 to 13. In version 0 no topics means all, from 1 on null means all; 1 has racks, the
  * controller and internal topics; 2 the cluster's id; 3 a throttle time; 4 lets the client forbid
- * that a topic is created by this; 5 has offline replicas; 6 has LISTENER_NOT_FOUND; 7 has leader
- * epochs; 8 has authorized operations, of which those of the cluster ended with 10; 9 has tagged
- * fields; 10 has topic ids; 11 see 8; 12 can ask by topic id; 13 has an error for the whole.
+ * the creation of missing topics; 5 has offline replicas; 6 has LISTENER_NOT_FOUND; 7 has leader
+ * epochs; 8 has authorized operations; 9 has tagged fields; 10 has topic ids; 11 drops the
+ * authorized operations of the cluster; 12 can ask by topic id; 13 has an error for the whole.
  */
 final class MetadataHandler extends Handler<MetadataRequestData> {
   private final ControlContext context;
@@ -87,9 +87,9 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   }
 
   /**
-   * What the topics in an answer are made from.
+   * The sources of the topics in an answer.
    *
-   * @param operations whether the client asks what it may do with each topic
+   * @param operations whether the client asks for its rights on each topic
    */
   private record Shown(PartitionView view, Access access, boolean operations) {
     int operationsOn(String topic) {
@@ -125,7 +125,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
     }
   }
 
-  /** What is asked for, each once: an id where there is one, else a name. */
+  /** The requested topics, each once: by id if the request has one, else by name. */
   private static Set<Object> keys(List<MetadataRequestTopic> asked) {
     Set<Object> keys = new LinkedHashSet<>();
     for (MetadataRequestTopic topic : asked) {
@@ -153,7 +153,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
                     .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
   }
 
-  /** Says nothing of a topic, not even whether there is one. */
+  /** Reveals nothing about a topic, not even whether it exists. */
   private static MetadataResponseTopic forbidden(@Nullable String name) {
     return new MetadataResponseTopic()
         .setName(name)

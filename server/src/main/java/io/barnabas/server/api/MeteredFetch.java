@@ -15,8 +15,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /**
- * Slows consumers down to their quotas, consumer_byte_rate: they get what there is, a second's
- * worth at a time, and what they ask for next waits. Followers have no quota here.
+ * Slows consumers down to their quotas, consumer_byte_rate. A fetch returns at most a second's
+ * worth of records, and the consumer's next request waits. Followers have no quota here.
  */
 final class MeteredFetch extends Handler<FetchRequestData> {
   private final Quotas quotas;

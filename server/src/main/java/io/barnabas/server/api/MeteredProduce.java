@@ -14,8 +14,8 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Slows producers down to their quotas, producer_byte_rate: what they send is carried out at once,
- * and what they send next waits.
+ * Slows producers down to their quotas, producer_byte_rate. A request is carried out at once, and
+ * the producer's next request waits.
  */
 final class MeteredProduce extends Handler<ProduceRequestData> {
   private final Quotas quotas;

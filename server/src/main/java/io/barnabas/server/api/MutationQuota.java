@@ -11,9 +11,9 @@ import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What one request takes of its client's quota of created and deleted partitions. In new versions
- * of the APIs the request is refused while the client owes time. Clients that send old versions do
- * not know that error: their request is carried out, and they have to pause.
+ * Charges one request to its client's quota of created and deleted partitions. In new versions of
+ * the APIs the request is refused while the client owes time. Clients that send old versions do not
+ * know that error: their request is carried out, and they have to pause.
  */
 final class MutationQuota implements PartitionQuota {
   private final Optional<Quota> quota;

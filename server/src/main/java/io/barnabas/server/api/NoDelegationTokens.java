@@ -12,7 +12,10 @@ final class NoDelegationTokens {
 
   private NoDelegationTokens() {}
 
-  /** Clients that have proved no identity are told that, and others that there are no tokens. */
+  /**
+   * The error for a client. A client without a proven identity may not ask. Others hear that tokens
+   * are switched off.
+   */
   static Errors refusal(NodeSettings settings, Client client) {
     return mayAsk(settings.securityProtocol(client.listenerName()), client)
         ? Errors.DELEGATION_TOKEN_AUTH_DISABLED

@@ -6,12 +6,12 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * OffsetCommit, versions 2 to 10: a group says how far it has read. Answered when that is
+ * OffsetCommit, versions 2 to 10: a group says how far it has read. Answers when the offsets are
  * replicated.
  *
  * <ul>
  *   <li>3: a throttle time
- *   <li>5: no time of their own after which offsets are forgotten
+ *   <li>5: no retention time in the request
  *   <li>6: leader epochs
  *   <li>7: static members
  *   <li>8: compact encoding

@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Has the coordinator of groups commit offsets, in a transaction or not. */
+/** Submits offsets to the coordinator of groups, in a transaction or not. */
 final class OffsetCommits {
   static final int FIRST_WITH_TOPIC_IDS = 10;
 
@@ -35,8 +35,8 @@ final class OffsetCommits {
   /**
    * Commits offsets and answers the call when they are replicated.
    *
-   * @param version of OffsetCommit
-   * @param transaction in which they are committed, if they are in one
+   * @param version the version of OffsetCommit
+   * @param transaction empty for a commit outside a transaction
    * @param answer makes the call's answer from that of OffsetCommit
    */
   void commit(
@@ -73,7 +73,10 @@ final class OffsetCommits {
         error -> answer.apply(with(refusal(known, error), unknown)));
   }
 
-  /** Adds the partitions that the client may commit to one request, and others to an answer. */
+  /**
+   * Adds the partitions that the client may commit to {@code known}, and refusals of the others to
+   * {@code unknown}.
+   */
   private static void sort(
       OffsetCommitRequestTopic topic,
       CommittedTopics topics,
@@ -87,7 +90,7 @@ final class OffsetCommits {
             .setName(found.map(TopicImage::name).orElse(topic.name()))
             .setTopicId(found.map(TopicImage::id).orElse(topic.topicId()));
     OffsetCommitResponseTopic refused = answerFor(topic);
-    // A topic that is named by an unknown id has no name that a rule could be about.
+    // An unknown topic id has no name to check the rules against.
     boolean isAllowed =
         (topics.byId() && found.isEmpty())
             || access.allows(AclOperation.READ, ResourceType.TOPIC, of.name());
@@ -125,7 +128,7 @@ final class OffsetCommits {
     return answer;
   }
 
-  /** Which topic an answer is about. */
+  /** Identifies a topic in an answer. */
   private record TopicKey(String name, Uuid id) {
     static TopicKey of(OffsetCommitResponseTopic answer) {
       return new TopicKey(answer.name(), answer.topicId());
@@ -134,7 +137,7 @@ final class OffsetCommits {
 
   /** The same error for all partitions. */
   static OffsetCommitResponseData refusal(OffsetCommitRequestData request, Errors error) {
-    // What a client sent too much of is what it committed.
+    // The batch that was too large holds the client's commit.
     Errors told =
         error == Errors.MESSAGE_TOO_LARGE || error == Errors.RECORD_LIST_TOO_LARGE
             ? Errors.INVALID_COMMIT_OFFSET_SIZE

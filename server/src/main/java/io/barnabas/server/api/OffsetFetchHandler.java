@@ -30,8 +30,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * OffsetFetch, versions 1 to 10: how far groups have read, as far as that is replicated. A
- * partition for which nothing was committed has offset -1 and no error, also if there was something
- * for a deleted topic of the same name.
+ * partition for which nothing was committed has offset -1 and no error. Offsets of a deleted topic
+ * with the same name do not count.
  *
  * <ul>
  *   <li>2: no list of topics means all; an error for the whole
@@ -78,9 +78,9 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   }
 
   /**
-   * Reads the replicated state. Stable offsets are those without an open transaction there, and
-   * none in the newest state, which comes first: a transaction that begins and commits in between
-   * has its offsets in the replicated state.
+   * Reads the replicated state. An offset is stable if neither the newest nor the replicated state
+   * has an open transaction for it. The newest state is read first. A transaction that begins and
+   * commits between the two reads has its offsets in the replicated state.
    */
   private OffsetFetchResponseGroup read(
       OffsetFetchRequestGroup group, Call call, boolean requireStable) {
@@ -134,7 +134,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
     return group;
   }
 
-  /** What a group committed, and the partitions that an open transaction may change. */
+  /** A group's committed offsets, and the partitions that an open transaction may change. */
   private record Committed(GroupsState state, String group, Set<TopicPartition> unstable) {
     OffsetFetchResponsePartitions at(TopicIdPartition partition) {
       return unstable.contains(partition.topicPartition())

@@ -23,11 +23,11 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * OffsetForLeaderEpoch, versions 2 to 4: where a leader epoch ended, so that a reader finds out
- * whether what it has read was cut away.
+ * whether records that it has read were truncated.
  *
  * <ul>
  *   <li>2: the leader epoch that the reader believes in, and is fenced by
- *   <li>3: whether a broker asks: INVALID_REQUEST, as there is nothing to prove it with
+ *   <li>3: a replica id. A broker's id is INVALID_REQUEST, because the request cannot prove it
  *   <li>4: compact encoding
  * </ul>
  *

@@ -7,7 +7,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Changes a Metadata answer to what clients of its older versions understand, as Kafka does. */
+/** Adapts a Metadata answer for clients of older versions, as Kafka does. */
 final class OldMetadata {
   private static final int FIRST_WITH_ALL_ERRORS = 6;
 

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The cluster as a client sees it that came in by one of the listeners. */
+/** The cluster as the clients of one listener see it. */
 final class PartitionView {
   private static final int NO_LEADER = -1;
 
@@ -25,9 +25,9 @@ final class PartitionView {
   private final SortedMap<Integer, Broker> brokers = new TreeMap<>();
 
   /**
-   * Of an image.
+   * Shows an image.
    *
-   * @param absent which brokers are to be shown as fenced, whatever the image says
+   * @param absent the brokers to show as fenced, even if they are not
    */
   PartitionView(ClusterImage image, String listenerName, IntPredicate absent) {
     this.image = image;
@@ -57,19 +57,19 @@ final class PartitionView {
     return image;
   }
 
-  /** The brokers that take part and can be reached by that listener, by id. */
+  /** The unfenced brokers that have the listener, by id. */
   SortedMap<Integer, Broker> brokers() {
     return brokers;
   }
 
-  /** The same and those that are fenced. */
+  /** All brokers that have the listener, fenced or not. */
   SortedMap<Integer, Broker> allBrokers() {
     return reachable;
   }
 
   /**
-   * The broker that clients are to send changes of the cluster to: the active controller if they
-   * can reach it, else any, as all pass them on.
+   * The broker to which clients should send changes of the cluster. That is the active controller
+   * if they can reach it. Otherwise any broker will do, because all forward such requests.
    *
    * @param self the broker that is asked
    */
@@ -102,15 +102,15 @@ final class PartitionView {
     return new Shown(index, state, known ? state.leader() : NO_LEADER, error, offline);
   }
 
-  /** A broker and where that listener's clients reach it. */
+  /** A broker with its address at the listener. */
   record Broker(Fact.Endpoint endpoint, Optional<String> rack, boolean fenced) {}
 
   /**
    * A partition.
    *
    * @param leader -1 if there is none that the client could reach
-   * @param offline those replicas whose brokers are not there for that listener's clients, or whose
-   *     data was found damaged
+   * @param offline the replicas whose brokers the client cannot reach, or whose data was found
+   *     damaged
    */
   record Shown(int index, PartitionImage state, int leader, Errors error, List<Integer> offline) {}
 }

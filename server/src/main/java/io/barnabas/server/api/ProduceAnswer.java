@@ -21,9 +21,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to one Produce request while its partitions are waited for. The handler's thread fills
- * it in; those who acknowledge only leave their outcome, and the one who is last, or the clock,
- * sends it.
+ * The answer to one Produce request, while it waits for its appends. The handler's thread fills it
+ * in. The threads that acknowledge appends only set their outcomes. The last of them, or the clock,
+ * sends the answer.
  */
 final class ProduceAnswer {
   private static final int FIRST_WITH_LEADERS = 10;
@@ -75,14 +75,16 @@ final class ProduceAnswer {
     ticket.whenAcknowledged(wait);
   }
 
-  /** Has all that was appended brought to the disk and to the followers. */
+  /** Starts to force and to replicate all appends. */
   void makeSafe() {
     for (int i = 0; i < awaited.size(); i++) {
       awaited.get(i).ticket.makeSafe();
     }
   }
 
-  /** All is filled in: sends the answer as soon as nothing is waited for. */
+  /**
+   * Sends the answer as soon as all appends are acknowledged. The handler must have filled it in.
+   */
   void start(Clock clock, int timeoutMs) {
     countdown.start(clock, timeoutMs);
   }
@@ -96,7 +98,7 @@ final class ProduceAnswer {
       if (failed == Errors.NONE) {
         call.answerNothing();
       } else {
-        // There is no other way to tell a producer that does not listen.
+        // A producer with acks=0 reads no answers, so only this tells it.
         call.close("A produce request with acks=0 was refused with " + failed);
       }
       return;
@@ -159,7 +161,7 @@ final class ProduceAnswer {
     }
   }
 
-  /** One append that is waited for; told by any thread. */
+  /** One append that the answer waits for. Any thread may set its outcome. */
   private final class Awaited implements AppendListener {
     private final PartitionProduceResponse partition;
     private final AppendTicket ticket;

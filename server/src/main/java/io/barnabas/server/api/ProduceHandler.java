@@ -47,27 +47,26 @@ import org.slf4j.LoggerFactory;
  *   <li>3: record batches of version 2 only, exactly one per partition; transactional id
  *   <li>4: KAFKA_STORAGE_ERROR may be answered
  *   <li>5: the answer has the log start offset
- *   <li>7: zstd may be used; before it is UNSUPPORTED_COMPRESSION_TYPE
+ *   <li>7: zstd may be used; older versions get UNSUPPORTED_COMPRESSION_TYPE
  *   <li>8: the answer names the bad records of a batch
  *   <li>9: compact encoding
- *   <li>10: NOT_LEADER_OR_FOLLOWER comes with the leader and where it is (KIP-951)
+ *   <li>10: NOT_LEADER_OR_FOLLOWER comes with the leader and its address (KIP-951)
  *   <li>12: a transactional producer may leave AddPartitionsToTxn to the broker
  *   <li>13: topic ids instead of names
  * </ul>
  *
  * acks=1 waits for the leader's disk, which Kafka does not, unless the topic's flush.messages says
- * otherwise. A partition that is named twice in a request is appended to and answered twice, where
- * Kafka takes the last entry and drops the others without a word.
+ * otherwise. A partition that is named twice in a request is appended to and answered twice. Kafka
+ * takes the last entry and silently drops the others.
  *
- * <p>A producer that comes to a follower in sync may have heard of the new leader before that has
- * itself. It waits for a moment instead of hearing that it came to the wrong place, which it would
- * take for news from the old one and pause. What its connection brings next waits, too, or it would
- * overtake.
+ * <p>A producer may learn of a new leader before that leader does. So a request to an in-sync
+ * follower waits for a moment. The producer would take a refusal for outdated news, and pause. The
+ * connection's next requests wait too, so that they cannot overtake.
  *
  * <p>Before a batch begins a transaction in its partition, the transaction's coordinator confirms
  * that the partition is in it, or adds it from version 12 on (KIP-890). The connection is not read
- * meanwhile. While no coordinator answers, the error is NOT_ENOUGH_REPLICAS, which producers
- * repeat.
+ * meanwhile. While no coordinator answers, the error is NOT_ENOUGH_REPLICAS, and producers try
+ * again.
  */
 final class ProduceHandler extends Handler<ProduceRequestData> {
   private static final Logger LOG = LoggerFactory.getLogger(ProduceHandler.class);
@@ -78,7 +77,7 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
   /** The only client that may write to internal topics. */
   private static final String ADMIN_CLIENT = "__admin_client";
 
-  /** News of a leader that was elected is at every node that lives long before. */
+  /** Every live node learns of a new leader in much less time. */
   private static final long NEWS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final World world;
@@ -184,15 +183,15 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
     return batches.ask(verifier);
   }
 
-  /** Gives the guard that a batch is appended with, or throws the reason why it may not be. */
+  /** Returns the guard for a batch's append, or throws the reason for refusing the batch. */
   private interface Guards {
     Optional<VerificationGuard> of(PartitionProduceData batch);
   }
 
   /**
-   * What an append needs besides the records.
+   * The arguments of an append beside the records.
    *
-   * @param newsNanos until then it waits for the news that this node leads
+   * @param newsNanos the append waits until then for the news that this node leads
    */
   private record Conditions(Acks acks, long newsNanos, Guards guards) {}
 
@@ -288,7 +287,10 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
     replicas.traffic().add(topic, Traffic.Kind.RECORDS_IN, records);
   }
 
-  /** Whatever the records are to blame for comes with the log start offset, as from Kafka. */
+  /**
+   * Sets a partition's error. An error that the records have caused comes with the log start
+   * offset, as in Kafka.
+   */
   private void refuse(
       PartitionProduceResponse response,
       Errors error,

@@ -12,8 +12,8 @@ import org.apache.kafka.common.record.internal.Records;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a Produce request may carry for a partition, as far as it is the API's rule and not the
- * log's. Looks at the bytes where they are.
+ * Checks a partition's records against the rules of the Produce API. The log checks its own rules.
+ * Reads the bytes in place.
  */
 final class ProducedBatch {
   private static final int ATTRIBUTES_OFFSET = 21;
@@ -69,7 +69,7 @@ final class ProducedBatch {
     }
   }
 
-  /** Whether a partition's records are in a transaction, as far as their header is there. */
+  /** Whether a partition's records are in a transaction; false if their header is incomplete. */
   static boolean isTransactional(@Nullable BaseRecords records) {
     if (!(records instanceof MemoryRecords some)) {
       return false;

@@ -17,13 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Producer ids, none of them given twice in the cluster: from blocks that the controller allocates,
- * the next one well before the last has run out. Thread-safe; never waits.
+ * Hands out producer ids that are unique in the cluster. They come from blocks that the controller
+ * allocates. Asks for the next block well before the present one runs out. Thread-safe; never
+ * waits.
  */
 final class ProducerIds {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerIds.class);
 
-  /** Those who ask while there is no block; more are told to come again. */
+  /** The most requests that wait for a block. Further producers must ask again. */
   private static final int MAX_WAITING = 10_000;
 
   /** A tenth of a block. */
@@ -93,7 +94,7 @@ final class ProducerIds {
     return next;
   }
 
-  /** Those who wait, in order, as far as there are ids. */
+  /** Gives ids to the waiting requests in their order, until the ids run out. */
   private void giveTo(List<Given> given) {
     while (!waiting.isEmpty()) {
       if (current.left() == 0) {

@@ -34,7 +34,9 @@ import org.slf4j.LoggerFactory;
 final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
   private static final Logger LOG = LoggerFactory.getLogger(PushTelemetryHandler.class);
 
-  /** The log has one line for each address in this time, for so many addresses. */
+  /**
+   * The log has one line for each address in this time, for up to {@link #MAX_ADDRESSES} addresses.
+   */
   private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final int MAX_ADDRESSES = 100;
@@ -47,7 +49,7 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
   /**
    * Passes good metrics on.
    *
-   * @param maxBytes of a push, both packed and unpacked
+   * @param maxBytes the limit for a push, both packed and unpacked
    */
   PushTelemetryHandler(
       Clock clock, int maxBytes, ClientTelemetry telemetry, ClientMetricsReceiver receiver) {

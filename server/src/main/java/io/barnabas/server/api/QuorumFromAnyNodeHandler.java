@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the active controller describe the quorum. If there is none, tells what this node knows of
- * it, so that a person can ask any node that is left; clients ask again.
+ * Asks the active controller to describe the quorum. Without an active controller, answers with
+ * this node's own view, so that an operator can ask any surviving node. Clients ask again then.
  *
  * <p>Versions 0 to 2, as {@link DescribeQuorumHandler}.
  */
 final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumFromAnyNodeHandler.class);
 
-  /** Between two looks at whether there is still a leader. */
+  /** The pause between two checks that the quorum still has a leader. */
   private static final long PAUSE_NANOS = 200_000_000;
 
   private final ControlContext context;
@@ -35,7 +35,7 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
   private final LeaderlessQuorum leaderless;
 
   /**
-   * Of a node that is not alone.
+   * For a node in a cluster of several.
    *
    * @param handler answers if the active controller is here
    */
@@ -92,13 +92,13 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
     return context.controller().leadership().leaderId().isEmpty();
   }
 
-  /** Until there is an answer, looks now and then whether one can still come. */
+  /** Checks the leader at intervals, until the request has an answer. */
   private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> answer) {
     Clock.Timer _ =
         context.world().clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, answer));
   }
 
-  /** A node without a vote is not told that the controller it follows is gone. */
+  /** Probes the leader, because an observer is not told when its leader is gone. */
   private void lookForLeader(Call call, CompletableFuture<ApiMessage> answer) {
     if (answer.isDone()) {
       return;

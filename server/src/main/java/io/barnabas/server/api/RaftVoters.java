@@ -13,14 +13,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** What adding and removing a voter have in common. */
+/** The common parts of adding and removing a voter. */
 final class RaftVoters {
   /** Why a request is refused. */
   record Refusal(Errors error, String message) {}
 
   private RaftVoters() {}
 
-  /** What is wrong with a request, whatever the quorum's state. */
+  /** The reason to refuse a request before the quorum sees it, if there is one. */
   static Optional<Refusal> refusal(
       ControlContext context,
       @Nullable String clusterId,

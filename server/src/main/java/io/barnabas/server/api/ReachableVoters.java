@@ -29,7 +29,7 @@ final class ReachableVoters {
     this.nodeId = nodeId;
   }
 
-  /** The node ids of those that can be reached, this node's own among them. */
+  /** The node ids of the reachable voters. This node counts as reachable. */
   CompletableFuture<Set<Integer>> find(List<Voter> voters) {
     CompletableFuture<Set<Integer>> search = new CompletableFuture<>();
     CompletableFuture<Set<Integer>> other = underWay.compareAndExchange(null, search);

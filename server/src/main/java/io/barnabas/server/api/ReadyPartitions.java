@@ -8,22 +8,22 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The partitions of which a session's client may have to hear something. Whatever happens to a
- * replica adds it here, and wakes the fetch that waits. Those that were added first come out first.
- * Thread-safe; its lock is held for moments only, as whoever appends or forces adds to it.
+ * The partitions that may have news for a session's client, oldest first. Each change of a replica
+ * adds its partition and wakes the waiting fetch. Thread-safe. The lock is held only briefly,
+ * because the threads that append and force take it too.
  */
 final class ReadyPartitions {
   private final ReentrantLock lock = new ReentrantLock();
   private final Set<FetchedPartition.Key> keys = new LinkedHashSet<>();
   private long changes;
-  private Runnable waiting = ReadyPartitions::nobody;
+  private Runnable waiting = ReadyPartitions::doNothing;
 
-  private static void nobody() {}
+  private static void doNothing() {}
 
-  /** What was ready, and how much had happened until then. */
+  /** The partitions that were ready, and the number of changes until then. */
   record Taken(List<FetchedPartition.Key> keys, long changes) {}
 
-  /** Something happened to a replica. */
+  /** Adds a partition whose replica has changed, and wakes the waiting fetch. */
   void changed(FetchedPartition.Key key) {
     Runnable wake;
     lock.lock();
@@ -37,7 +37,7 @@ final class ReadyPartitions {
     wake.run();
   }
 
-  /** Adds some of which nothing new is known; wakes nobody. */
+  /** Adds partitions without waking the waiting fetch. */
   void add(Collection<FetchedPartition.Key> more) {
     lock.lock();
     try {
@@ -47,7 +47,7 @@ final class ReadyPartitions {
     }
   }
 
-  /** Takes all out. */
+  /** Removes and returns all partitions. */
   Taken take() {
     lock.lock();
     try {
@@ -59,7 +59,7 @@ final class ReadyPartitions {
     }
   }
 
-  /** Wakes somebody whenever something happens, and at once if something has since a take. */
+  /** Calls {@code wake} after each change, and at once if there was one after {@code since}. */
   void listen(Runnable wake, Taken since) {
     boolean late;
     lock.lock();
@@ -74,12 +74,12 @@ final class ReadyPartitions {
     }
   }
 
-  /** Wakes that one no more. */
+  /** Removes this callback, unless another one has replaced it. */
   void ignore(Runnable wake) {
     lock.lock();
     try {
       if (waiting.equals(wake)) {
-        waiting = ReadyPartitions::nobody;
+        waiting = ReadyPartitions::doNothing;
       }
     } finally {
       lock.unlock();

@@ -10,7 +10,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Takes a node's vote away; it follows from then on. A leader that is to go hands over first.
+ * Takes a node's vote away. The node is an observer from then on. A leader hands over before it is
+ * removed.
  *
  * <p>Version 0.
  */
@@ -20,7 +21,7 @@ final class RemoveRaftVoterHandler extends Handler<RemoveRaftVoterRequestData> {
 
   private final ControlContext context;
 
-  /** Through the controller's quorum. */
+  /** Removes voters through the controller's quorum. */
   RemoveRaftVoterHandler(ControlContext context) {
     super(ApiKeys.REMOVE_RAFT_VOTER, 0, 0);
     this.context = context;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  * The first request of a login, at a listener without SASL. The client hears that no mechanism is
  * enabled; without an answer it would only time out.
  *
- * <p>Versions 0 and 1, which differ in what would follow.
+ * <p>Versions 0 and 1, which differ only in the requests that would follow.
  */
 final class SaslHandshakeHandler extends Handler<SaslHandshakeRequestData> {
   SaslHandshakeHandler() {

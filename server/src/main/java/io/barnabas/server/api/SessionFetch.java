@@ -7,9 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fetch of a session's partitions, which reads those only of which its client may have to hear
- * something. What it does not read is quiet: its replica is listened to, and nothing of it was left
- * to be told.
+ * A fetch in a session. It reads only the partitions that may have news for the client. The others
+ * are quiet: the client knows all about them, and the session listens to their replicas.
  */
 final class SessionFetch implements FetchSource {
   private final FetchReader reader;
@@ -56,7 +55,10 @@ final class SessionFetch implements FetchSource {
     session.listenTo(partition, replica, reader);
   }
 
-  /** What has to be read again even if nothing happens; those whose records are sent go last. */
+  /**
+   * The partitions that must be read again even without a change. Those with records in this result
+   * come last.
+   */
   private List<FetchedPartition.Key> unquiet(FetchResult result) {
     List<FetchedPartition.Key> unsent = new ArrayList<>();
     List<FetchedPartition.Key> sent = new ArrayList<>();

@@ -15,7 +15,7 @@ public final class StartingQuorumHandler extends Handler<DescribeQuorumRequestDa
   private final Supplier<LeaderlessQuorum.Known> known;
 
   /**
-   * Answers from what is known when it is asked.
+   * Answers from the node's view at the time of each request.
    *
    * @param known must not wait
    */

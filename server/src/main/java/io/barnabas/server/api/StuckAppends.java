@@ -11,8 +11,9 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Tells which requests append to a partition that this node stands aside from. One that the disk
- * holds up need not be waited for: another node will lead the partition. Thread-safe.
+ * Tells which requests append to a partition that this node stands aside from. A connection need
+ * not wait for such a request if the disk delays it, because another node will lead the partition.
+ * Thread-safe.
  */
 public record StuckAppends(Replicas replicas) implements Predicate<ApiMessage> {
   @Override
@@ -33,7 +34,7 @@ public record StuckAppends(Replicas replicas) implements Predicate<ApiMessage> {
               : replicas.require(topic.topicId(), partition);
       return replica.standsAside();
     } catch (ApiException e) {
-      // Not here, so nothing is appended to it.
+      // This node lacks the partition, so it appends nothing to it.
       return false;
     }
   }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class TopicCreator {
   private static final Logger LOG = LoggerFactory.getLogger(TopicCreator.class);
 
-  /** How many topics may be coming into being by having been asked for. */
+  /** The most topics that are being created on demand at a time. */
   private static final int MAX_UNDER_WAY = 1000;
 
   private static final int TIMEOUT_MS = 30_000;
@@ -108,7 +108,9 @@ final class TopicCreator {
                 (answer, failure) -> ended(name, (CreateTopicsResponseData) answer, failure));
   }
 
-  /** Deletes a topic that would forget transactions. The next question creates the right one. */
+  /**
+   * Deletes a topic that would forget transactions. The next request for it creates the right one.
+   */
   private void deleteUnfit(@Nullable Uuid topic) {
     LOG.info(
         "Topic {} is replaced: an earlier release created it without cleanup.policy=compact",

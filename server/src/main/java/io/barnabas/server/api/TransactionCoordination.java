@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /** The coordinator of transactions, with its connections to the leaders of partitions. */
 public final class TransactionCoordination implements AutoCloseable {
-  /** Of each partition of the topic; what clients send waits in them for a moment only. */
+  /** The limit for each partition of the topic. Commands wait in the queue only briefly. */
   private static final int MAX_QUEUED = 10_000;
 
   /** Well below the largest batch that a topic takes by default. */

@@ -17,7 +17,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Starts what ends transactions in partitions without their coordinators. */
+/** Starts the search for hanging transactions, which no coordinator will end. */
 public final class TransactionUpkeep {
   /** The beginning of the client id with which nodes ask coordinators of transactions. */
   public static final String CLIENT_ID = "barnabas-transactions-";
@@ -50,8 +50,9 @@ public final class TransactionUpkeep {
   }
 
   /**
-   * Whether another node asks. It must see all transactions, as it aborts in its partitions what no
-   * coordinator knows. Other clients with the right of nodes see only what Kafka shows them.
+   * Whether another node asks. A node must see all transactions, because it aborts those that no
+   * coordinator knows. Other clients see only the transactions that Kafka would show them, even
+   * with the rights of a node.
    */
   static boolean isNode(Call call) {
     return call.clientId().startsWith(CLIENT_ID)

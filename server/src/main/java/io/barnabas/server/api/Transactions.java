@@ -17,10 +17,10 @@ import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * How handlers ask the coordinator of transactions.
+ * The handlers' access to the coordinator of transactions.
  *
  * @param images gives the newest image, at once
- * @param producerIds for producers that need another one
+ * @param producerIds has ids for producers that need a new one
  */
 record Transactions(
     Supplier<ClusterImage> images,
@@ -39,7 +39,10 @@ record Transactions(
         newId -> new TransactionCommand.End(id, producer, commits, (short) clientVersion, newId));
   }
 
-  /** Few commands need a new producer id, and each that is drawn is lost if it is not needed. */
+  /**
+   * Draws a new producer id only if the coordinator asks for one. Few commands need it, and an
+   * unused id is lost.
+   */
   private CompletableFuture<ProducerAnswer> submitWithProducerId(
       Function<OptionalLong, TransactionCommand> command) {
     return this.<ProducerAnswer>submit(command.apply(OptionalLong.empty()))
@@ -53,7 +56,7 @@ record Transactions(
   }
 
   /**
-   * Has a command decided.
+   * Submits a command to the coordinator.
    *
    * @return fails as {@link Coordinator#submit}
    */
@@ -101,7 +104,8 @@ record Transactions(
   /**
    * The error for a client.
    *
-   * @param knowsFenced whether it knows PRODUCER_FENCED, in whose place older ones have another
+   * @param knowsFenced whether the client knows PRODUCER_FENCED; older clients get
+   *     INVALID_PRODUCER_EPOCH
    */
   static Errors forClient(Errors error, boolean knowsFenced) {
     return switch (error) {

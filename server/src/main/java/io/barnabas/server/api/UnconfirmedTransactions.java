@@ -4,14 +4,15 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a client is told if the coordinator of its transaction does not confirm a partition.
+ * Chooses the error for a client if the coordinator of its transaction does not confirm a
+ * partition.
  *
  * @param adds whether the coordinator adds partitions for this client
  * @param knowsAbortable whether the client knows TRANSACTION_ABORTABLE
  * @param again the error after which this client repeats its request at the same node
  */
 record UnconfirmedTransactions(boolean adds, boolean knowsAbortable, Errors again) {
-  /** The client's error for one of the coordinator, with a sentence. */
+  /** Translates the coordinator's error for the client, and adds a sentence. */
   ApiException reason(Errors answered) {
     Errors told =
         switch (answered) {

@@ -24,7 +24,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Changes} of users, their passwords, quotas and access rules. */
+/** Lists the {@link Changes} of users, their passwords, quotas and access rules. */
 final class UserChanges {
   private UserChanges() {}
 
@@ -58,7 +58,7 @@ final class UserChanges {
     };
   }
 
-  /** One result stands for all that a request does with the passwords of a user. */
+  /** One result stands for all changes of one user's passwords. */
   private static Stream<Change> passwords(
       AlterUserScramCredentialsRequestData request, AlterUserScramCredentialsResponseData answer) {
     Set<String> given =
@@ -72,7 +72,7 @@ final class UserChanges {
                     each.errorCode()));
   }
 
-  /** A name that is missing stands for all without quotas of their own. */
+  /** A null name stands for the default quota. */
   private static String part(String type, @Nullable String name) {
     return "%s %s".formatted(type, name == null ? "(default)" : name);
   }

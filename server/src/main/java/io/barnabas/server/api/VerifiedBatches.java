@@ -19,9 +19,9 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Which batches of a Produce request may be appended, as far as their transaction goes. A batch
- * that begins a transaction in its partition needs the word of the transaction's coordinator. For
- * one thread until {@link #ask}.
+ * Checks the batches of a Produce request against their transaction. A batch that begins a
+ * transaction in its partition needs a confirmation from the transaction's coordinator. For one
+ * thread until {@link #ask}.
  */
 final class VerifiedBatches {
   /** The first version in which the coordinator adds the partitions by itself. */
@@ -83,7 +83,7 @@ final class VerifiedBatches {
     }
     producer = Optional.of(start);
     if (!replica.isLeader()) {
-      // It may lead when the coordinator has answered for the others, and lacks a guard then.
+      // If this node became the leader during the wait, the batch would lack a guard.
       throw new NotLeaderOrFollowerException(
           "This node does not lead " + replica.id().topicPartition());
     }
@@ -122,9 +122,9 @@ final class VerifiedBatches {
   }
 
   /**
-   * What the append of a batch has to bring.
+   * The guard for a batch's append.
    *
-   * @throws ApiException if it may not be appended
+   * @throws ApiException if the batch may not be appended
    */
   Optional<VerificationGuard> guard(PartitionProduceData batch) {
     if (isMixed) {

@@ -32,13 +32,13 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * WriteTxnMarkers, versions 1 and 2: ends transactions in partitions. Their coordinator asks for
- * that, or an administrator who aborts a transaction that hangs. Answers when all replicas in sync
- * have the markers, or REQUEST_TIMED_OUT for markers that take longer than half a minute.
+ * WriteTxnMarkers, versions 1 and 2: ends transactions in partitions. Coordinators send it.
+ * Administrators send it to abort a hanging transaction. Answers when all replicas in sync have the
+ * markers, or REQUEST_TIMED_OUT for markers that take longer than half a minute.
  *
  * <ul>
- *   <li>2: the transaction.version; from 2 on a marker's epoch is above that of what it ends, and a
- *       late one is INVALID_PRODUCER_EPOCH (KIP-1228)
+ *   <li>2: the transaction.version; from 2 on a marker's epoch is above that of its transaction,
+ *       and a late marker is INVALID_PRODUCER_EPOCH (KIP-1228)
  * </ul>
  *
  * The coordinator of groups writes the markers of {@code __consumer_offsets}, as the offsets of the
@@ -139,7 +139,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
     };
   }
 
-  /** One marker in one partition; told by any thread. */
+  /** One marker in one partition. Any thread may set its outcome. */
   private static final class Writing implements AppendListener {
     private final WritableTxnMarkerPartitionResult result;
     private final Countdown countdown;

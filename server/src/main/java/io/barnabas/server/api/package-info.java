@@ -1,7 +1,7 @@
 /**
- * What each Kafka API does, one handler class per API, each opening with the versions that it
- * serves and what they changed. What is advertised to clients is derived from the handlers. Start
- * at any handler.
+ * The Kafka APIs, with one handler class for each. A handler's comment begins with the versions
+ * that it serves and their changes. The list of APIs for clients is derived from the handlers.
+ * Start at any handler.
  */
 @NullMarked
 package io.barnabas.server.api;

@@ -9,14 +9,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * @param operation such as CREATE or READ
  * @param resource its kind and name, such as "topic orders"
  * @param outcome {@link #DONE}, {@link #DENIED} or the name of a Kafka error
- * @param detail more for a person; may be empty
+ * @param detail more words for a person; may be empty
  */
 public record AuditRecord(
     Client client, ApiKeys api, String operation, String resource, String outcome, String detail) {
-  /** The outcome of what was carried out. */
+  /** The outcome of a request that was carried out. */
   public static final String DONE = "DONE";
 
-  /** The outcome of what an access rule or a failed login has prevented. */
+  /** The outcome of a request that an access rule or a failed login has stopped. */
   public static final String DENIED = "DENIED";
 
   /** Names and reasons may be as long as a request. */

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Records on their way to the audit's topic. Never makes a client wait: the records in a minute and
- * the memory of those that wait are bounded, and what is left out is counted in a record of its
- * own. Thread-safe.
+ * Records on their way to the audit's topic. Never makes a client wait. The records per minute and
+ * the memory of waiting records are limited. A record of its own counts the omitted ones.
+ * Thread-safe.
  */
 public final class AuditTrail {
   static final int MAX_PER_MINUTE = 5_000;
@@ -63,14 +63,14 @@ public final class AuditTrail {
     return isOn;
   }
 
-  /** Adds what a client has changed. */
+  /** Records a change that a client has made. */
   public void changed(AuditRecord record) {
     if (isOn) {
       add(record.fields());
     }
   }
 
-  /** Adds what a client was refused. The same refusal gets one record in a minute. */
+  /** Records a refusal. The same refusal gets one record in a minute. */
   public void refused(AuditRecord record) {
     if (isOn) {
       String fields = record.fields();
@@ -116,7 +116,7 @@ public final class AuditTrail {
   public void omit(int records) {
     monitor.lock();
     try {
-      // Clients are still served while the last records are written, which must come to an end.
+      // Clients are still served after the close. Counting then would keep the writer going.
       omitted += closed ? 0 : records;
       monitor.signalAll();
     } finally {

@@ -1,6 +1,6 @@
 /**
- * What clients have changed and what they were refused, as records that wait for the audit's topic.
- * Start at {@link io.barnabas.server.audit.AuditTrail}.
+ * Records of the changes that clients have made and of refused requests, on their way to the
+ * audit's topic. Start at {@link io.barnabas.server.audit.AuditTrail}.
  */
 @NullMarked
 package io.barnabas.server.audit;

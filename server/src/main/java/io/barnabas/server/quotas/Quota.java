@@ -3,7 +3,7 @@ package io.barnabas.server.quotas;
 import io.barnabas.world.Clock;
 import io.barnabas.world.TokenBucket;
 
-/** The quota that a client has to keep, and what was taken of it. Thread-safe. */
+/** The quota that a client has to keep, and its use so far. Thread-safe. */
 public final class Quota {
   private final Clock clock;
   private final QuotaKind kind;

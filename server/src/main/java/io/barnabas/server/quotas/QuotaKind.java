@@ -3,7 +3,7 @@ package io.barnabas.server.quotas;
 import io.barnabas.world.TokenBucket;
 import java.util.concurrent.TimeUnit;
 
-/** What a quota limits, with Kafka's names. */
+/** The kinds of quotas, with Kafka's names. */
 public enum QuotaKind {
   /** Bytes of records that clients write. */
   PRODUCE("producer_byte_rate", "Produce", "byte_rate", 1, 60, 10),

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * Finds the quotas of clients in the newest metadata. All connections to this node that a quota is
- * for share its token bucket. Thread-safe.
+ * Finds the quotas of clients in the newest metadata. All connections to this node under one quota
+ * share its token bucket. Thread-safe.
  */
 public final class Quotas {
   /** Clients choose their ids, and may choose many. Clients that come later share one bucket. */
@@ -41,11 +41,11 @@ public final class Quotas {
     }
   }
 
-  /** The kinds of which there is any quota in some metadata: most requests need no other search. */
+  /** The kinds of quotas that an image uses. Requests skip the search for all other kinds. */
   private record InUse(Map<ClientQuotaEntity, ?> quotas, Set<QuotaKind> kinds) {}
 
   /**
-   * What the clients of one quota have taken in the last seconds.
+   * The use of one quota in the last seconds.
    *
    * @param user empty if the quota is for all users together
    * @param clientId empty if the quota is for all client ids together
@@ -95,7 +95,7 @@ public final class Quotas {
     return known.kinds();
   }
 
-  /** What was taken of each quota that somebody has used lately. */
+  /** The use of each quota that clients have used lately. */
   public List<Usage> usages() {
     long now = clock.nanoTime();
     List<Usage> usages = new ArrayList<>();

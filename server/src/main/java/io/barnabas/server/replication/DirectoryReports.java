@@ -172,12 +172,12 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
             .toList();
     if (!lost.isEmpty()) {
       LOG.warn(
-          "Of {} partitions, {} the first, this broker's newest files are missing, and no other"
-              + " replica is known to have all of their records. The files that it has found are"
-              + " in a data directory that was away for a while or is an older copy, and may lack"
-              + " some. Put the newest ones back. If there are no newer ones, stop the node and"
-              + " move these partitions' folders to a new data directory; or have another replica"
-              + " lead by an unclean election, which loses what that one lacks",
+          "This broker lacks its newest files of {} partitions, such as {}. No other"
+              + " replica is known to have all of their records. The broker found files in a data"
+              + " directory that was away for a while or is an older copy, so they may lack"
+              + " records. Put the newest files back. If there are none, stop the node and move"
+              + " these partitions' folders to a new data directory. Or elect another replica in"
+              + " an unclean election, which loses the records that this replica lacks",
           lost.size(),
           lost.getFirst());
     }

@@ -59,7 +59,7 @@ final class LeaderLine implements LeaderFetch.Line {
     boolean answered = false;
     try {
       InetSocketAddress to =
-          endpoint.get().orElseThrow(() -> new IOException("it is not known where it listens"));
+          endpoint.get().orElseThrow(() -> new IOException("its address is not known"));
       FetchResponseData answer =
           (FetchResponseData)
               line.ask(to, ApiKeys.FETCH, VERSION, session.request(order), order.maxWaitMs());

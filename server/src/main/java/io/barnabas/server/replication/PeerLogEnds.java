@@ -59,7 +59,7 @@ final class PeerLogEnds implements LogEnds {
                 peers
                     .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(id), TIMEOUT_MS)
                     .thenCompose(PeerLogEnds::answer))
-        .orElseGet(() -> failed("it is not known where it listens"));
+        .orElseGet(() -> failed("its address is not known"));
   }
 
   @Override
@@ -80,7 +80,7 @@ final class PeerLogEnds implements LogEnds {
             .setTopics(List.copyOf(topics.values()));
     return self.brokerAddress(images.get(), leader)
         .map(to -> peers.send(to, ApiKeys.LIST_OFFSETS, VERSION, request, WATERMARK_TIMEOUT_MS))
-        .orElseGet(() -> failed("it is not known where it listens"))
+        .orElseGet(() -> failed("its address is not known"))
         .thenApply(reply -> watermarks((ListOffsetsResponseData) reply, byName));
   }
 

@@ -21,7 +21,7 @@ final class AccessDefinitions {
   static final String OPEN = "allow.everyone.if.no.acl.found";
   static final String AUDIT_TOPIC = "barnabas.audit.topic";
 
-  /** Those of Apache Kafka's releases, which all have the same rules. */
+  /** The authorizers of Apache Kafka's releases, which all have the same rules. */
   private static final Set<String> AUTHORIZERS =
       Set.of(
           "",
@@ -38,10 +38,9 @@ final class AccessDefinitions {
         "",
         ConfigDef.LambdaValidator.with(AccessDefinitions::checkAuthorizer, () -> "Kafka's own"),
         LOW,
-        "Whether access rules (ACLs) are enforced: with Kafka's"
-            + " org.apache.kafka.metadata.authorizer.StandardAuthorizer, or the name that it had in"
-            + " older releases, they are. The same at all nodes. Empty means that each client may"
-            + " do everything.");
+        "Set it to Kafka's org.apache.kafka.metadata.authorizer.StandardAuthorizer to"
+            + " enforce access rules (ACLs). That class's names in older releases work too. The"
+            + " same at all nodes. Empty means that each client may do everything.");
     d.define(
         SUPER_USERS,
         STRING,
@@ -64,9 +63,9 @@ final class AccessDefinitions {
         "",
         ConfigDef.LambdaValidator.with(AccessDefinitions::checkTopic, () -> "a topic"),
         LOW,
-        "The topic that gets a record of each change that clients make to the cluster, and of what"
-            + " they are refused. The same at all nodes. Empty means that only the log output has"
-            + " them.");
+        "The topic that gets a record of each change that clients make to the cluster,"
+            + " and of each refused request. The same at all nodes. Empty means that only the"
+            + " log output has them.");
   }
 
   private static void checkTopic(String name, Object value) {
@@ -110,7 +109,10 @@ final class AccessDefinitions {
     return values.text(AUTHORIZER).isPresent();
   }
 
-  /** Whether the quorum's listener takes only nodes: as it is set, or where rules are enforced. */
+  /**
+   * Whether the quorum's listener takes only nodes. By default it does if access rules are
+   * enforced.
+   */
   static boolean admitsOnlyNodes(Values values) {
     return values.get(ClusterDefinitions.NODES_ONLY) instanceof Boolean set
         ? set

@@ -10,7 +10,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import io.barnabas.metadata.DecimalRange;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** The settings of how logs are compacted. */
+/** The settings of compaction. */
 final class CleanerDefinitions {
   private static final long DAY_MS = 86_400_000;
   private static final long MIB = 1024 * 1024;
@@ -39,7 +39,8 @@ final class CleanerDefinitions {
         0.9,
         DecimalRange.between(0.01, 1),
         LOW,
-        "How full the buffer of log.cleaner.dedupe.buffer.size may get. Fuller is slower.");
+        "How full the buffer of log.cleaner.dedupe.buffer.size may get. A fuller buffer"
+            + " is slower.");
     d.define(
         "log.cleaner.io.max.bytes.per.second",
         DOUBLE,

@@ -44,8 +44,8 @@ final class ClusterDefinitions {
         "broker,controller",
         ConfigDef.ValidList.in(false, "broker", "controller"),
         HIGH,
-        "What the node does: a broker has partitions, a controller may be the one that decides for"
-            + " the cluster.");
+        "The node's roles. A broker holds partitions. A controller can become the active"
+            + " controller, which decides for the cluster.");
     d.define(
         "controller.quorum.voters",
         LIST,
@@ -59,9 +59,9 @@ final class ClusterDefinitions {
         LIST,
         "",
         LOW,
-        "Another way of Kafka's to name controllers. A node that is the whole cluster may name"
-            + " itself here, as Kafka's own server.properties does; in a cluster of several nodes"
-            + " controller.quorum.voters says it.");
+        "Kafka's other way to name controllers. A node that is the whole cluster may name"
+            + " itself here, as Kafka's own server.properties does. A cluster of several nodes"
+            + " must use controller.quorum.voters.");
     d.define(
         "controller.listener.names",
         LIST,
@@ -75,26 +75,26 @@ final class ClusterDefinitions {
         BOOLEAN,
         null,
         MEDIUM,
-        "Whether a listener CONTROLLER with TLS takes only nodes, of all programs whose"
-            + " certificates it trusts. A node's certificate has the same name as this node's, is"
-            + " for a host in controller.quorum.voters, or names a user in super.users. If it is"
-            + " not given, true where access rules are enforced.");
+        "Whether a listener CONTROLLER with TLS takes only nodes, and refuses other"
+            + " programs with trusted certificates. A node's certificate has the same name as"
+            + " this node's, is for a host in controller.quorum.voters, or names a user in"
+            + " super.users. If it is not given, true where access rules are enforced.");
     d.define(
         "controller.quorum.election.timeout.ms",
         INT,
         300,
         atLeast(50),
         LOW,
-        "How long controllers hear nothing of the active one before they choose another; up to"
-            + " twice as long, by chance.");
+        "How long controllers hear nothing of the active one before they choose another."
+            + " Each waits a random time of up to twice this value.");
     d.define(
         "metadata.log.max.record.bytes.between.snapshots",
         LONG,
         20L << 20,
         atLeast(1),
         LOW,
-        "After so many bytes of metadata changes the nodes of a cluster write a snapshot, before"
-            + " which the log is deleted; after 20,000 entries in any case.");
+        "The nodes of a cluster write a snapshot after this many bytes of metadata"
+            + " changes, or after 20,000 entries. They then delete the metadata log before it.");
   }
 
   private static void membership(ConfigDef d) {
@@ -119,14 +119,14 @@ final class ClusterDefinitions {
         3_000,
         atLeast(100),
         MEDIUM,
-        "A broker of which the active controller hears nothing for this long leads no partitions"
-            + " any more; at least twice broker.heartbeat.interval.ms.");
+        "A broker loses its leaderships if the active controller hears nothing from it"
+            + " for this long. At least twice broker.heartbeat.interval.ms.");
     d.define(
         "controlled.shutdown.enable",
         BOOLEAN,
         true,
         MEDIUM,
-        "Whether a broker that is stopped has others lead its partitions first.");
+        "Whether a stopping broker first hands its leaderships to other brokers.");
   }
 
   private static void balance(ConfigDef d) {
@@ -135,8 +135,8 @@ final class ClusterDefinitions {
         BOOLEAN,
         true,
         MEDIUM,
-        "Whether partitions are led by their first replicas again, once these are back and in"
-            + " sync, without anybody asking.");
+        "Whether a partition's first replica automatically leads again once it is back in"
+            + " sync.");
     d.define(
         "leader.imbalance.check.interval.seconds",
         LONG,
@@ -164,7 +164,7 @@ final class ClusterDefinitions {
         30_000L,
         atLeast(1),
         HIGH,
-        "After how long without having caught up a follower is no longer in sync.");
+        "A follower is out of sync if it has not caught up for this long.");
     d.define(
         "replica.fetch.wait.max.ms",
         INT,
@@ -201,10 +201,10 @@ final class ClusterDefinitions {
         RACK_AWARE_SELECTOR,
         ConfigDef.ValidString.in(RACK_AWARE_SELECTOR, LEADER_SELECTOR),
         MEDIUM,
-        "From which replica a consumer is to read whose client.rack is the broker.rack of brokers"
-            + " other than the leader: from one of those that is in sync and has the records, or"
-            + " from the leader all the same. Which of the two is said by Kafka's names of classes;"
-            + " there can be no others.");
+        "Chooses the replica for a consumer whose client.rack is not the leader's"
+            + " broker.rack. RackAwareReplicaSelector chooses a follower in the consumer's rack"
+            + " that is in sync and has the records. LeaderSelector always chooses the leader."
+            + " No other classes are accepted.");
   }
 
   private static void throttles(ConfigDef d) {
@@ -215,17 +215,17 @@ final class ClusterDefinitions {
         atLeast(0),
         MEDIUM,
         "How many bytes a second the broker sends for its replicas that a topic names in"
-            + " leader.replication.throttled.replicas. Followers in sync are never kept waiting,"
-            + " but what is sent to them counts.");
+            + " leader.replication.throttled.replicas. Followers in sync are never kept"
+            + " waiting, but the bytes sent to them count.");
     d.define(
         "follower.replication.throttled.rate",
         LONG,
         Long.MAX_VALUE,
         atLeast(0),
         MEDIUM,
-        "How many bytes a second the broker fetches for its replicas that a topic names in"
-            + " follower.replication.throttled.replicas. Replicas that are not behind are never"
-            + " kept waiting, but what is fetched for them counts.");
+        "How many bytes a second the broker fetches for its replicas that a topic names"
+            + " in follower.replication.throttled.replicas. Replicas that are not behind are"
+            + " never kept waiting, but the bytes fetched for them count.");
     d.define(
         "replica.alter.log.dirs.io.max.bytes.per.second",
         LONG,

@@ -10,10 +10,10 @@ import java.util.Optional;
  * @param voters the controllers at the cluster's beginning, by id; none if this node is the whole
  *     cluster
  * @param quorumListener where this node takes the quorum's traffic, if there are voters
- * @param quorumAddress where others reach it with that
+ * @param quorumAddress the address of that listener for other nodes
  * @param interBrokerListener the listener at which nodes reach each other with requests
  * @param electionTimeoutMs how long voters hear nothing of a leader before they choose another
- * @param snapshotBytes so much of the metadata's log makes a new snapshot of it due
+ * @param snapshotBytes a new snapshot is due after this many bytes of the metadata log
  * @param tls how the quorum's traffic is protected; empty if it is not
  * @param admitsOnlyNodes whether the quorum's listener takes only certificates of nodes
  */

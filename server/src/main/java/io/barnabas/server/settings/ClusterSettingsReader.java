@@ -94,7 +94,7 @@ final class ClusterSettingsReader {
   private void checkRoles(boolean isBroker, boolean isController, List<Voter> voters)
       throws SettingsException {
     if (voters.isEmpty()) {
-      checkNamesNobodyElse();
+      checkNamesNoOtherNode();
       if (!isBroker || !isController) {
         throw new SettingsException(
             "A node with one of the process.roles alone needs other nodes: set"
@@ -117,8 +117,11 @@ final class ClusterSettingsReader {
     }
   }
 
-  /** A node that is meant to find others would begin a cluster of its own without them. */
-  private void checkNamesNobodyElse() throws SettingsException {
+  /**
+   * Refuses bootstrap servers other than this node. Without voters, the node would found a cluster
+   * of its own instead of joining them.
+   */
+  private void checkNamesNoOtherNode() throws SettingsException {
     List<ListenerAddress> own =
         Stream.of(listeners.quorum(), listeners.quorumAdvertised())
             .flatMap(Optional::stream)
@@ -142,7 +145,7 @@ final class ClusterSettingsReader {
         && (named.host().equalsIgnoreCase(listener.host()) || LOOPBACK.contains(named.host()));
   }
 
-  /** Where others find this node, if there are others. */
+  /** This node's quorum address for other nodes; empty on a lone node. */
   private Optional<ListenerAddress> quorumAddress(List<Voter> voters) throws SettingsException {
     if (voters.isEmpty()) {
       return Optional.empty();
@@ -205,7 +208,7 @@ final class ClusterSettingsReader {
   private Optional<TlsSettings> tls() throws SettingsException {
     return switch (listeners.quorumProtocol()) {
       case "PLAINTEXT" -> Optional.empty();
-      // Each of them shows a certificate to each other.
+      // Both sides of a connection show a certificate.
       case "SSL" -> Optional.of(tls.readForQuorum(listeners.quorumName()));
       default ->
           throw new SettingsException(

@@ -23,10 +23,10 @@ final class ConnectionDefinitions {
   static final String MOST = "max.connections";
   static final String CREATION_RATE = "max.connection.creation.rate";
 
-  /** How many connections one address may have. */
+  /** The setting for the most connections from one address. */
   static final String PER_HOST = "max.connections.per.ip";
 
-  /** The same for some addresses. */
+  /** The setting that overrides that limit for some addresses. */
   static final String OF_HOSTS = "max.connections.per.ip.overrides";
 
   private static final int MIB = 1024 * 1024;
@@ -63,16 +63,16 @@ final class ConnectionDefinitions {
         600_000L,
         atLeast(1),
         MEDIUM,
-        "A connection over which nothing came for this long is closed.");
+        "The node closes a connection that was silent for this long.");
     d.define(
         MOST,
         INT,
         Integer.MAX_VALUE,
         atLeast(1),
         MEDIUM,
-        "Over how many connections programs may write and read; never more than half of the files"
-            + " that the process may have open. Up to 200 more are there for other nodes and for"
-            + " administrators.");
+        "The most connections for producers and consumers; never more than half of the"
+            + " files that the process may have open. Up to 200 more are reserved for other"
+            + " nodes and for administrators.");
     arrivals(d);
     d.define(
         "fetch.max.bytes",
@@ -114,7 +114,7 @@ final class ConnectionDefinitions {
         "",
         ConfigDef.LambdaValidator.with(ConnectionDefinitions::checkHosts, () -> "host:number,..."),
         MEDIUM,
-        "The same for some addresses or names of hosts, such as"
+        "Overrides max.connections.per.ip for some addresses or names of hosts, such as"
             + " 10.0.0.7:100,proxy.example.org:5000. Until the address of a name is found,"
             + " max.connections.per.ip holds for it.");
   }
@@ -156,7 +156,7 @@ final class ConnectionDefinitions {
    * The limits for new connections. Hosts that are given by name keep their names, as looking them
    * up may take long.
    *
-   * @param given the settings of single listeners among others
+   * @param given all given settings, including those of single listeners
    */
   static ArrivalLimits limits(
       Values values, Map<String, String> given, List<ListenerAddress> listeners) {

@@ -14,7 +14,7 @@ final class ConsoleDefinitions {
   /** The address of the pages. */
   static final String HTTP_LISTENER = "http.listener";
 
-  /** The bound on what a client pushes. */
+  /** The setting for the largest push of a client's metrics. */
   static final String TELEMETRY_MAX_BYTES = "telemetry.max.bytes";
 
   private static final int MIB = 1 << 20;

@@ -29,8 +29,8 @@ final class ConsumerGroupDefinitions {
         45_000,
         atLeast(1),
         MEDIUM,
-        "How long a member of a consumer group may be silent before it is taken for gone, where"
-            + " the group has no setting of its own.");
+        "How long a member of a consumer group may be silent before the coordinator"
+            + " removes it, if the group has no setting of its own.");
     d.define(
         "group.consumer.min.session.timeout.ms",
         INT,
@@ -75,9 +75,9 @@ final class ConsumerGroupDefinitions {
         1_000,
         ConfigDef.Range.between(0, 15_000),
         MEDIUM,
-        "The least time between two assignments of a consumer group's partitions, where the group"
-            + " has no setting of its own; so that many members that come at once move them only"
-            + " once.");
+        "The least time between two assignments of a consumer group's partitions, if the"
+            + " group has no setting of its own. Many members that join at once then move the"
+            + " partitions only once.");
   }
 
   private static void groups(ConfigDef d) {
@@ -94,24 +94,24 @@ final class ConsumerGroupDefinitions {
         List.of("uniform", "range"),
         ValidList.in(false, "uniform", "range"),
         MEDIUM,
-        "The assignors that members of consumer groups may ask for; the first one is taken if none"
-            + " asks.");
+        "The assignors that members of consumer groups may ask for. The first one is the"
+            + " default.");
     d.define(
         "group.consumer.migration.policy",
         STRING,
         "bidirectional",
         CaseInsensitiveValidString.in("bidirectional", "upgrade", "downgrade", "disabled"),
         MEDIUM,
-        "Whether a classic group with members becomes a consumer group when the first member comes"
-            + " that speaks the consumer protocol (upgrade), and the other way round when the last"
-            + " one has gone (downgrade).");
+        "Whether a classic group with members becomes a consumer group when its first"
+            + " member of the consumer protocol joins (upgrade), and a classic group again when"
+            + " the last such member leaves (downgrade).");
     d.define(
         "group.consumer.regex.refresh.interval.ms",
         INT,
         600_000,
         atLeast(MIN_REFRESH_MS),
         MEDIUM,
-        "After which time it is noted again what a regular expression of a consumer group's member"
-            + " matches. Topics that come and go are noticed at once.");
+        "How often the coordinator matches a member's regular expression against the"
+            + " topics again. It notices new and deleted topics at once.");
   }
 }

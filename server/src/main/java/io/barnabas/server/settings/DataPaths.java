@@ -13,7 +13,7 @@ import java.util.Set;
  * Where a node keeps its data.
  *
  * @param logDirs at least one, each once
- * @param metadataLogDir in one of them as a rule
+ * @param metadataLogDir usually one of them
  */
 record DataPaths(List<Path> logDirs, Path metadataLogDir) {
   private static final String LOG_DIRS = "log.dirs";
@@ -33,7 +33,9 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
     return new DataPaths(logDirs, metadataLogDir(values.text("metadata.log.dir"), logDirs));
   }
 
-  /** The same path as in log.dirs if it is there, however it is written. */
+  /**
+   * The directory of the cluster metadata. If log.dirs has the same directory, its spelling wins.
+   */
   private static Path metadataLogDir(Optional<String> said, List<Path> logDirs)
       throws SettingsException {
     if (said.isEmpty()) {
@@ -46,7 +48,7 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
         .orElse(path);
   }
 
-  /** Whether a directory is in a list of some, or that is a star. */
+  /** Whether a list names a directory. A star names all directories. */
   static boolean isNamed(String list, Path directory) {
     return Arrays.stream(list.split(",", -1))
         .map(String::trim)

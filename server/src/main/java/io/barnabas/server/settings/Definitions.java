@@ -21,7 +21,7 @@ final class Definitions {
   private static final long HOUR_MS = 3_600_000;
   private static final int MIB = 1024 * 1024;
 
-  /** Of all requests together. */
+  /** The default memory for all requests together. */
   static final long DEFAULT_QUEUED_BYTES = 256L * MIB;
 
   private static final ConfigDef ALL = define();
@@ -36,7 +36,7 @@ final class Definitions {
         : bytes;
   }
 
-  /** All of them; not to be added to. */
+  /** All definitions. Callers must not add to them. */
   static ConfigDef all() {
     return ALL;
   }
@@ -69,20 +69,21 @@ final class Definitions {
         LIST,
         "",
         LOW,
-        "Names of places from which values are taken. With config.providers=file and"
+        "The names of providers, which supply values from files or the environment. With"
+            + " config.providers=file and"
             + " config.providers.file.class="
             + "org.apache.kafka.common.config.provider.FileConfigProvider,"
             + " ${file:/run/secrets.properties:admin} stands for the value admin in that file."
-            + " DirectoryConfigProvider takes a whole file, EnvVarConfigProvider a variable of the"
-            + " environment.");
+            + " DirectoryConfigProvider takes a whole file, EnvVarConfigProvider a variable of"
+            + " the environment.");
     d.define("node.id", INT, 1, atLeast(0), HIGH, "The number of this node.");
     d.define(
         "cluster.id",
         STRING,
         "",
         HIGH,
-        "The cluster that this node belongs to. Empty means that of its data directory, or a new"
-            + " one if that is empty.");
+        "The cluster that this node belongs to. Empty means the cluster of its data"
+            + " directory, or a new cluster if the directory is empty.");
     d.define(
         "broker.rack", STRING, "", MEDIUM, "The rack of this node; empty if that does not matter.");
     d.define(
@@ -104,15 +105,16 @@ final class Definitions {
         "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,"
             + "CONTROLLER:PLAINTEXT",
         LOW,
-        "The security protocol of each listener name, as NAME:PROTOCOL. PLAINTEXT, SSL, and with a"
-            + " login by SASL SASL_PLAINTEXT and SASL_SSL.");
+        "The security protocol of each listener name, as NAME:PROTOCOL. The protocols are"
+            + " PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL. The last two have a login by SASL.");
     d.define(
         "log.dirs",
         LIST,
         "./data",
         HIGH,
-        "The data directories, one for each disk. A new partition goes into the one with the"
-            + " fewest, and one that fails takes only its own with it.");
+        "The data directories, one for each disk. A new partition goes into the directory"
+            + " with the fewest partitions. A directory that fails takes only its own"
+            + " partitions offline.");
     d.define(
         "cordoned.log.dirs",
         LIST,
@@ -125,8 +127,8 @@ final class Definitions {
         STRING,
         "",
         HIGH,
-        "The directory of what the cluster has agreed on, without which the node cannot go on."
-            + " Empty means the first of log.dirs.");
+        "The directory of the cluster metadata. The node cannot run without it. Empty"
+            + " means the first of log.dirs.");
   }
 
   private static void newTopics(ConfigDef d) {
@@ -161,7 +163,7 @@ final class Definitions {
     return orNone(0);
   }
 
-  /** For one that may be left out, which the ranges of the library refuse. */
+  /** A lower bound for a setting that may be null. The library's ranges refuse null. */
   private static ConfigDef.Validator orNone(long least) {
     return ConfigDef.LambdaValidator.with(
         (name, value) -> {
@@ -190,18 +192,18 @@ final class Definitions {
         1,
         atLeast(1),
         HIGH,
-        "How many replicas must have a record before it is acknowledged to a producer with"
-            + " acks=all. In a cluster of several nodes it is a setting of the whole cluster: the"
-            + " active controller's value becomes that when the cluster is founded, and if it is"
-            + " not given, 2 does once there are three brokers.");
+        "How many replicas must have a record before it is acknowledged to a producer"
+            + " with acks=all. In a cluster of several nodes it is a setting of the whole"
+            + " cluster. A new cluster takes the active controller's value. If that is not"
+            + " given, the value becomes 2 once there are three brokers.");
     d.define(
         "unclean.leader.election.enable",
         BOOLEAN,
         false,
         HIGH,
-        "Whether a replica that may lack acknowledged records leads where no other is left, and the"
-            + " records are lost. A setting of the whole cluster as min.insync.replicas is; a topic"
-            + " may have its own.");
+        "Whether a replica that may lack acknowledged records can lead if no other"
+            + " replica is left. Those records are lost then. A setting of the whole cluster,"
+            + " like min.insync.replicas; a topic may have its own.");
     d.define("message.max.bytes", INT, MIB + 12, atLeast(0), HIGH, "The largest batch of records.");
     d.define(
         "max.decompressed.message.bytes",
@@ -209,7 +211,7 @@ final class Definitions {
         100 * MIB,
         atLeast(1),
         MEDIUM,
-        "What a compressed batch may unpack to; a larger one is refused.");
+        "The largest size of a compressed batch after unpacking. A larger batch is refused.");
     d.define(
         "compression.type",
         STRING,
@@ -333,8 +335,8 @@ final class Definitions {
         "delete",
         ConfigDef.ValidList.in("delete", "compact"),
         MEDIUM,
-        "What is done with old records: delete removes them by age and size. compact keeps the"
-            + " newest of each key, and takes only records that have one; or both.");
+        "The policy for old records: delete, compact or both. delete removes them by age and size."
+            + " compact keeps the newest record of each key, and refuses records without a key.");
   }
 
   private static void timestamps(ConfigDef d) {
@@ -344,7 +346,7 @@ final class Definitions {
         "CreateTime",
         in("CreateTime", "LogAppendTime"),
         MEDIUM,
-        "Whose time a record has: the producer's or the broker's.");
+        "The source of a record's timestamp: the producer or the broker.");
     d.define(
         "log.message.timestamp.before.max.ms",
         LONG,
@@ -368,30 +370,30 @@ final class Definitions {
         300_000L,
         atLeast(1),
         MEDIUM,
-        "The pause between two looks for old records.");
+        "The pause between two searches for old records.");
     d.define(
         "log.flush.offset.checkpoint.interval.ms",
         LONG,
         60_000L,
         atLeast(1),
         LOW,
-        "The pause between two notes of how far the logs are on disk.");
+        "The pause between two checkpoints of how far the logs are on disk.");
     d.define(
         "replica.high.watermark.checkpoint.interval.ms",
         LONG,
         5_000L,
         atLeast(1),
         HIGH,
-        "The pause between two notes of how far the logs are replicated.");
+        "The pause between two checkpoints of how far the logs are replicated.");
     d.define(
         "log.scrub.bytes.per.second",
         INT,
         4 << 20,
         atLeast(0),
         LOW,
-        "How fast all records that are stored are read and compared with their checksums, after a"
-            + " start and once a week, so that what decays is found while there are good copies;"
-            + " 0 switches that off.");
+        "How fast the node compares all stored records with their checksums. It does so"
+            + " after a start and once a week, to find damage while good copies exist. 0"
+            + " switches the check off.");
     d.define(
         "log.journal.max.bytes",
         INT,

@@ -1,25 +1,25 @@
 package io.barnabas.server.settings;
 
 /**
- * What becomes of one setting that a person gave.
+ * The verdict on one setting that an operator gave.
  *
  * @param name as it was written
- * @param sentence what there is to say of it; empty for most that are in use
+ * @param sentence a remark for the operator; empty for most settings that are in use
  */
 public record GivenSetting(String name, Use use, String sentence) {
   /** The groups into which settings fall. */
   public enum Use {
-    /** It does what it says. */
+    /** The setting takes effect. */
     IN_USE,
-    /** It does what the setting does of which it is another name. */
+    /** The setting is another name for one that takes effect. */
     OTHER_NAME,
-    /** It tunes Apache Kafka, and changes nothing here. */
+    /** The setting tunes Apache Kafka, and changes nothing here. */
     WITHOUT_EFFECT,
-    /** It is of an old release or of an extension, or asks for what holds anyway. */
+    /** The setting belongs to an old release or an extension, or asks for the default behaviour. */
     LEFT_OVER,
-    /** A person relies on it, and it is not here: no node starts with it. */
+    /** The setting asks for a feature that Barnabas lacks. The node does not start. */
     NOT_HERE,
-    /** The name is unknown, or the value cannot be: no node starts with it. */
+    /** The name is unknown, or the value is invalid. The node does not start. */
     WRONG;
 
     /** Whether a node starts although the setting is given. */
@@ -28,7 +28,7 @@ public record GivenSetting(String name, Use use, String sentence) {
     }
   }
 
-  /** Why no node starts with it, as a sentence that names it. */
+  /** The reason why the node does not start, as a sentence that names the setting. */
   public String refusal() {
     return use == Use.NOT_HERE ? name + ": " + sentence : sentence;
   }

@@ -15,15 +15,15 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts what a person gave: what a node goes by, what changes nothing, and what it cannot start
- * with. Looks at each setting by itself; {@link SettingsReader} at all of them together.
+ * Sorts the given settings: those that take effect, those that change nothing, and those that
+ * prevent the start. Checks each setting by itself; {@link SettingsReader} checks them together.
  */
 final class GivenSettings {
   static final String PROTOCOL_AMONG_NODES = "security.inter.broker.protocol";
 
   private static final String NODE_ID = "node.id";
 
-  /** Other names of Apache Kafka's for settings that are here. */
+  /** Apache Kafka's other names for settings of a node. */
   static final Map<String, String> OTHER_NAMES =
       Map.of(
           "broker.id",
@@ -42,7 +42,7 @@ final class GivenSettings {
   private final Map<String, String> own = new TreeMap<>();
   private final Map<String, String> kafkaOnly = new TreeMap<>();
 
-  /** The names under which settings were given that are here. */
+  /** The name under which each of the node's settings was given. */
   private final Map<String, String> written = new TreeMap<>();
 
   GivenSettings(Map<String, String> given) {
@@ -50,22 +50,22 @@ final class GivenSettings {
     this.given.forEach((name, value) -> sorted.put(name, sort(name, value)));
   }
 
-  /** Those that a node goes by, under its own names; none that are wrong. */
+  /** The valid settings that take effect, under the node's own names. */
   Map<String, String> own() {
     return own;
   }
 
-  /** Those that only Apache Kafka goes by, as they were written; none that are refused. */
+  /** The accepted settings that only Apache Kafka uses, as they were written. */
   Map<String, String> kafkaOnly() {
     return kafkaOnly;
   }
 
-  /** All of them, by name. */
+  /** All given settings, by name. */
   List<GivenSetting> all() {
     return List.copyOf(sorted.values());
   }
 
-  /** Whether one of these was given and cannot be. */
+  /** Whether one of these settings was given with an invalid value. */
   boolean isAnyWrong(Set<String> names) {
     return sorted.values().stream()
         .filter(setting -> setting.use() == Use.WRONG)
@@ -73,7 +73,10 @@ final class GivenSettings {
         .anyMatch(names::contains);
   }
 
-  /** Finds what cannot be wrong by itself: the setting that the sentence names first has it. */
+  /**
+   * Notes a fault that involves several settings. It counts for the setting that the sentence names
+   * first.
+   */
   void refuse(String sentence) {
     Optional<String> named =
         written.keySet().stream()
@@ -91,7 +94,10 @@ final class GivenSettings {
                 : now);
   }
 
-  /** What is set for the TLS of listeners that have none is not read, and can be anything. */
+  /**
+   * Accepts any value in the TLS settings of listeners without TLS, because the node never reads
+   * them.
+   */
   void passOver(Set<String> listenersWithoutTls) {
     sorted.replaceAll(
         (name, setting) ->
@@ -141,7 +147,7 @@ final class GivenSettings {
     }
     @Nullable String other = given.get(here);
     if (other != null) {
-      // Two numbers could be two nodes; of the others Kafka takes the same one.
+      // Two different ids could mean two nodes. For other settings, Kafka prefers the same name.
       return here.equals(NODE_ID) && !other.trim().equals(value.trim())
           ? wrong(name, "The settings %s and %s must be the same number.".formatted(name, here))
           : new GivenSetting(name, Use.LEFT_OVER, "The setting %s goes before it.".formatted(here));
@@ -167,17 +173,17 @@ final class GivenSettings {
     return new GivenSetting(name, Use.WRONG, sentence);
   }
 
-  /** What a person may not have meant; of a password nothing is said. */
+  /** A remark on a likely slip in a value. Passwords get none. */
   private static Optional<String> slip(ConfigKey key, String value) {
     return key.type == ConfigDef.Type.PASSWORD ? Optional.empty() : Slips.in(key.name, value);
   }
 
-  /** Why a value cannot be, if it cannot. */
+  /** The reason why a value is invalid; empty if it is valid. */
   private static Optional<String> problem(ConfigKey key, String value) {
     try {
       Object parsed = ConfigDef.parseType(key.name, value, key.type);
       if (parsed instanceof List<?> list) {
-        // As the library does: what is there twice counts once.
+        // A repeated element counts once, as in the library.
         parsed = list.stream().distinct().toList();
       }
       if (key.validator != null) {
@@ -189,7 +195,10 @@ final class GivenSettings {
     }
   }
 
-  /** Kafka's library knows configurations, and no full stops. */
+  /**
+   * Rewords a message of Kafka's library: "setting" for "configuration", and a full stop at the
+   * end.
+   */
   static String ofThisHouse(String message) {
     String sentence = message.replaceFirst(" for configuration ", " for the setting ");
     return sentence.endsWith(".") ? sentence : sentence + ".";

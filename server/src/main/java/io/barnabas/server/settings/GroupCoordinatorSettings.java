@@ -11,14 +11,14 @@ import java.util.Locale;
  * @param maxSessionTimeoutMs the longest session, no less
  * @param initialRebalanceDelayMs how long an empty group waits for more members
  * @param maxSize how many members a group may have
- * @param offsetMetadataMaxBytes what may come with an offset
- * @param offsetsRetentionMs how long offsets are kept that nobody needs
- * @param expiryIntervalMs how often these are looked for
+ * @param offsetMetadataMaxBytes the most metadata with one offset
+ * @param offsetsRetentionMs how long unused offsets are kept
+ * @param expiryIntervalMs how often expired offsets are removed
  * @param commitTimeoutMs how long a change may take to be replicated
  * @param loadBufferBytes how much is read at once
- * @param offsetsPartitions of the topic when it comes into being
- * @param offsetsSegmentBytes of the topic when it comes into being
- * @param consumers groups of the consumer protocol
+ * @param offsetsPartitions the partitions that the topic is created with
+ * @param offsetsSegmentBytes the segment size that the topic is created with
+ * @param consumers the limits for groups of the consumer protocol
  */
 public record GroupCoordinatorSettings(
     int minSessionTimeoutMs,
@@ -51,7 +51,7 @@ public record GroupCoordinatorSettings(
         consumers(values));
   }
 
-  /** What groups of the consumer protocol can be set to. */
+  /** The bounds for the settings of groups of the consumer protocol. */
   public GroupBounds bounds() {
     return new GroupBounds(
         consumers.minSessionTimeoutMs(),

@@ -10,7 +10,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.SHORT;
 
 import org.apache.kafka.common.config.ConfigDef;
 
-/** The settings of groups and of what they commit. */
+/** The settings of groups and of their committed offsets. */
 final class GroupDefinitions {
   private static final int MIB = 1024 * 1024;
 
@@ -63,7 +63,7 @@ final class GroupDefinitions {
         4096,
         atLeast(0),
         HIGH,
-        "The most that a client may add to an offset that it commits.");
+        "The most bytes of metadata that a client may commit with an offset.");
     d.define(
         "offsets.retention.minutes",
         INT,
@@ -85,8 +85,8 @@ final class GroupDefinitions {
         5_000,
         atLeast(1),
         HIGH,
-        "How long a change of a group or of its offsets may take to be replicated before the"
-            + " client is told that this is not known.");
+        "How long a change of a group or of its offsets may take to be replicated. After"
+            + " that the client is told that the outcome is unknown.");
     d.define(
         "offsets.load.buffer.size",
         INT,
@@ -103,15 +103,15 @@ final class GroupDefinitions {
         50,
         atLeast(1),
         HIGH,
-        "Partitions of __consumer_offsets when it comes into being. They must not change after"
-            + " that, as a group's offsets are found by their number.");
+        "Partitions of __consumer_offsets at its creation. Their number must not change"
+            + " later, because it decides which partition has a group's offsets.");
     d.define(
         NodeSettings.OFFSETS_REPLICATION_FACTOR,
         SHORT,
         (short) 3,
         between(1, Short.MAX_VALUE),
         HIGH,
-        "Replicas of __consumer_offsets when it comes into being. If it is not given, 1 in a"
+        "Replicas of __consumer_offsets at its creation. If it is not given, 1 in a"
             + " cluster of less than three brokers.");
     d.define(
         "offsets.topic.segment.bytes",

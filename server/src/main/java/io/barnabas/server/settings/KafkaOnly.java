@@ -15,16 +15,16 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that Apache Kafka's brokers have and a node has not. Programs look for them, people
- * bring them in their files. Most only tune Kafka, so that any value is good here; where a person
- * relies on something that is not here, only the value that asks for nothing is.
+ * The settings that Apache Kafka's brokers have and a node lacks. Programs look for them, and
+ * operators have them in their files. Most only tune Kafka, so any value is accepted. Some switch
+ * on a feature that Barnabas lacks, so only the value that leaves it off is accepted.
  */
 final class KafkaOnly {
   private static final String NONE = "-";
   private static final String EMPTY = "\"\"";
   private static final String UNBOUNDED = "*";
 
-  /** Loading them takes a moment, and most starts do without. */
+  /** Loads the settings on first use. That takes a moment, and most starts do not need them. */
   private static final class Loaded {
     static final KafkaOnly ALL = new KafkaOnly();
   }
@@ -33,7 +33,7 @@ final class KafkaOnly {
   private final Map<String, KafkaRows.Section> sections = new HashMap<>();
   private final Set<String> live = new HashSet<>();
 
-  /** Their values are names of classes, which are not loaded. */
+  /** The settings whose values name classes. The node does not load those classes. */
   private final Set<String> classes = new HashSet<>();
 
   private KafkaOnly() {
@@ -105,12 +105,12 @@ final class KafkaOnly {
         () -> "[" + neutral + "]");
   }
 
-  /** Names, types, defaults and bounds; not to be added to. */
+  /** Names, types, defaults and bounds. Callers must not add to them. */
   ConfigDef definitions() {
     return definitions;
   }
 
-  /** The definition of one of them. */
+  /** The definition of one setting. */
   ConfigDef.ConfigKey definition(String name) {
     ConfigDef.ConfigKey key = definitions.configKeys().get(name);
     if (key == null) {
@@ -119,7 +119,7 @@ final class KafkaOnly {
     return key;
   }
 
-  /** Whether it can be changed while a broker runs. */
+  /** Whether a setting can be changed while a broker runs. */
   boolean isLive(String name) {
     return live.contains(name);
   }
@@ -129,7 +129,7 @@ final class KafkaOnly {
     return classes.contains(key.name) ? ConfigDef.Type.CLASS : key.type;
   }
 
-  /** What to say of a setting; empty if it is none of these. */
+  /** The section of a setting; empty if it is not one of these settings. */
   Optional<KafkaRows.Section> section(String name) {
     return Optional.ofNullable(sections.get(name));
   }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * be changed while a broker runs, {@code hidden} those that Kafka shows only where they are set.
  */
 final class KafkaRows {
-  /** How Kafka spends threads, memory and time, and what belongs to features that are not here. */
+  /** Kafka's use of threads, memory and time, and the details of features that Barnabas lacks. */
   private static final String TUNING =
       """
       add.partitions.to.txn.retry.backoff.max.ms INT 100 0..
@@ -204,7 +204,7 @@ final class KafkaRows {
       unstable.feature.versions.enable BOOLEAN false * hidden
       """;
 
-  /** Who may do what. */
+  /** The identities of clients. */
   private static final String ACCESS =
       """
       principal.builder.class CLASS \
@@ -254,14 +254,14 @@ final class KafkaRows {
       sasl.oauthbearer.token.endpoint.url STRING - *
       """;
 
-  /** Tokens of strangers. */
+  /** Tokens with an unchecked issuer or audience. */
   private static final String TOKENS =
       """
       sasl.oauthbearer.allow.unverified.audience BOOLEAN false *
       sasl.oauthbearer.allow.unverified.issuer BOOLEAN false *
       """;
 
-  /** How much a client may use. */
+  /** Classes that set quotas. */
   private static final String QUOTAS =
       """
       client.quota.callback.class CLASS - *
@@ -303,7 +303,7 @@ final class KafkaRows {
 
   private KafkaRows() {}
 
-  /** All of them. */
+  /** All sections. */
   static List<Section> sections() {
     return List.of(
         new Section(false, "It changes nothing here.", TUNING),
@@ -321,8 +321,8 @@ final class KafkaRows {
   /**
    * Settings about one thing.
    *
-   * @param isReliedOn whether a person who sets one relies on something that is not here
-   * @param sentence what to say of them
+   * @param isReliedOn whether they switch on a feature that Barnabas lacks
+   * @param sentence the remark for the operator
    * @param rows one for each setting
    */
   record Section(boolean isReliedOn, String sentence, String rows) {

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a node listens, or is said to listen.
+ * An address that a node listens at, or advertises.
  *
  * @param name of the listener, in capitals
  * @param host a name or address, empty for all addresses of the machine
@@ -32,7 +32,10 @@ public record ListenerAddress(String name, String host, int port) {
     return Optional.of(new ListenerAddress(matcher.group(1).toUpperCase(Locale.ROOT), host, port));
   }
 
-  /** Whether it stands for all addresses of the machine, so that nobody can connect to it. */
+  /**
+   * Whether the host stands for all addresses of the machine. Clients cannot connect to such a
+   * host.
+   */
   public boolean isAnyAddress() {
     return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::");
   }

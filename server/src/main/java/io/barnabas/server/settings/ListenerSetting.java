@@ -79,12 +79,12 @@ record ListenerSetting(String listener, String mechanism, String setting) {
     return PREFIX + listener.toLowerCase(Locale.ROOT) + ".";
   }
 
-  /** All settings as they hold for one listener: its own ones go before the others. */
+  /** All settings for one listener. Its own values override the general ones. */
   static Values values(Map<String, String> given, String listener) {
     return new Values(Definitions.all().parse(own(given, prefix(listener))));
   }
 
-  /** As they hold for one mechanism of a listener, whose own ones go before the listener's. */
+  /** All settings for one mechanism of a listener. Its own values override the listener's. */
   static Values values(Map<String, String> given, String listener, String mechanism) {
     Map<String, String> ofListener = own(given, prefix(listener));
     return new Values(

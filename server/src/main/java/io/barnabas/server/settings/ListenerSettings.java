@@ -11,16 +11,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Where a node listens and what it tells others of that, checked.
+ * A node's listeners and their advertised addresses, checked.
  *
  * @param listeners for requests, at least one, each name once
- * @param advertised what clients are told: the same names
+ * @param advertised the addresses for clients, with the same names
  * @param quorumName the listener that takes the quorum's traffic, which is not for requests
  * @param quorum its address, if it is among the listeners
- * @param quorumAdvertised what other nodes are told of it, likewise
+ * @param quorumAdvertised its address for other nodes, if it has one
  * @param quorumProtocol the security protocol of that traffic
- * @param protocols the security protocols by the listeners' names, also of listeners that there are
- *     not
+ * @param protocols the security protocols by listener name, including unused names
  */
 record ListenerSettings(
     List<ListenerAddress> listeners,
@@ -38,9 +37,9 @@ record ListenerSettings(
   private static final String PROTOCOLS = "listener.security.protocol.map";
 
   /**
-   * Reads them.
+   * Reads and checks the listeners.
    *
-   * @param given the names of the settings that have no default value
+   * @param given the names of the settings that the operator gave
    */
   static ListenerSettings read(Values values, Set<String> given) throws SettingsException {
     List<ListenerAddress> all = addresses(values, "listeners");
@@ -80,7 +79,10 @@ record ListenerSettings(
     return addresses.stream().filter(address -> address.name().equals(name)).findFirst();
   }
 
-  /** As in Kafka, only those who say nothing of protocols need not say that of the quorum. */
+  /**
+   * The quorum's security protocol. As in Kafka, it defaults to PLAINTEXT only if no map of
+   * protocols is given.
+   */
   private static String quorumProtocol(String name, Map<String, String> protocols, boolean given) {
     return protocols.getOrDefault(name, given ? name : PLAINTEXT);
   }

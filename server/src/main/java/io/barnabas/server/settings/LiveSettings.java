@@ -20,8 +20,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * A node's settings together with what was changed while it runs. What can be changed takes effect
- * at once. The changes are in the cluster's image. Thread-safe.
+ * A node's settings, with the changes made while it runs. The changes are in the cluster's image,
+ * and take effect at once. Thread-safe.
  */
 public final class LiveSettings {
   private static final String SENDING_RATE = "leader.replication.throttled.rate";
@@ -40,7 +40,7 @@ public final class LiveSettings {
 
   private record Changed(Map<String, String> changes, NodeSettings settings) {}
 
-  /** On top of the settings that the node was started with. */
+  /** Applies changes on top of the settings that the node was started with. */
   public LiveSettings(NodeSettings atStart) {
     this.atStart = atStart;
     last = new Changed(Map.of(), atStart);
@@ -74,8 +74,8 @@ public final class LiveSettings {
   }
 
   /**
-   * What can be changed of a broker while it runs: also what only Apache Kafka goes by, as programs
-   * set it.
+   * The settings that can be changed while a broker runs. They include some that only Apache Kafka
+   * uses, because programs set them.
    */
   public static BrokerSettings ofBrokers() {
     return OfBrokers.ALL;
@@ -86,7 +86,7 @@ public final class LiveSettings {
     Set<String> atStart = new HashSet<>(GivenSettings.OTHER_NAMES.keySet());
     for (ConfigDef all : List.of(Definitions.all(), KafkaOnly.settings().definitions())) {
       for (ConfigDef.ConfigKey key : all.configKeys().values()) {
-        // Programs may set the second, as with Apache Kafka. A node takes it from its own file.
+        // Programs may set config.providers, as in Kafka. A node uses only its own file's value.
         if (isChangeable(key.name) || key.name.equals(ConfigProviders.NAMES)) {
           live.define(key);
         } else {
@@ -102,19 +102,19 @@ public final class LiveSettings {
     return CHANGEABLE.contains(name) || KafkaOnly.settings().isLive(name);
   }
 
-  /** What a topic gets, as of an image, for settings of which it has no value of its own. */
+  /** The defaults of topics' settings, as of an image. */
   public Map<String, String> topicDefaults(ClusterImage image) {
     return asOf(image).topicDefaults();
   }
 
-  /** All settings as they are with an image; the same object while nothing of them is changed. */
+  /** All settings as of an image. Returns the same object until one of them changes. */
   public NodeSettings asOf(ClusterImage image) {
     Map<String, String> changes = new HashMap<>(image.configsOf(allNodes));
     changes.putAll(image.configsOf(thisNode));
     changes.keySet().retainAll(CHANGEABLE);
-    // It may name directories of other nodes, which could not stand among this one's.
+    // The list may name directories of other nodes, which this node's check would refuse.
     changes.remove(NodeSettings.CORDONED);
-    // Released versions let it be set, where a number is needed.
+    // Released versions accepted NaN as a number.
     changes.values().removeIf(value -> value.trim().endsWith("NaN"));
     Changed known = last;
     if (!known.changes.equals(changes)) {
@@ -128,8 +128,8 @@ public final class LiveSettings {
     try {
       return atStart.with(changes);
     } catch (SettingsException e) {
-      // Each was checked against its definition before the cluster agreed to it.
-      throw new IllegalStateException("The cluster agreed to a setting that cannot be", e);
+      // The controller checked each change against its definition before it committed it.
+      throw new IllegalStateException("The cluster metadata has an invalid setting", e);
     }
   }
 
@@ -147,7 +147,10 @@ public final class LiveSettings {
         atStart.replicationQuotaWindowSeconds());
   }
 
-  /** Whether a data directory takes no new partitions; what names none of them changes nothing. */
+  /**
+   * Whether a data directory takes no new partitions. Unknown directories in the setting are
+   * ignored.
+   */
   public boolean isCordoned(Path directory, ClusterImage image) {
     String cordoned =
         Optional.ofNullable(image.configsOf(thisNode).get(NodeSettings.CORDONED))
@@ -156,7 +159,7 @@ public final class LiveSettings {
     return DataPaths.isNamed(cordoned, directory);
   }
 
-  /** The ids of those. */
+  /** The ids of the directories that take no new partitions. */
   public List<Uuid> cordoned(LogDirectories directories, ClusterImage image) {
     return directories.byId().entrySet().stream()
         .filter(each -> isCordoned(each.getValue().path(), image))
@@ -183,7 +186,7 @@ public final class LiveSettings {
     return values;
   }
 
-  /** The settings that were given at the start and do not hold, as other values were set since. */
+  /** The settings that were given at the start but are overridden by later changes. */
   public List<Overridden> overridden(ClusterImage image) {
     List<Overridden> found = new ArrayList<>();
     for (String name : new TreeSet<>(CHANGEABLE)) {
@@ -233,14 +236,14 @@ public final class LiveSettings {
     ALL_NODES,
     /** Given when the node was started. */
     START,
-    /** Given by nobody. */
+    /** The built-in default. */
     DEFAULT
   }
 
   /**
-   * A setting that does not hold as it was given.
+   * A given setting that a later change overrides.
    *
-   * @param isOfAllNodes whether all nodes have the value that holds, and not this one alone
+   * @param isOfAllNodes whether that change is for all nodes, and not only for this one
    */
   public record Overridden(String name, String value, String atStart, boolean isOfAllNodes) {}
 

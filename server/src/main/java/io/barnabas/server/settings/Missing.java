@@ -1,16 +1,16 @@
 package io.barnabas.server.settings;
 
-/** What a person may rely on in Apache Kafka and that is not here, as sentences for that person. */
+/** Sentences that tell an operator which features of Apache Kafka are missing here. */
 final class Missing {
   static final String ACCESS =
       "No other classes are loaded: authorizer.class.name switches the access rules on.";
   static final String SASL =
       "Clients log in with SASL PLAIN, SCRAM and OAUTHBEARER, nodes with PLAIN and SCRAM: there are"
           + " no Kerberos, delegation tokens and classes of your own.";
-  static final String TOKENS = "Only tokens count whose issuer and audience are the expected ones.";
+  static final String TOKENS = "A token counts only if it has the expected issuer and audience.";
   static final String QUOTAS = "The quotas that kafka-configs.sh sets are enforced, no others.";
   static final String POLICIES =
-      "No other classes are loaded: nothing would judge what clients create and change.";
+      "No other classes are loaded: no policy would check the topics and settings of clients.";
   static final String METRICS =
       "No other classes are loaded. Read the metrics at http.listener, or your monitoring stays"
           + " empty.";

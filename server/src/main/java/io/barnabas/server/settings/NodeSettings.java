@@ -27,7 +27,7 @@ import org.apache.kafka.common.config.types.Password;
 
 /** A node's settings under Kafka's names, checked and complete. Immutable. */
 public final class NodeSettings {
-  /** The setting of that name; what it is where it is not said depends on the cluster. */
+  /** The setting for the replicas of new topics. Its default depends on the cluster. */
   static final String REPLICATION_FACTOR = "default.replication.factor";
 
   /** The data directories that take no new partitions. */
@@ -44,7 +44,7 @@ public final class NodeSettings {
   private static final long MINUTE_MS = 60_000;
   private static final long HOUR_MS = 60 * MINUTE_MS;
 
-  /** Under this node's own names. */
+  /** The given settings, under this node's own names. */
   private final Map<String, String> given;
 
   private final Map<String, String> kafkaOnly;
@@ -71,7 +71,7 @@ public final class NodeSettings {
   /**
    * Reads settings; those not given have their defaults.
    *
-   * @throws SettingsException when a name is unknown or a value cannot be, with all of them
+   * @throws SettingsException listing all unknown names and invalid values
    */
   public static NodeSettings parse(Map<String, String> given) throws SettingsException {
     SettingsReader reader = new SettingsReader(given);
@@ -84,13 +84,13 @@ public final class NodeSettings {
                         reader.sorted().stream().filter(one -> !one.use().starts()).toList())));
   }
 
-  /** What becomes of each setting that a person gives, whether a node starts with them or not. */
+  /** The verdict on each given setting, whether or not a node can start with them. */
   public static List<GivenSetting> sort(Map<String, String> given) {
     SettingsReader reader = new SettingsReader(given);
     return reader.read().map(parts -> parts.given().all()).orElseGet(reader::sorted);
   }
 
-  /** What became of each setting that was given, by name. */
+  /** The verdict on each given setting, by name. */
   public List<GivenSetting> given() {
     return sorted;
   }
@@ -100,7 +100,7 @@ public final class NodeSettings {
     return values.integer("node.id");
   }
 
-  /** The cluster that the node must belong to, if it was said. */
+  /** The cluster that the node must belong to, if the setting is given. */
   public Optional<String> clusterId() {
     return values.text("cluster.id");
   }
@@ -115,7 +115,7 @@ public final class NodeSettings {
     return listeners.listeners();
   }
 
-  /** What clients are told, the same names as {@link #listeners}; port 0 means the one taken. */
+  /** The addresses for clients, named as in {@link #listeners}. Port 0 means the bound port. */
   public List<ListenerAddress> advertisedListeners() {
     return listeners.advertised();
   }
@@ -145,7 +145,7 @@ public final class NodeSettings {
     return Optional.ofNullable(sasl.listeners().get(listener));
   }
 
-  /** As which user this node logs in at others; empty if they expect no login by SASL. */
+  /** The user as which this node logs in at other nodes; empty if they expect no SASL login. */
   public Optional<SaslUser> nodesUser() {
     return sasl.self();
   }
@@ -161,8 +161,8 @@ public final class NodeSettings {
   }
 
   /**
-   * The listeners that take requests between nodes. These are all listeners where access rules
-   * protect such requests, so that nodes can move to another listener one after the other.
+   * The listeners that take requests between nodes. If access rules protect such requests, all
+   * listeners take them. Nodes can then move to another listener one after the other.
    */
   public Set<String> listenersForNodes() {
     return enforcesAcls() && !authorizer().allowsWithoutRules()
@@ -209,9 +209,9 @@ public final class NodeSettings {
   }
 
   /**
-   * Replicas of the topic with the groups' offsets when it comes into being, 1 or more.
+   * Replicas of the topic with the groups' offsets at its creation, 1 or more.
    *
-   * @param image of the cluster, which decides if it was not said
+   * @param image decides if the setting is not given
    */
   public int replicasOfOffsets(ClusterImage image) {
     return given.containsKey(OFFSETS_REPLICATION_FACTOR)
@@ -225,9 +225,9 @@ public final class NodeSettings {
   }
 
   /**
-   * Replicas of the topic with the state of transactions when it comes into being, 1 or more.
+   * Replicas of the topic with the state of transactions at its creation, 1 or more.
    *
-   * @param image of the cluster, which decides if the setting is not given
+   * @param image decides if the setting is not given
    */
   public int replicasOfTransactionState(ClusterImage image) {
     return given.containsKey(TRANSACTION_REPLICATION_FACTOR)
@@ -235,21 +235,21 @@ public final class NodeSettings {
         : ClusterDefaults.replicationFactor(image);
   }
 
-  /** How many of these must be in sync; empty if the topic goes by the cluster's setting. */
+  /** How many replicas of that topic must be in sync; empty if it uses the cluster's setting. */
   public OptionalInt minInsyncOfTransactionState() {
     return given.containsKey(TRANSACTION_MIN_ISR)
         ? OptionalInt.of(values.integer(TRANSACTION_MIN_ISR))
         : OptionalInt.empty();
   }
 
-  /** How often preferred leaders are to lead again; empty if they are only when asked for. */
+  /** The time between two automatic elections of preferred leaders; empty if there are none. */
   public Optional<Duration> preferredLeadersInterval() {
     return values.isOn("auto.leader.rebalance.enable")
         ? Optional.of(Duration.ofSeconds(values.number("leader.imbalance.check.interval.seconds")))
         : Optional.empty();
   }
 
-  /** After how long {@code barnabas.version} is raised by itself; nothing if it is not. */
+  /** The delay before the cluster raises {@code barnabas.version}; empty if it never does. */
   public Optional<Duration> upgradeDelay() {
     long delayMs = values.number(ClusterDefinitions.UPGRADE_DELAY);
     return delayMs < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(delayMs));
@@ -260,12 +260,12 @@ public final class NodeSettings {
     return paths.logDirs();
   }
 
-  /** Where the cluster's metadata is: in one of {@link #logDirs} as a rule. */
+  /** The directory of the cluster metadata, usually one of {@link #logDirs}. */
   public Path metadataLogDir() {
     return paths.metadataLogDir();
   }
 
-  /** Those that take no new partitions, as they are written. */
+  /** The data directories that take no new partitions, as they were written. */
   String cordonedLogDirs() {
     return String.join(",", values.list(CORDONED));
   }
@@ -305,7 +305,7 @@ public final class NodeSettings {
     return values.integer("max.incremental.fetch.session.cache.slots");
   }
 
-  /** One of the rates. */
+  /** The value of a setting that limits the speed of copying. */
   long bytesPerSecond(String rate) {
     return values.number(rate);
   }
@@ -315,7 +315,7 @@ public final class NodeSettings {
     return values.integer("replication.quota.window.num");
   }
 
-  /** How long such a window is, 1 or more. */
+  /** The length of one such window in seconds, 1 or more. */
   int replicationQuotaWindowSeconds() {
     return values.integer("replication.quota.window.size.seconds");
   }
@@ -328,7 +328,7 @@ public final class NodeSettings {
   /**
    * Replicas of a topic created without a count, 1 or more.
    *
-   * @param image of the cluster, which decides if it was not said
+   * @param image decides if the setting is not given
    */
   public int replicasOfNewTopics(ClusterImage image) {
     return given.containsKey(REPLICATION_FACTOR)
@@ -336,26 +336,26 @@ public final class NodeSettings {
         : ClusterDefaults.replicationFactor(image);
   }
 
-  /** How many replicas must be in sync for acks=all, if it was said. */
+  /** How many replicas must be in sync for acks=all, if the setting is given. */
   public Optional<String> minInsyncReplicas() {
     return given.containsKey(MIN_INSYNC_REPLICAS)
         ? Optional.of(Integer.toString(values.integer(MIN_INSYNC_REPLICAS)))
         : Optional.empty();
   }
 
-  /** Whether elections may be unclean, if it was said. */
+  /** Whether elections may be unclean, if the setting is given. */
   public Optional<String> uncleanElections() {
     return given.containsKey(UNCLEAN)
         ? Optional.of(Boolean.toString(values.isOn(UNCLEAN)))
         : Optional.empty();
   }
 
-  /** Whether topics come into being by being asked for. */
+  /** Whether a missing topic is created when a client asks for it. */
   public boolean createsTopicsWhenAsked() {
     return values.isOn("auto.create.topics.enable");
   }
 
-  /** What each data directory must know. */
+  /** The options for each data directory. */
   public LogDirectoryOptions logDirectoryOptions() {
     return new LogDirectoryOptions(
         values.integer("producer.id.expiration.ms"),
@@ -391,7 +391,7 @@ public final class NodeSettings {
     return defaults;
   }
 
-  /** Of a setting that there is in milliseconds and, if that is not given, in hours. */
+  /** The value of a setting in milliseconds, taken from its form in hours if only that is set. */
   private long millis(String name) {
     return values.get(name + ".ms") instanceof Long millis
         ? millis
@@ -409,12 +409,12 @@ public final class NodeSettings {
     return hours < 0 ? -1 : hours * HOUR_MS;
   }
 
-  /** These settings with some given otherwise. */
+  /** A copy of these settings with some values replaced. */
   NodeSettings with(Map<String, String> others) throws SettingsException {
     Map<String, String> all = new TreeMap<>(given);
     all.putAll(kafkaOnly);
     all.putAll(others);
-    // The values are there already, and the files that they came from may be gone.
+    // The place-holders are resolved already, and their files may be gone.
     all.remove(ConfigProviders.NAMES);
     return parse(all);
   }
@@ -474,7 +474,7 @@ public final class NodeSettings {
 
   private Setting otherName(String name, String here) {
     Setting same = setting(here).orElseThrow();
-    // Kafka has the protocol there, and not the listener.
+    // Kafka's setting names the protocol, not the listener.
     Optional<String> value =
         name.equals(GivenSettings.PROTOCOL_AMONG_NODES)
             ? Optional.ofNullable(listeners.protocols().get(cluster.interBrokerListener()))

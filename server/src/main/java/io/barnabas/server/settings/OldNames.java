@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Settings that Apache Kafka 4 does not have, but files that grew with it do: those of old releases
- * and of extensions.
+ * Settings of old Kafka releases and of extensions. Apache Kafka 4 lacks them, but old files still
+ * have them.
  */
 final class OldNames {
   private static final String WITHOUT_LISTENERS =
@@ -60,7 +60,7 @@ final class OldNames {
 
   private OldNames() {}
 
-  /** What to say of a setting; empty if the name is not known at all. */
+  /** The verdict on a setting; empty if the name is not known at all. */
   static Optional<GivenSetting> find(String written, String name, String value) {
     return ALL.stream()
         .filter(old -> old.isMeant(name))

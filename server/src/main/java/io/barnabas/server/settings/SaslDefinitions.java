@@ -39,11 +39,11 @@ final class SaslDefinitions {
         null,
         HIGH,
         "The users of one mechanism at one listener, given as"
-            + " listener.name.NAME.MECHANISM.sasl.jaas.config with both names in small letters. For"
-            + " PLAIN, user_alice=\"secret\" in it is a user of clients. For SCRAM the cluster"
-            + " keeps the users. username and password are what this node itself logs in with at"
-            + " other nodes. A file that the Java option java.security.auth.login.config names may"
-            + " say the same under KafkaServer.");
+            + " listener.name.NAME.MECHANISM.sasl.jaas.config with both names in small letters."
+            + " For PLAIN, user_alice=\"secret\" in it is a user of clients. For SCRAM the"
+            + " cluster keeps the users. This node logs in at other nodes with the options"
+            + " username and password. A file that the Java option"
+            + " java.security.auth.login.config names may say the same under KafkaServer.");
     d.define(
         FIRST_USERS,
         PASSWORD,

@@ -27,7 +27,7 @@ final class SaslSettingsReader {
           SaslServers.SCRAM_SHA_512,
           SaslServers.OAUTHBEARER);
 
-  /** Users of PLAIN are options of this beginning in the JAAS text. */
+  /** In the JAAS text, the options with this prefix are the users of PLAIN. */
   private static final String USER = "user_";
 
   private static final String TLS = "ssl.";
@@ -67,7 +67,7 @@ final class SaslSettingsReader {
         values.number(ListenerSetting.MAX_SESSION));
   }
 
-  /** Those of PLAIN, with their passwords. */
+  /** The users of PLAIN, with their passwords. */
   private Map<String, Password> users(String listener) throws SettingsException {
     Map<String, Password> users = new TreeMap<>();
     options(listener, SaslServers.PLAIN)
@@ -81,7 +81,9 @@ final class SaslSettingsReader {
     return users;
   }
 
-  /** As in Kafka, the JAAS text says which certificates the server with the tokens' keys has. */
+  /**
+   * The TLS options for the server with the tokens' keys. As in Kafka, they are in the JAAS text.
+   */
   private Map<String, String> tls(String listener) throws SettingsException {
     Map<String, String> tls = new TreeMap<>();
     options(listener, SaslServers.OAUTHBEARER)
@@ -98,7 +100,7 @@ final class SaslSettingsReader {
       throws SettingsException {
     if (users.isEmpty()) {
       throw new SettingsException(
-          "Nobody could log in at the listener %s with PLAIN: set %s to text like %s"
+          "No client could log in at the listener %s with PLAIN: set %s to text like %s"
               .formatted(
                   listener,
                   jaasSetting(listener, SaslServers.PLAIN),

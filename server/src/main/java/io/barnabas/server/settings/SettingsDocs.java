@@ -18,8 +18,8 @@ public final class SettingsDocs {
 
       The settings of a node, under Kafka's names. They are given in a properties file, with
       `./barnabas start --config FILE`, or one by one, with `-o name=value`, which goes before
-      the file. A node does not start with a setting that is unknown or cannot be, and names all of
-      them with their lines. `./barnabas config check FILE` shows what becomes of each line of a
+      the file. A node does not start with a setting that is unknown or invalid, and names all of
+      them with their lines. `./barnabas config check FILE` shows the effect of each line of a
       file, such as Apache Kafka's `server.properties`.
 
       This page is written from the code: `mvn -q test -pl server -am -Dtest=SettingsDocsTest
@@ -28,8 +28,8 @@ public final class SettingsDocs {
       ## Of a node
 
       The update mode is Kafka's: `cluster-wide` settings can be changed while nodes run, for one of
-      them or for all, with `kafka-configs.sh --entity-type brokers`. What was changed so goes
-      before the file. `read-only` settings are taken from the file, at the next start.
+      them or for all, with `kafka-configs.sh --entity-type brokers`. Such a change overrides
+      the file. `read-only` settings are taken from the file, at the next start.
 
       """;
   private static final String TOPICS =
@@ -38,8 +38,8 @@ public final class SettingsDocs {
       ## Of a topic
 
       Each topic may have its own: `./barnabas topics create TOPIC --config name=value` and
-      `./barnabas topics config set TOPIC name=value`. Where it has none, those of the node hold
-      that mean the same, else these defaults.
+      `./barnabas topics config set TOPIC name=value`. A topic without a value of its own uses the
+      node's matching setting, or else the default below.
 
       """;
   private static final String KAFKAS =
@@ -50,8 +50,8 @@ public final class SettingsDocs {
       """;
   private static final String RELIED_ON =
       """
-      People rely on the following, and it is not here. A node takes only the value that asks for
-      nothing, which is Kafka's default, and refuses any other.
+      The following settings switch on features that Barnabas lacks. A node accepts only Kafka's
+      default value, and refuses any other.
 
       | settings | reason |
       | --- | --- |

@@ -3,7 +3,7 @@ package io.barnabas.server.settings;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Settings that are unknown or cannot be; the message is one sentence for each. */
+/** Reports unknown or invalid settings. The message has one sentence for each. */
 public final class SettingsException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -15,13 +15,13 @@ public final class SettingsException extends Exception {
     refused = List.of();
   }
 
-  /** Refuses all of these. */
+  /** Refuses all of these settings. */
   SettingsException(List<GivenSetting> refused) {
     super(refused.stream().map(GivenSetting::refusal).collect(Collectors.joining(" ")));
     this.refused = List.copyOf(refused);
   }
 
-  /** The settings that cannot be, where it is known which they are. */
+  /** The refused settings; empty if only a sentence is known. */
   public List<GivenSetting> refused() {
     return refused;
   }

@@ -17,8 +17,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * Reads all settings of a node together. Goes on after each that cannot be, so that a person hears
- * of everything at once; what depends on a wrong one is left out.
+ * Reads all settings of a node together. Goes on after an invalid one, so that the operator learns
+ * of all faults at once. Skips the checks that depend on an invalid setting.
  */
 final class SettingsReader {
   private static final Set<String> FOR_LISTENERS =
@@ -56,7 +56,7 @@ final class SettingsReader {
     }
   }
 
-  /** What a node is made of. */
+  /** The checked parts of a node's settings. */
   record Parts(
       GivenSettings given,
       Values values,
@@ -70,7 +70,7 @@ final class SettingsReader {
    * The logins by SASL.
    *
    * @param listeners the settings of each listener that has SASL, by its name
-   * @param self as which this node logs in at others, if it has to
+   * @param self the user as which this node logs in at other nodes, if it has to
    * @param first the passwords of a new cluster's users, by name
    */
   record SaslParts(
@@ -114,7 +114,7 @@ final class SettingsReader {
             paths.orElseThrow()));
   }
 
-  /** In small letters, as settings name them. */
+  /** The names of the listeners without TLS, in small letters as in settings. */
   private static Set<String> withoutTls(ListenerSettings listeners) {
     return Stream.concat(
             Stream.of(listeners.quorumName()),
@@ -124,12 +124,12 @@ final class SettingsReader {
         .collect(Collectors.toSet());
   }
 
-  /** What becomes of each setting, as far as it was read. */
+  /** The verdict on each setting so far. */
   List<GivenSetting> sorted() {
     return given.all();
   }
 
-  /** Reads some of them, if those that it needs can be. */
+  /** Runs a step, unless a setting that it needs is invalid. */
   private <T> Optional<T> step(Set<String> needs, Step<T> step) {
     if (given.isAnyWrong(needs)) {
       return Optional.empty();
@@ -166,7 +166,8 @@ final class SettingsReader {
           .filter(setting -> !known.contains(setting.listener()))
           .isPresent()) {
         throw new SettingsException(
-            "The setting %s is for a listener that there is not, or not in small letters."
+            ("The setting %s names a listener that does not exist, or does not name it in"
+                    + " small letters.")
                 .formatted(name));
       }
     }
@@ -204,7 +205,7 @@ final class SettingsReader {
             || !cluster.hasQuorum()
             || !isKnown
             || AccessDefinitions.authorizer(values).superUsers().contains(user),
-        "The setting super.users must contain %s, which nodes are to each other at the listener %s."
+        "The setting super.users must contain %s, the user of the nodes at the listener %s."
             .formatted(user, listener));
   }
 

@@ -4,16 +4,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Values that a person may not have meant as they are written. They are no reason to refuse a value
- * that can be: directories and racks may have such names.
+ * Finds likely slips in values. A slip is no reason to refuse a valid value, because directories
+ * and racks may have such names.
  */
 final class Slips {
-  /** What comes along when a line is copied from a page: no blanks, though they look so. */
+  /**
+   * Characters that come along when a line is copied from a web page. They are invisible or look
+   * like blanks.
+   */
   private static final Pattern INVISIBLE = Pattern.compile("[\\u00A0\\u200B-\\u200F\\uFEFF]");
 
   private Slips() {}
 
-  /** What is odd about the value of a setting, as a sentence. */
+  /** A sentence about the slip in a value; empty if there is none. */
   static Optional<String> in(String name, String value) {
     String text = value.trim();
     if (isQuoted(text, "\"") || isQuoted(text, "'")) {

@@ -36,12 +36,12 @@ final class TlsDefinitions {
         STRING,
         "",
         HIGH,
-        "The file with this node's private key and certificate, for listeners with the protocol"
-            + " SSL; listener.name.NAME.ssl.keystore.location, NAME in small letters, goes before"
-            + " it for one listener, and so with all settings that begin with ssl. In a PEM file"
-            + " the key comes first, then the certificate and those that signed it. A file that"
-            + " changes is read anew within a minute; the listener in controller.listener.names"
-            + " needs a restart.");
+        "The file with this node's private key and certificate, for listeners with the"
+            + " protocol SSL; listener.name.NAME.ssl.keystore.location, NAME in small letters,"
+            + " goes before it for one listener. The same holds for all settings that begin"
+            + " with ssl. In a PEM file the key comes first, then the certificate and its chain"
+            + " of signers. A file that changes is read anew within a minute; the listener in"
+            + " controller.listener.names needs a restart.");
     d.define(
         "ssl.keystore.password",
         PASSWORD,
@@ -67,7 +67,7 @@ final class TlsDefinitions {
         PASSWORD,
         null,
         HIGH,
-        "The certificate for ssl.keystore.key and those that signed it, as PEM text.");
+        "The certificate for ssl.keystore.key and its chain of signers, as PEM text.");
   }
 
   private static void trust(ConfigDef d) {
@@ -83,7 +83,7 @@ final class TlsDefinitions {
         STRING,
         "",
         HIGH,
-        "The file with the certificates of those that may sign the certificates of others. A node"
+        "The file with the certificates of the authorities that this node trusts. A node"
             + " that only shows its own certificate to clients needs none.");
     d.define(
         "ssl.truststore.password",
@@ -107,7 +107,7 @@ final class TlsDefinitions {
         "none",
         in("required", "requested", "none"),
         MEDIUM,
-        "Whether those that connect must show a certificate too. For listeners with the protocol"
+        "Whether clients must show a certificate too. For listeners with the protocol"
             + " SASL_SSL only listener.name.NAME.ssl.client.auth counts.");
     d.define(
         "ssl.principal.mapping.rules",
@@ -137,7 +137,7 @@ final class TlsDefinitions {
         "https",
         in("https", ""),
         LOW,
-        "How a node sees that another one's certificate is of the host that it connects to. Empty"
-            + " means not at all.");
+        "How a node checks that a peer's certificate is for the host that it connects to."
+            + " Empty switches the check off.");
   }
 }

@@ -30,7 +30,7 @@ final class TlsSettingsReader {
 
   /**
    * The settings of a listener whose protocol is SASL_SSL. As in Kafka, its clients need to show a
-   * certificate only if that is said for this very listener.
+   * certificate only if the listener's own setting demands it.
    */
   TlsSettings readBesideSasl(String listener) throws SettingsException {
     String ownSetting = ListenerSetting.prefix(listener) + CLIENT_AUTH;
@@ -40,9 +40,9 @@ final class TlsSettingsReader {
   }
 
   /**
-   * What holds for a listener whose protocol is SSL.
+   * The settings of a listener whose protocol is SSL.
    *
-   * @param trusts whether it needs a trust store, whatever else is set
+   * @param trusts whether it needs a trust store even if it asks for no certificates
    */
   TlsSettings read(String listener, boolean trusts) throws SettingsException {
     Values values = ListenerSetting.values(given, listener);
@@ -67,8 +67,8 @@ final class TlsSettingsReader {
   }
 
   /**
-   * What holds for the listener of the quorum, whose library goes by no other values than the
-   * default ones of some settings: others are refused, as they would not be kept to.
+   * The settings of the quorum's listener. The quorum's library supports only the defaults of some
+   * settings. Other values are refused, because it would ignore them.
    */
   TlsSettings readForQuorum(String listener) throws SettingsException {
     Values values = ListenerSetting.values(given, listener);

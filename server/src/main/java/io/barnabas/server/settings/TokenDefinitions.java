@@ -37,10 +37,11 @@ final class TokenDefinitions {
         STRING,
         "",
         MEDIUM,
-        "Where the keys are that clients' tokens are signed with, for listeners with OAUTHBEARER:"
-            + " an address of the issuer with https:, or a file like file:///etc/keys.json. The"
-            + " content is a JWKS. This and all other sasl.oauthbearer settings may be given for a"
-            + " listener, or a mechanism of it, as sasl.jaas.config is.");
+        "The location of the keys that verify clients' tokens, for listeners with"
+            + " OAUTHBEARER: an address of the issuer with https:, or a file like"
+            + " file:///etc/keys.json. The content is a JWKS. This and all other"
+            + " sasl.oauthbearer settings may be given for a listener, or a mechanism of it, as"
+            + " sasl.jaas.config is.");
     d.define(
         ISSUER,
         STRING,
@@ -83,7 +84,7 @@ final class TokenDefinitions {
         atLeast(1),
         LOW,
         "The pause after a failed read of the tokens' keys. It doubles with each further failure.");
-    d.define(MAX_RETRY, LONG, 10_000L, atLeast(1), LOW, "The longest such pause.");
+    d.define(MAX_RETRY, LONG, 10_000L, atLeast(1), LOW, "The longest pause after a failed read.");
     d.define(
         HANDLER,
         STRING,
@@ -91,8 +92,9 @@ final class TokenDefinitions {
         ConfigDef.LambdaValidator.with(
             TokenDefinitions::checkHandler, () -> "empty or " + OWN_HANDLER),
         LOW,
-        "The class that checks logins. No other classes are loaded: only the one that Apache Kafka"
-            + " needs for signed tokens is taken, and what it does happens without it, too.");
+        "The class that checks logins. The node accepts only Apache Kafka's class for"
+            + " signed tokens, and checks such tokens without this setting, too. It loads no"
+            + " other classes.");
   }
 
   /** The type as Kafka tells it. The class itself is not loaded. */

@@ -22,9 +22,9 @@ final class TokenSettingsReader {
   }
 
   /**
-   * Reads them.
+   * Reads and checks the settings.
    *
-   * @param tls the options of the listener's JAAS text that protect the way to the keys
+   * @param tls the TLS options in the listener's JAAS text, for fetching the keys
    */
   TokenSettings read(Map<String, String> tls) throws SettingsException {
     URI address = address(text(TokenDefinitions.KEYS, "where its issuer's keys are"));
@@ -67,7 +67,7 @@ final class TokenSettingsReader {
         return isFile ? new URI("file", null, address.getPath(), null) : address;
       }
     } catch (URISyntaxException e) {
-      // The sentence below says how it must be.
+      // The exception below describes the right form.
     }
     throw new SettingsException(
         "The setting %s must be like https://issuer.example.org/keys or file:///etc/keys.json, not"

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Which of a node's settings are defaults of which topics' settings. */
+/** Maps the settings of topics to the node's settings that give their defaults. */
 final class TopicSynonyms {
   /** By the topic's setting; the values mean the same in both. */
   static final Map<String, String> SAME_UNIT =
@@ -53,7 +53,7 @@ final class TopicSynonyms {
 
   private static Set<String> findLive() {
     Set<String> names = new HashSet<>(SAME_UNIT.values());
-    // Of several units Kafka changes the smallest, which goes before the others.
+    // Kafka allows changes only to the smallest unit, which overrides the others.
     SEVERAL_UNITS.values().forEach(units -> names.add(units.getFirst()));
     return Set.copyOf(names);
   }

@@ -59,15 +59,15 @@ final class TransactionDefinitions {
         50,
         atLeast(1),
         HIGH,
-        "Partitions of __transaction_state when it comes into being. They must not change after"
-            + " that, as a transactional id is found by their number.");
+        "Partitions of __transaction_state at its creation. Their number must not change"
+            + " later, because it decides which partition has a transactional id.");
     d.define(
         NodeSettings.TRANSACTION_REPLICATION_FACTOR,
         SHORT,
         (short) 3,
         between(1, Short.MAX_VALUE),
         HIGH,
-        "Replicas of __transaction_state when it comes into being. If it is not given, 1 in a"
+        "Replicas of __transaction_state at its creation. If it is not given, 1 in a"
             + " cluster of less than three brokers.");
     d.define(
         NodeSettings.TRANSACTION_MIN_ISR,

@@ -15,7 +15,7 @@ final class Values {
     this.values = values;
   }
 
-  /** As a person writes it; passwords are not shown. */
+  /** A value as a person writes it. Passwords stay hidden. */
   static String string(@Nullable Object value) {
     return value instanceof List<?> list
         ? list.stream().map(String::valueOf).collect(Collectors.joining(","))

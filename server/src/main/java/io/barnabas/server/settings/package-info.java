@@ -1,5 +1,5 @@
 /**
- * What a person sets for a node, under Kafka's property names.
+ * The settings of a node, under Kafka's property names.
  *
  * <p>Owns the names, defaults and bounds of a node's settings. Promises that an unknown or
  * impossible setting is refused with one clear sentence. Start at {@link

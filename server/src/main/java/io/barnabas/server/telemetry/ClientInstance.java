@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a node remembers of a client between two requests for telemetry. It refuses requests that
- * come too early, by Apache Kafka's rules. For one thread at a time.
+ * A client's state between two requests for telemetry. It refuses requests that come too early, by
+ * Apache Kafka's rules. For one thread at a time.
  */
 final class ClientInstance {
   /** Kafka forgets a client no earlier. */
@@ -27,13 +27,13 @@ final class ClientInstance {
   /** Whether the client has asked since its last push. */
   private boolean hasAsked;
 
-  /** Whether the last push was refused such that the client has to ask again at once. */
+  /** Whether the last push got an error after which the client must ask again at once. */
   private boolean mustAsk;
 
   private boolean isTerminating;
 
   /**
-   * Of a client that has sent nothing yet.
+   * For a client that has sent nothing yet.
    *
    * @param basis the subscriptions that {@code wanted} comes from
    */
@@ -47,7 +47,7 @@ final class ClientInstance {
     return wanted;
   }
 
-  /** Whether the client is to push what these subscriptions say. */
+  /** Whether the client's metrics were chosen from these subscriptions. */
   boolean isOf(Subscriptions present) {
     return basis == present;
   }
@@ -70,7 +70,7 @@ final class ClientInstance {
     return nowNanos - lastNanos < intervalNanos();
   }
 
-  /** The client asks what it is to push. */
+  /** The client asks which metrics to push. */
   Errors asks(long nowNanos) {
     if (isEarly(nowNanos) && !mustAsk) {
       return Errors.THROTTLING_QUOTA_EXCEEDED;
@@ -94,7 +94,7 @@ final class ClientInstance {
     if (isTerminating) {
       return Errors.INVALID_REQUEST;
     }
-    // The first push comes half an interval after the question or later, by chance.
+    // Clients send their first push at a random time, half an interval or more after asking.
     if (hasAsked || !isEarly(nowNanos)) {
       lastNanos = nowNanos;
       hasAsked = false;

@@ -21,7 +21,7 @@ public final class ClientTelemetry {
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
-  /** The one whose last request is the oldest comes first. */
+  /** The clients, the one with the oldest request first. */
   private final Map<Uuid, ClientInstance> instances = new LinkedHashMap<>(16, 0.75f, true);
 
   private ClusterImage seen;
@@ -40,19 +40,19 @@ public final class ClientTelemetry {
   }
 
   /**
-   * What a client is to push.
+   * The metrics that a client must push, and how often.
    *
    * @param id changes with the other two; the same at all nodes
-   * @param metrics how the names begin; {@code *} alone stands for all
+   * @param metrics the prefixes of the names; {@code *} alone stands for all
    */
   public record Wanted(int id, List<String> metrics, int intervalMs) {}
 
   /**
    * A push without its metrics.
    *
-   * @param subscriptionId the id of what the client was to push
+   * @param subscriptionId the id of the {@link Wanted} that the client follows
    * @param isTerminating whether it is the client's last
-   * @param isPackingKnown whether there is such a compression
+   * @param isPackingKnown whether this node knows its compression
    * @param isTooLarge whether there are more bytes than allowed
    */
   public record Push(
@@ -65,7 +65,7 @@ public final class ClientTelemetry {
    */
   public record Answer(Errors error, Wanted wanted) {}
 
-  /** A client asks what it is to push. */
+  /** A client asks which metrics to push. */
   public Answer subscribe(PushingClient client) {
     lock.lock();
     try {
@@ -112,7 +112,7 @@ public final class ClientTelemetry {
     return added;
   }
 
-  /** Makes room for one more. */
+  /** Forgets the oldest clients if they are gone, or to make room for a new one. */
   private void forget(long now) {
     Iterator<ClientInstance> oldest = instances.values().iterator();
     while (oldest.hasNext() && (oldest.next().isGone(now) || instances.size() >= MAX_INSTANCES)) {

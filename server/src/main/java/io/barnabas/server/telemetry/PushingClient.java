@@ -11,8 +11,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * A client, as its requests describe it.
  *
- * @param instanceId unique among all clients; it keeps it for as long as it runs
- * @param clientId what its user calls it
+ * @param instanceId unique among all clients; a client keeps it for as long as it runs
+ * @param clientId the name that the application gave it
  */
 public record PushingClient(
     Uuid instanceId, String clientId, ClientSoftware software, InetSocketAddress address) {
@@ -22,7 +22,7 @@ public record PushingClient(
         instanceId, call.clientId(), call.client().software(), call.client().remoteAddress());
   }
 
-  /** Whether all patterns match, each that of an attribute with Kafka's name. */
+  /** Whether each pattern matches its attribute. The keys are Kafka's names of the attributes. */
   boolean matches(Map<String, Pattern> patterns) {
     return patterns.entrySet().stream()
         .allMatch(each -> each.getValue().matcher(attribute(each.getKey())).matches());

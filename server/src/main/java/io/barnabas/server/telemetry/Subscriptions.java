@@ -25,12 +25,12 @@ final class Subscriptions {
     all = settings.values().stream().map(ClientMetricsSettings::read).toList();
   }
 
-  /** Those of an image. */
+  /** The subscriptions in an image. */
   static Subscriptions of(ClusterImage image) {
     return new Subscriptions(settings(image));
   }
 
-  /** Those of another image: this object if they are the same. */
+  /** The subscriptions in another image; this object if they are the same. */
   Subscriptions in(ClusterImage image) {
     Map<String, Map<String, String>> now = settings(image);
     return now.equals(settings) ? this : new Subscriptions(now);
@@ -49,7 +49,7 @@ final class Subscriptions {
     return found;
   }
 
-  /** What a client is to push. */
+  /** The metrics that a client must push, and how often. */
   Wanted of(PushingClient client) {
     TreeSet<String> metrics = new TreeSet<>();
     int intervalMs = ClientMetricsSettings.DEFAULT_INTERVAL_MS;

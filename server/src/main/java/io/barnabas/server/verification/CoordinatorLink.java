@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 
-/** The way to the coordinators of transactions. Thread-safe; never waits. */
+/** Sends requests to the coordinators of transactions. Thread-safe; never waits. */
 public interface CoordinatorLink {
   /** The node that coordinates a transactional id; empty while there is none. */
   OptionalInt coordinator(String transactionalId);

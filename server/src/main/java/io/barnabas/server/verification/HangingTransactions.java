@@ -32,8 +32,9 @@ import org.slf4j.LoggerFactory;
  * else would ever end them, and consumers of committed records would wait for ever.
  *
  * <p>A transaction counts as unknown if its producer has been silent for longer than any
- * transaction may be open, and all coordinators say so twice, a minute apart, while none of them
- * changed. So a coordinator that has only just moved, and does not know of that, aborts nothing.
+ * transaction may be open, and no coordinator knows it in two checks, a minute apart. No
+ * coordinator may change between the checks. So a node that has just lost its role as coordinator,
+ * and does not know that yet, causes no abort.
  */
 public final class HangingTransactions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HangingTransactions.class);
@@ -55,7 +56,7 @@ public final class HangingTransactions implements AutoCloseable {
   private Clock.@Nullable Timer timer;
   private boolean closed;
 
-  // For the thread that looks.
+  // Only the checking thread uses these.
   private Set<Suspect> unknown = Set.of();
   private Map<Integer, Integer> coordinators = Map.of();
 
@@ -72,7 +73,7 @@ public final class HangingTransactions implements AutoCloseable {
   /**
    * How transactions are found and ended.
    *
-   * @param ender has the marker of a transaction written. Must not wait
+   * @param ender starts to write the marker of a transaction. Must not wait
    * @param maxTimeoutMs no transaction is open for longer (transaction.max.timeout.ms)
    */
   public record Coordinators(
@@ -162,7 +163,7 @@ public final class HangingTransactions implements AutoCloseable {
     }
   }
 
-  /** The transactions that may hang, with what ends them. */
+  /** The transactions that may hang, each with the action that aborts it. */
   private Map<Suspect, Runnable> suspects() {
     Map<Suspect, Runnable> suspects = new HashMap<>();
     for (Replica replica : replicas.all()) {
@@ -177,7 +178,10 @@ public final class HangingTransactions implements AutoCloseable {
     return suspects;
   }
 
-  /** With the epoch of its records, as an administrator would abort it. */
+  /**
+   * The abort marker, with the epoch of the transaction's records, as an administrator would write
+   * it.
+   */
   private static TransactionEnd abort(SilentTransaction silent) {
     return new TransactionEnd(
         silent.producerId(),
@@ -206,7 +210,7 @@ public final class HangingTransactions implements AutoCloseable {
     return partition.leader() == PartitionImage.NO_LEADER ? NO_EPOCH : partition.leaderEpoch();
   }
 
-  /** Looks no more. */
+  /** Ends the checks. */
   @Override
   public void close() {
     lock.lock();

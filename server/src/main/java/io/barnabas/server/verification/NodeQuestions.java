@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class NodeQuestions {
   private static final Logger LOG = LoggerFactory.getLogger(NodeQuestions.class);
 
-  /** Of a transactional id a request can have only one. */
+  /** The most questions in one request. Each must have another transactional id. */
   private static final int MOST_IN_REQUEST = 1_000;
 
   private record Asked(Question question, CompletableFuture<Map<TopicPartition, Errors>> answer) {}

@@ -16,14 +16,14 @@ import org.apache.kafka.common.utils.Utils;
  */
 public final class TransactionVerifier {
   /**
-   * The pause before a coordinator is asked again that still ends the producer's transaction
-   * before. It doubles with each try.
+   * The first pause before asking again while the coordinator still ends the producer's previous
+   * transaction. It doubles with each try.
    */
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The producer would have to send its records again. */
+  /** How long the verifier keeps asking. After that the producer must send its records again. */
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final World world;

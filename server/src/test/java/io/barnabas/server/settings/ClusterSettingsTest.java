@@ -175,7 +175,7 @@ class ClusterSettingsTest {
         "listeners=SSL://one:1;ssl.keystore.location=k;ssl.client.auth=required | ssl.truststore",
         "listeners=SSL://one:1;listener.name.ssl.ssl.keystore.location=k"
             + ";listener.name.ssl.ssl.client.auth=requested | ssl.truststore.location",
-        "listener.name.other.ssl.client.auth=none                | a listener that there is not",
+        "listener.name.other.ssl.client.auth=none                | a listener that does not exist",
         "listener.name.plaintext.ssl.shoes=red                   | no setting named listener.name",
         "listener.name.plaintext.node.id=7                       | no setting named listener.name",
         "listeners=SSL://one:1;listener.name.ssl.ssl.client.auth=perhaps | ssl.client.auth",

@@ -126,7 +126,7 @@ class SaslSettingsTest {
         .hasMessageContaining("PlainLoginModule required")
         .hasMessageNotContaining("hush");
     assertThatThrownBy(() -> NodeSettings.parse(given("sasl.enabled.mechanisms", "PLAIN")))
-        .hasMessageContaining("Nobody could log in")
+        .hasMessageContaining("No client could log in")
         .hasMessageContaining("listener.name.clients.plain.sasl.jaas.config");
   }
 

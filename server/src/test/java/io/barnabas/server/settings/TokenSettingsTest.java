@@ -86,7 +86,7 @@ class TokenSettingsTest {
     "sasl.oauthbearer.jwks.endpoint.url,ftp://h/keys,https://issuer.example.org/keys",
     "sasl.oauthbearer.jwks.endpoint.url,keys.json,file:///etc/keys.json",
     "sasl.oauthbearer.jwks.endpoint.url,a b,file:///etc/keys.json",
-    "sasl.oauthbearer.allow.unverified.issuer,true,Only tokens count",
+    "sasl.oauthbearer.allow.unverified.issuer,true,A token counts only if",
     "sasl.server.callback.handler.class,org.example.Mine,OAUTHBEARER",
     "listener.name.clients.oauthbearer.sasl.jaas.config,x,OAuthBearerLoginModule required;"
   })
