@@ -65,7 +65,7 @@ final class ControlLoop {
   private final Monitor monitor;
   private final CommittedState state;
   private final Activation activation;
-  private final Listeners listeners;
+  private final ImageListeners listeners;
 
   /** Requests that are not decided yet. Guarded by the monitor. */
   private final Waiting waiting = new Waiting();
@@ -92,7 +92,7 @@ final class ControlLoop {
       Monitor monitor,
       CommittedState state,
       Activation activation,
-      Listeners listeners,
+      ImageListeners listeners,
       Consumer<IOException> onFailure) {
     this.world = world;
     this.quorum = quorum;

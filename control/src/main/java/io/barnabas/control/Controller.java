@@ -39,7 +39,7 @@ public final class Controller implements AutoCloseable {
   private final World world;
   private final Quorum quorum;
   private final CommittedState state;
-  private final Listeners listeners;
+  private final ImageListeners listeners;
   private final ControlLoop loop;
   private final WorldThread thread;
   private final UpgradeClock upgrade;
@@ -54,7 +54,7 @@ public final class Controller implements AutoCloseable {
     this.world = world;
     this.quorum = quorum;
     this.state = state;
-    listeners = new Listeners(monitor, state.image());
+    listeners = new ImageListeners(monitor, state.image());
     loop = new ControlLoop(world, quorum, monitor, state, activation, listeners, onFailure);
     upgrade = new UpgradeClock(world, this);
     thread = world.threads().startPlatform("barnabas-controller", loop::run);

@@ -13,7 +13,7 @@ import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.disk.DiskRoom;
 import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.disk.Reserve;
+import io.barnabas.log.disk.ReservedSpace;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.journal.Journal;
 import io.barnabas.log.journal.JournalMark;
@@ -53,7 +53,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private final DirectoryServices services;
   private final OpenLogs logs;
   private final Optional<Cleaner> cleaner;
-  private final Reserve reserve;
+  private final ReservedSpace reserve;
   private final Journal journal;
 
   private LogDirectory(
@@ -62,9 +62,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
     this.path = path;
     this.held = held;
     disk = new WatchedDisk(world.disk(), world.clock());
-    reserve = new Reserve(disk, path);
+    reserve = new ReservedSpace(disk, path);
     reserve.open();
-    // Who was killed may have renamed or removed a folder and not forced that. A later power loss
+    // A killed process may have renamed or removed a folder and not forced that. A later power loss
     // would bring it back, and with it a partition that has moved since.
     disk.forceDirectory(path);
     Folders folders = new Folders(disk, path);
@@ -153,8 +153,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * The epoch of the broker that closed it in good order; -1 if nobody did, or a broker that was
-   * not registered.
+   * The epoch of the broker that closed the directory cleanly; -1 if none did, or if that broker
+   * was not registered.
    */
   public long leftWithEpoch() {
     return epochs.left();
@@ -188,7 +188,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     note(() -> epochs.use(epoch));
   }
 
-  private void note(Reserve.Writing writing) throws IOException {
+  private void note(ReservedSpace.Writing writing) throws IOException {
     try {
       reserve.write(writing);
     } catch (NotWrittenException e) {

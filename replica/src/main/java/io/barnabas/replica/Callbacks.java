@@ -20,7 +20,7 @@ final class Callbacks {
     this.id = id;
   }
 
-  void collect(List<Consumer<Errors>> waiting, Errors error) {
+  void collect(List<? extends Consumer<Errors>> waiting, Errors error) {
     waiting.forEach(callback -> collected.add(() -> callback.accept(error)));
   }
 

@@ -2,6 +2,7 @@ package io.barnabas.replica;
 
 import io.barnabas.log.LogView;
 import io.barnabas.log.PartitionLog;
+import io.barnabas.log.partition.OffsetWaiters;
 import io.barnabas.replica.IsrProposals.IsrAnswer;
 import io.barnabas.replica.IsrProposals.IsrProposal;
 import java.util.Optional;
@@ -36,9 +37,12 @@ final class Replication {
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
-  private final OffsetWaiters forReplication = new OffsetWaiters();
-  private final OffsetWaiters forFlush = new OffsetWaiters();
-  private final OffsetWaiters forDeletion = new OffsetWaiters();
+  private final OffsetWaiters<AppendListener> forReplication =
+      new OffsetWaiters<>(AppendListener::hasGivenUp);
+  private final OffsetWaiters<AppendListener> forFlush =
+      new OffsetWaiters<>(AppendListener::hasGivenUp);
+  private final OffsetWaiters<AppendListener> forDeletion =
+      new OffsetWaiters<>(AppendListener::hasGivenUp);
   private @Nullable LeaderState leading;
 
   /** The epoch since which this node has led without interruption. */
@@ -142,7 +146,7 @@ final class Replication {
       long offset,
       int epoch,
       AppendListener callback,
-      OffsetWaiters waiters,
+      OffsetWaiters<AppendListener> waiters,
       LongSupplier reached) {
     Errors outcome;
     lock.lock();
@@ -196,14 +200,14 @@ final class Replication {
   }
 
   private void advance(Callbacks callbacks) {
-    long flushedEnd = log.acknowledgedEnd();
+    long acknowledgedEnd = log.acknowledgedEnd();
     long before = highWatermark;
     boolean may = mayAdvance();
     if (may) {
-      highWatermark = Math.max(before, replicatedEnd(flushedEnd));
+      highWatermark = Math.max(before, replicatedEnd(acknowledgedEnd));
     }
     callbacks.collect(forReplication.takeUpTo(highWatermark), Errors.NONE);
-    callbacks.collect(forFlush.takeUpTo(flushedEnd), Errors.NONE);
+    callbacks.collect(forFlush.takeUpTo(acknowledgedEnd), Errors.NONE);
     if (leading != null && !forDeletion.isEmpty()) {
       long deleted = leading.deletedTo(log.view().logStartOffset());
       callbacks.collect(forDeletion.takeUpTo(deleted), Errors.NONE);
@@ -216,13 +220,13 @@ final class Replication {
     }
   }
 
-  private long replicatedEnd(long flushedEnd) {
+  private long replicatedEnd(long acknowledgedEnd) {
     LeaderState leads = leading;
     if (leads == null) {
-      return Math.min(leaderWatermark, flushedEnd);
+      return Math.min(leaderWatermark, acknowledgedEnd);
     }
     // Nothing is acknowledged then, so all that were in sync have every acknowledged record.
-    return leads.role().suffices(minInsyncReplicas) ? leads.replicatedEnd(flushedEnd) : -1;
+    return leads.role().suffices(minInsyncReplicas) ? leads.replicatedEnd(acknowledgedEnd) : -1;
   }
 
   /**

@@ -6,7 +6,7 @@ import io.barnabas.control.membership.BrokerLifecycle;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.BrokerSessions;
 import io.barnabas.control.membership.ControllerRegistrar;
-import io.barnabas.control.membership.Members;
+import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.control.membership.NewestRecords;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.control.membership.ReplicaEnds;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 final class ClusterMembership implements AutoCloseable {
   private final Stopping stopping = new Stopping();
   private final BrokerSessions sessions;
-  private final Members members;
+  private final MembershipRequests members;
   private final DiskWatch disk;
   private final Optional<BrokerLifecycle> broker;
 
@@ -59,7 +59,7 @@ final class ClusterMembership implements AutoCloseable {
         stopping.add(
             "The connections to replicas",
             new Peers(amongNodes, "barnabas-newest", PeerLimits.forControl()));
-    members = new Members(world, controller, sessions, new ReplicaEnds(self, replicas));
+    members = new MembershipRequests(world, controller, sessions, new ReplicaEnds(self, replicas));
     Peers connections =
         stopping.add(
             "The connection to the controller",
@@ -125,7 +125,7 @@ final class ClusterMembership implements AutoCloseable {
   }
 
   /** Answers the membership requests of other nodes while this one is the active controller. */
-  Members members() {
+  MembershipRequests members() {
     return members;
   }
 

@@ -53,7 +53,7 @@ final class DiskWatch implements Supplier<Health>, AutoCloseable {
     while (signal.goesOnAfter(LOOK_NANOS)) {
       Health before = newest;
       newest = health.get();
-      if (!newest.equals(before) || newest.wantFence()) {
+      if (!newest.equals(before) || newest.isHung()) {
         listeners.forEach(each -> each.accept(newest));
       }
     }

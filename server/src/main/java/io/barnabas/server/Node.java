@@ -377,8 +377,8 @@ public final class Node implements AutoCloseable {
    * connections whose requests wait for the disk.
    */
   private void standAside(Health disk, ClientServer server) {
-    replicas.standAside(disk.wantFence());
-    if (disk.wantFence()) {
+    replicas.standAside(disk.isHung());
+    if (disk.isHung()) {
       server.endStuck(new StuckAppends(replicas), "the disk holds its request up");
     } else {
       server.forgetStuck();

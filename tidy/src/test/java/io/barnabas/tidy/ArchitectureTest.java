@@ -168,6 +168,7 @@ class ArchitectureTest {
           "log.partition.AppendContext",
           "log.partition.Appended",
           "log.partition.OffsetAndTimestamp",
+          "log.partition.OffsetWaiters",
           "log.partition.TransactionEnd",
           "log.producer.ActiveProducer",
           "log.producer.SilentTransaction",

@@ -58,12 +58,11 @@ public final class BrokerLifecycle implements AutoCloseable {
   /**
    * The state of a broker's disks.
    *
-   * @param wantFence whether a hung disk should keep the broker from leading partitions
+   * @param isHung whether a hung disk should keep the broker from leading partitions
    * @param offlineDirectories the failed directories
    * @param fullDirectories the directories without room for more records
    */
-  public record Health(
-      boolean wantFence, List<Uuid> offlineDirectories, List<Uuid> fullDirectories) {
+  public record Health(boolean isHung, List<Uuid> offlineDirectories, List<Uuid> fullDirectories) {
     /** No problems. */
     public static final Health GOOD = new Health(false, List.of(), List.of());
 
@@ -333,7 +332,7 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setBrokerId(self.id())
             .setBrokerEpoch(epoch)
             .setCurrentMetadataOffset(controller.image().version())
-            .setWantFence(now.wantFence())
+            .setWantFence(now.isHung())
             .setWantShutDown(wantShutDown)
             .setOfflineLogDirs(now.offlineDirectories())
             .setCordonedLogDirs(cordoned);
@@ -370,7 +369,7 @@ public final class BrokerLifecycle implements AutoCloseable {
     if (answer.shouldShutDown()) {
       released.complete(null);
     }
-    boolean wantsIn = !reported.wantFence() && !wantShutDown;
+    boolean wantsIn = !reported.isHung() && !wantShutDown;
     boolean waits = wantsIn ? answer.isFenced() : wantShutDown && !answer.shouldShutDown();
     return waits ? IMPATIENT_NANOS : settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
   }

@@ -70,7 +70,7 @@ public final class NewestRecords implements AutoCloseable {
 
   private final World world;
   private final Controller controller;
-  private final Members members;
+  private final MembershipRequests members;
   private final ReplicaEnds replicas;
   private final Signal signal;
   private final WorldThread thread;
@@ -87,7 +87,8 @@ public final class NewestRecords implements AutoCloseable {
    * @param members report restored brokers
    * @param replicas asks brokers for the ends of their logs
    */
-  public NewestRecords(World world, Controller controller, Members members, ReplicaEnds replicas) {
+  public NewestRecords(
+      World world, Controller controller, MembershipRequests members, ReplicaEnds replicas) {
     this.world = world;
     this.controller = controller;
     this.members = members;

@@ -44,11 +44,6 @@ public record NodeIdentity(
         features);
   }
 
-  /** The address of the active controller for this node's requests; empty if it is this node. */
-  public Optional<InetSocketAddress> controllerAddress(ClusterImage image, int node) {
-    return node == id ? Optional.empty() : ControllerEndpoints.of(image, node, peerListener);
-  }
-
   /** The address of a broker for this node's requests. */
   public Optional<InetSocketAddress> brokerAddress(ClusterImage image, int node) {
     return image.broker(node).flatMap(broker -> peerAddress(broker.endpoints()));

@@ -5,7 +5,7 @@
  *
  * <p>A broker that has gone is fenced soon. A living broker that is fenced by mistake only loses
  * its leaderships for a moment. Start at {@link io.barnabas.control.membership.BrokerLifecycle} and
- * {@link io.barnabas.control.membership.Members}.
+ * {@link io.barnabas.control.membership.MembershipRequests}.
  */
 @NullMarked
 package io.barnabas.control.membership;

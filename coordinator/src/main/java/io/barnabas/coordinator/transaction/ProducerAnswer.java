@@ -6,15 +6,16 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The answer to a producer's command.
  *
- * @param producer its id and epoch from now on, {@link #NOBODY} after an error
+ * @param producer its id and epoch from now on, {@link #NO_PRODUCER} after an error
  * @param needsProducerId whether the command must be repeated with a new producer id. Nothing was
  *     decided then
  */
 public record ProducerAnswer(Errors error, Producer producer, boolean needsProducerId) {
   /** The producer in an answer with an error. */
-  public static final Producer NOBODY = new Producer(-1, (short) -1);
+  public static final Producer NO_PRODUCER = new Producer(-1, (short) -1);
 
-  static final ProducerAnswer NEEDS_PRODUCER_ID = new ProducerAnswer(Errors.NONE, NOBODY, true);
+  static final ProducerAnswer NEEDS_PRODUCER_ID =
+      new ProducerAnswer(Errors.NONE, NO_PRODUCER, true);
 
   static ProducerAnswer of(Producer producer) {
     return new ProducerAnswer(Errors.NONE, producer, false);
@@ -22,6 +23,6 @@ public record ProducerAnswer(Errors error, Producer producer, boolean needsProdu
 
   /** Nothing was decided. */
   public static ProducerAnswer refusal(Errors error) {
-    return new ProducerAnswer(error, NOBODY, false);
+    return new ProducerAnswer(error, NO_PRODUCER, false);
   }
 }

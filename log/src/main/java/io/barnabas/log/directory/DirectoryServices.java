@@ -4,7 +4,7 @@ import io.barnabas.log.disk.DiskRoom;
 import io.barnabas.log.disk.Flusher;
 import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.disk.Reserve;
+import io.barnabas.log.disk.ReservedSpace;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.journal.Journal;
 import io.barnabas.log.segment.DamagedLogException;
@@ -26,7 +26,7 @@ public final class DirectoryServices {
   private final WatchedDisk disk;
   private final DirectoryFiles files;
   private final DirectoryFailure failure;
-  private final Reserve reserve;
+  private final ReservedSpace reserve;
   private final Iterable<? extends Checkpointed> open;
   private final OpenFiles openFiles = new OpenFiles();
   private final ColdReads coldReads;
@@ -50,7 +50,7 @@ public final class DirectoryServices {
       WatchedDisk disk,
       DirectoryFiles files,
       DirectoryFailure failure,
-      Reserve reserve,
+      ReservedSpace reserve,
       Journal journal,
       Iterable<? extends Checkpointed> open) {
     this.world = world;
@@ -175,7 +175,7 @@ public final class DirectoryServices {
   }
 
   /** Writes a file for which room is kept when the disk is full. */
-  void write(Reserve.Writing writing) throws IOException {
+  void write(ReservedSpace.Writing writing) throws IOException {
     reserve.write(writing);
   }
 

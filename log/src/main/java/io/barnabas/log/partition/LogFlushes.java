@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Forces a log, and keeps its ends on disk and the callbacks that wait for them. */
 public final class LogFlushes implements Flusher.Forced, Checkpointed {
   private final LogCore core;
-  private final FlushWaiters waiters = new FlushWaiters();
+  private final OffsetWaiters<Runnable> waiters = new OffsetWaiters<>(_ -> false);
   private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
   private final AtomicBoolean timed = new AtomicBoolean();
   private final AtomicBoolean savingEpochs = new AtomicBoolean();

@@ -41,7 +41,7 @@ public final class RatisQuorum implements Quorum {
 
   // Set while opening, before other threads see this.
   private @Nullable RaftNode node;
-  private @Nullable Members members;
+  private @Nullable MemberChanges members;
   private @Nullable Progress progress;
 
   private volatile @Nullable RatisGroup group;
@@ -140,7 +140,7 @@ public final class RatisQuorum implements Quorum {
     node = listening;
     progress =
         new Progress(listening, self, world.clock(), options.tuning().electionTimeoutMaxMs());
-    members = new Members(listening, progress, this::existingGroup);
+    members = new MemberChanges(listening, progress, this::existingGroup);
   }
 
   RatisGroup existingGroup() {
@@ -208,8 +208,8 @@ public final class RatisQuorum implements Quorum {
     return supervisor.watchesLeader();
   }
 
-  private Members members() {
-    Members current = members;
+  private MemberChanges members() {
+    MemberChanges current = members;
     if (current == null) {
       throw new IllegalStateException("Not open");
     }

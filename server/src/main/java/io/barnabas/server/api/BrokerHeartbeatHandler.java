@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.membership.Members;
+import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.net.Call;
 import java.util.OptionalLong;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
@@ -13,9 +13,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * partitions.
  */
 final class BrokerHeartbeatHandler extends Handler<BrokerHeartbeatRequestData> {
-  private final Members members;
+  private final MembershipRequests members;
 
-  BrokerHeartbeatHandler(Members members) {
+  BrokerHeartbeatHandler(MembershipRequests members) {
     super(ApiKeys.BROKER_HEARTBEAT, 0, 2);
     this.members = members;
   }

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.membership.Members;
+import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.net.Call;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -13,9 +13,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * at level 0.
  */
 final class BrokerRegistrationHandler extends Handler<BrokerRegistrationRequestData> {
-  private final Members members;
+  private final MembershipRequests members;
 
-  BrokerRegistrationHandler(Members members) {
+  BrokerRegistrationHandler(MembershipRequests members) {
     super(ApiKeys.BROKER_REGISTRATION, 0, 4);
     this.members = members;
   }

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.control.BrokerRequests;
-import io.barnabas.control.membership.Members;
+import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.net.ApiHandler;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,8 @@ final class ControllerApis {
    *
    * @param members the members of the cluster; empty on a lone node
    */
-  static List<ApiHandler<?>> ofClients(ControlContext context, Optional<Members> members) {
+  static List<ApiHandler<?>> ofClients(
+      ControlContext context, Optional<MembershipRequests> members) {
     return List.of(
         new CreateTopicsHandler(context),
         new DeleteTopicsHandler(context),
@@ -28,7 +29,7 @@ final class ControllerApis {
         new DeleteAclsHandler(context),
         new AlterUserScramCredentialsHandler(context),
         new AlterPartitionReassignmentsHandler(context),
-        new ElectLeadersHandler(context, members.map(Members::replicas)),
+        new ElectLeadersHandler(context, members.map(MembershipRequests::replicas)),
         new DescribeQuorumHandler(context),
         new AddRaftVoterHandler(context),
         new RemoveRaftVoterHandler(context),

@@ -1,15 +1,15 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.membership.Members;
+import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.net.Call;
 import org.apache.kafka.common.message.ControllerRegistrationRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** A controller makes itself known to the active one. Version 0. */
 final class ControllerRegistrationHandler extends Handler<ControllerRegistrationRequestData> {
-  private final Members members;
+  private final MembershipRequests members;
 
-  ControllerRegistrationHandler(Members members) {
+  ControllerRegistrationHandler(MembershipRequests members) {
     super(ApiKeys.CONTROLLER_REGISTRATION, 0, 0);
     this.members = members;
   }

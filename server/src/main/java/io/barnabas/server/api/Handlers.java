@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.membership.Members;
+import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupsState;
@@ -50,7 +50,7 @@ public record Handlers(
    * @param audit records the changes that clients make
    */
   public record Parts(
-      Optional<Members> members,
+      Optional<MembershipRequests> members,
       Coordinator<GroupsState, GroupCommand> groups,
       TransactionCoordination transactions,
       Optional<Peers> coordinators,
@@ -171,7 +171,7 @@ public record Handlers(
    * @param decided the handlers of the requests that other nodes forward for clients
    */
   private static List<ApiHandler<?>> ofNodes(
-      ControlContext context, Optional<Members> members, List<ApiHandler<?>> decided) {
+      ControlContext context, Optional<MembershipRequests> members, List<ApiHandler<?>> decided) {
     if (context.forwarder().isEmpty()) {
       return List.of();
     }

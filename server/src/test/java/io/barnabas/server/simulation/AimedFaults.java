@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * few milliseconds.
  */
 final class AimedFaults {
-  private static final int NOBODY = 0;
+  private static final int NO_PRODUCER = 0;
   private static final int MOST_HITS = 3;
 
   /** Until a node crashes, and for how long news may be late after that. */
@@ -132,8 +132,8 @@ final class AimedFaults {
   }
 
   private void see(WorldEvent event) {
-    int node = moment.beginsWith(event) ? node(event.machine()) : NOBODY;
-    if (node == NOBODY || (event instanceof DiskChanged change && !isWorthIt(change.path()))) {
+    int node = moment.beginsWith(event) ? node(event.machine()) : NO_PRODUCER;
+    if (node == NO_PRODUCER || (event instanceof DiskChanged change && !isWorthIt(change.path()))) {
       return;
     }
     if (!(event instanceof Sent sent)) {
@@ -150,9 +150,9 @@ final class AimedFaults {
         .allMatch(topic -> file.toString().contains("/" + topic + "-"));
   }
 
-  /** The number of a node's machine; {@link #NOBODY} for a client's. */
+  /** The number of a node's machine; {@link #NO_PRODUCER} for a client's. */
   private static int node(String machine) {
-    return machine.matches("n\\d+") ? Integer.parseInt(machine.substring(1)) : NOBODY;
+    return machine.matches("n\\d+") ? Integer.parseInt(machine.substring(1)) : NO_PRODUCER;
   }
 
   private int any(List<Integer> some) {

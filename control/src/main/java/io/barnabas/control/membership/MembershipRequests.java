@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * Decides the membership requests of nodes on the active controller: registrations and heartbeats,
  * with Kafka's answers. Refuses them while this node is not active. Thread-safe; never waits.
  */
-public final class Members {
-  private static final Logger LOG = LoggerFactory.getLogger(Members.class);
+public final class MembershipRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipRequests.class);
 
   /** Stands for the epoch of files that no broker has used. */
   private static final long UNUSED = -1;
@@ -62,7 +62,7 @@ public final class Members {
   private volatile Runnable onNews = () -> {};
 
   /** Has the controller decide the requests, and the sessions watch the brokers. */
-  public Members(
+  public MembershipRequests(
       World world, Controller controller, BrokerSessions sessions, ReplicaEnds replicas) {
     this.replicas = replicas;
     this.world = world;

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * 8 MiB of reserved disk space: a file that is removed when the disk is full. A start, a truncation
  * or a deletion can then still write its small files. Thread-safe.
  */
-public final class Reserve {
-  private static final Logger LOG = LoggerFactory.getLogger(Reserve.class);
+public final class ReservedSpace {
+  private static final Logger LOG = LoggerFactory.getLogger(ReservedSpace.class);
   private static final String FILE = "reserve";
   private static final int BYTES = 8 << 20;
 
@@ -29,7 +29,7 @@ public final class Reserve {
   private final Path file;
   private final ReentrantLock lock = new ReentrantLock();
 
-  public Reserve(Disk disk, Path directory) {
+  public ReservedSpace(Disk disk, Path directory) {
     this.disk = disk;
     this.directory = directory;
     file = directory.resolve(FILE);

@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.TimeoutException;
  * The parts of this node that follow the image and the leadership, with the newest values that they
  * have received.
  */
-final class Listeners {
+final class ImageListeners {
   private record Waiter(long version, CompletableFuture<Void> reached) {}
 
   /** Held during calls to listeners, so that each gets all changes in order. */
@@ -33,7 +33,7 @@ final class Listeners {
   private volatile ClusterImage image;
   private volatile Leadership leadership = Leadership.NONE;
 
-  Listeners(Monitor monitor, ClusterImage image) {
+  ImageListeners(Monitor monitor, ClusterImage image) {
     this.monitor = monitor;
     this.image = image;
   }

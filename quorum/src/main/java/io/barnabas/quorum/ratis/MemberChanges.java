@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * member, and, as that change is never taken back, at any other. The next leader is free of that,
  * so this one hands over, or begins anew if there is no other voter.
  */
-final class Members {
+final class MemberChanges {
   private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
 
   /**
@@ -69,7 +69,7 @@ final class Members {
    *
    * @param group exists once changes are asked for
    */
-  Members(RaftNode node, Progress progress, Supplier<RatisGroup> group) {
+  MemberChanges(RaftNode node, Progress progress, Supplier<RatisGroup> group) {
     this.node = node;
     this.progress = progress;
     this.group = group;

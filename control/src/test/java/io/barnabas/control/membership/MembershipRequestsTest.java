@@ -11,7 +11,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
 import org.junit.jupiter.api.Test;
 
-class MembersTest {
+class MembershipRequestsTest {
   private static final Uuid REGISTERED = new Uuid(1, 1);
   private static final Uuid OTHER = new Uuid(2, 2);
   private static final long EPOCH = 7;
@@ -33,13 +33,15 @@ class MembersTest {
 
   @Test
   void filesAreOldIfAnotherStartUsedThemBeforeTheLastOne() {
-    assertThat(Members.files(request(OTHER, EARLIER, EARLIER, Set.of(OTHER)), BROKER))
+    assertThat(MembershipRequests.files(request(OTHER, EARLIER, EARLIER, Set.of(OTHER)), BROKER))
         .isEqualTo(Files.OLD);
-    assertThat(Members.files(request(OTHER, -1, EPOCH, Set.of(OTHER)), BROKER))
+    assertThat(MembershipRequests.files(request(OTHER, -1, EPOCH, Set.of(OTHER)), BROKER))
         .isEqualTo(Files.CRASHED);
-    assertThat(Members.files(request(OTHER, -1, EARLIER, Set.of(REGISTERED, OTHER)), BROKER))
+    assertThat(
+            MembershipRequests.files(
+                request(OTHER, -1, EARLIER, Set.of(REGISTERED, OTHER)), BROKER))
         .isEqualTo(Files.CRASHED);
-    assertThat(Members.files(request(OTHER, EPOCH, EPOCH, Set.of(OTHER)), BROKER))
+    assertThat(MembershipRequests.files(request(OTHER, EPOCH, EPOCH, Set.of(OTHER)), BROKER))
         .isEqualTo(Files.AS_LEFT);
   }
 
@@ -52,15 +54,15 @@ class MembersTest {
     BrokerImage givenUp =
         new BrokerImage(
             1, EPOCH, REGISTERED, Optional.empty(), List.of(), List.of(), List.of(), true, false);
-    assertThat(Members.files(request(OTHER, -1, EPOCH + 1, Set.of(OTHER)), givenUp))
+    assertThat(MembershipRequests.files(request(OTHER, -1, EPOCH + 1, Set.of(OTHER)), givenUp))
         .isEqualTo(Files.CRASHED);
-    assertThat(Members.files(request(OTHER, -1, EARLIER, Set.of(OTHER)), givenUp))
+    assertThat(MembershipRequests.files(request(OTHER, -1, EARLIER, Set.of(OTHER)), givenUp))
         .isEqualTo(Files.OLD);
   }
 
   @Test
   void theStartThatIsRegisteredHasItsOwnFilesWhateverTheySay() {
-    assertThat(Members.files(request(REGISTERED, EARLIER, EARLIER, Set.of()), BROKER))
+    assertThat(MembershipRequests.files(request(REGISTERED, EARLIER, EARLIER, Set.of()), BROKER))
         .isEqualTo(Files.CRASHED);
   }
 }
