@@ -6,7 +6,6 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.WorldEvent;
 import io.barnabas.world.simulated.WorldEvent.DiskChanged;
 import io.barnabas.world.simulated.WorldEvent.Sent;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -19,7 +18,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * few milliseconds.
  */
 final class AimedFaults {
-  private static final int NO_PRODUCER = 0;
+  private static final int NOBODY = 0;
   private static final int MOST_HITS = 3;
 
   /** Until a node crashes, and for how long news may be late after that. */
@@ -37,7 +36,7 @@ final class AimedFaults {
     COMMIT(4),
     /** Records are in a log, and not forced. */
     APPEND(6),
-    /** Records are forced, and other nodes have not heard of that. */
+    /** Records are forced or in the journal, and other nodes have not heard of that. */
     FORCE(6),
     /** A follower tells its leader what it has: the high watermark moves, and is not known. */
     FETCH(6),
@@ -61,7 +60,7 @@ final class AimedFaults {
         case NONE, COMMIT -> false;
         case PROPOSAL -> isRequest(event, ApiKeys.ALTER_PARTITION);
         case APPEND -> isLog(event, DiskOperation.APPEND);
-        case FORCE -> isLog(event, DiskOperation.FORCE);
+        case FORCE -> isLog(event, DiskOperation.FORCE) || isJournalWrite(event);
         case FETCH -> isRequest(event, ApiKeys.FETCH);
         case EPOCH ->
             event instanceof DiskChanged change
@@ -85,6 +84,7 @@ final class AimedFaults {
   private final int rarity;
 
   private int hits;
+  private int journalHits;
 
   /** Aims from now on, until {@link Nodes#heal}. */
   AimedFaults(ClusterRun run, Moment moment) {
@@ -131,28 +131,55 @@ final class AimedFaults {
         && sent.bytes().getShort(Integer.BYTES) == api.id;
   }
 
+  /** Whether records have become durable in a node's journal. */
+  static boolean isJournalWrite(WorldEvent event) {
+    return event instanceof DiskChanged change
+        && change.operation() == DiskOperation.WRITE_THROUGH
+        && change.path().toString().contains("/journal.");
+  }
+
+  /** How many faults have followed a write to a journal. */
+  int journalHits() {
+    return journalHits;
+  }
+
   private void see(WorldEvent event) {
-    int node = moment.beginsWith(event) ? node(event.machine()) : NO_PRODUCER;
-    if (node == NO_PRODUCER || (event instanceof DiskChanged change && !isWorthIt(change.path()))) {
+    int node = moment.beginsWith(event) ? node(event.machine()) : NOBODY;
+    if (node == NOBODY || (event instanceof DiskChanged change && !isWorthIt(node, change))) {
       return;
     }
     if (!(event instanceof Sent sent)) {
+      int before = hits;
       hitPerhaps(node, any(nodes.ids()), late -> {});
+      if (hits > before && isJournalWrite(event)) {
+        journalHits++;
+      }
     } else if (node(sent.to().getHostString()) != node) {
       hitPerhaps(node, node, late -> sent.reply().accept(late * ClusterRun.MILLISECOND_NANOS));
     }
   }
 
   /** If a topic has only one replica, a crash loses most there. */
-  private boolean isWorthIt(Path file) {
+  private boolean isWorthIt(int node, DiskChanged change) {
     return run.topics().stream()
         .filter(run::isAlone)
-        .allMatch(topic -> file.toString().contains("/" + topic + "-"));
+        .allMatch(
+            topic ->
+                isJournalWrite(change)
+                    ? hasReplica(node, topic)
+                    : change.path().toString().contains("/" + topic + "-"));
   }
 
-  /** The number of a node's machine; {@link #NO_PRODUCER} for a client's. */
+  /** A journal takes the records of all replicas in its directory. */
+  private boolean hasReplica(int node, String topic) {
+    return nodes.newest().topicByName(topic).stream()
+        .flatMap(image -> image.partitions().values().stream())
+        .anyMatch(partition -> partition.replicas().contains(node));
+  }
+
+  /** The number of a node's machine; {@link #NOBODY} for a client's. */
   private static int node(String machine) {
-    return machine.matches("n\\d+") ? Integer.parseInt(machine.substring(1)) : NO_PRODUCER;
+    return machine.matches("n\\d+") ? Integer.parseInt(machine.substring(1)) : NOBODY;
   }
 
   private int any(List<Integer> some) {

@@ -19,11 +19,19 @@ abstract class ClusterRun {
 
   static final long MILLISECOND_NANOS = 1_000_000;
 
+  /**
+   * A disk is small, so that its reserve is not most of what a run writes. This one has no room for
+   * a journal: its node forces the files of the partitions.
+   */
+  private static final long SMALL_DISK_BYTES = 4L << 20;
+
+  /** A journal gets a file only while 4 MiB are free. */
+  private static final long JOURNAL_DISK_BYTES = 6L << 20;
+
   private static final SimulationOptions QUICK =
       SimulationOptions.defaults()
           .withInterleaving(20, 50)
           .withMaxSteps(3_000_000)
-          .withDiskBytes(Nodes.DISK_BYTES)
           .withDiskDelays(DelayRange.ofMicros(0, 200), DelayRange.ofMicros(100, 3_000))
           .withNetwork(DelayRange.ofMicros(50, 2_000), 1 << 16);
 
@@ -39,8 +47,28 @@ abstract class ClusterRun {
   /** With settings that all nodes get beside the usual ones. */
   ClusterRun(long seed, Map<String, String> settings) {
     this.seed = seed;
-    world = new SimulatedWorld(seed, seed % 2 == 0 ? QUICK : SLOW_FORCES);
-    nodes = new Nodes(world, nodeCount(seed), settings);
+    long diskBytes = hasJournals(seed) ? JOURNAL_DISK_BYTES : SMALL_DISK_BYTES;
+    SimulationOptions options = seed % 2 == 0 ? QUICK : SLOW_FORCES;
+    world = new SimulatedWorld(seed, options.withDiskBytes(diskBytes));
+    nodes = new Nodes(world, nodeCount(seed), diskBytes, settings);
+  }
+
+  /** Half of the seeds, in rows of 16, so that journals meet all else that a seed chooses. */
+  private static boolean hasJournals(long seed) {
+    return Math.floorMod(seed, 32L) < 16;
+  }
+
+  /**
+   * Waits until a journal takes records, if this run has journals. A node makes its journal half a
+   * second after its first record, and most faults would be over by then. Must precede {@link
+   * AimedFaults}, as a world has only one observer.
+   */
+  void awaitJournal() {
+    if (hasJournals(seed)) {
+      boolean[] written = {false};
+      world.observe(event -> written[0] |= AimedFaults.isJournalWrite(event));
+      await("a journal takes records", () -> written[0]);
+    }
   }
 
   /** Mostly three. */

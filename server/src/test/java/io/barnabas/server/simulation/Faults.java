@@ -206,7 +206,7 @@ final class Faults {
   private void fullDisk() {
     int id = anyNode();
     nodes.on(id).disk().resize(run.below(50_000));
-    nodes.later(run.below(800), () -> nodes.on(id).disk().resize(Nodes.DISK_BYTES));
+    nodes.later(run.below(800), () -> nodes.on(id).disk().resize(nodes.diskBytes()));
   }
 
   private void failDisk() {

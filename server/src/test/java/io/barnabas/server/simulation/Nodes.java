@@ -43,9 +43,6 @@ final class Nodes {
   /** The second directory may fail without the node. */
   static final Map<String, String> TWO_DIRECTORIES = Map.of("log.dirs", DATA + "," + MORE_DATA);
 
-  /** Small, so that what nodes keep in reserve is not most of what a run writes. */
-  static final long DISK_BYTES = 4L << 20;
-
   private static final String CLUSTER = "iyTk3ZqORyeKZjkWMZsPDg";
   private static final long MILLISECOND_NANOS = 1_000_000;
   private static final int LONGEST_ABSENCE_MS = 700;
@@ -57,6 +54,7 @@ final class Nodes {
   }
 
   private final SimulatedWorld world;
+  private final long diskBytes;
   private final SimulatedQuorum quorum;
   private final List<Integer> ids;
   private final Map<Integer, Life> lives = new HashMap<>();
@@ -70,8 +68,9 @@ final class Nodes {
   private boolean powerLost;
   private boolean healed;
 
-  Nodes(SimulatedWorld world, int count, Map<String, String> settings) {
+  Nodes(SimulatedWorld world, int count, long diskBytes, Map<String, String> settings) {
     this.world = world;
+    this.diskBytes = diskBytes;
     special = settings;
     ids = IntStream.rangeClosed(1, count).boxed().toList();
     SimulatedQuorumOptions options =
@@ -96,6 +95,10 @@ final class Nodes {
 
   List<Integer> ids() {
     return ids;
+  }
+
+  long diskBytes() {
+    return diskBytes;
   }
 
   SimulatedQuorum quorum() {
@@ -304,7 +307,7 @@ final class Nodes {
         lives.remove(id);
       }
       on(id).disk().heal();
-      on(id).disk().resize(DISK_BYTES);
+      on(id).disk().resize(diskBytes);
       start(id);
     }
   }

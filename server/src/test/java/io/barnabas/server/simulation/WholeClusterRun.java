@@ -45,6 +45,7 @@ public final class WholeClusterRun extends ClusterRun {
   private final List<WorldThread> clients = new ArrayList<>();
   private final List<String> clientNames = new ArrayList<>();
   private boolean over;
+  private int journalHits;
 
   private WholeClusterRun(long seed) {
     super(seed, Math.floorMod(seed, 16L) == 9 ? Nodes.TWO_DIRECTORIES : Map.of());
@@ -53,7 +54,7 @@ public final class WholeClusterRun extends ClusterRun {
   }
 
   /** What a run was about. */
-  public record Result(long acknowledged, long read, long traceHash) {}
+  public record Result(long acknowledged, long read, int journalHits, long traceHash) {}
 
   /**
    * Runs a seed.
@@ -63,7 +64,11 @@ public final class WholeClusterRun extends ClusterRun {
   public static Result run(long seed) {
     WholeClusterRun run = new WholeClusterRun(seed);
     run.carryOut();
-    return new Result(run.history().acknowledged(), run.history().read(), run.world().traceHash());
+    return new Result(
+        run.history().acknowledged(),
+        run.history().read(),
+        run.journalHits,
+        run.world().traceHash());
   }
 
   @Override
@@ -74,6 +79,7 @@ public final class WholeClusterRun extends ClusterRun {
     Operator events = new Operator(this, operator);
     events.createTopics();
     startClients();
+    awaitJournal();
     Faults faults = new Faults(this, events, events.all(), clientNames);
     AimedFaults aimed = new AimedFaults(this, moment());
     int count = 1 + below(MOST_FAULTS);
@@ -86,6 +92,7 @@ public final class WholeClusterRun extends ClusterRun {
     Wholeness wholeness = new Wholeness(this, events::restoreTopics);
     events.remember();
     nodes().heal(clientNames);
+    journalHits = aimed.journalHits();
     long peace = now();
     await("the cluster is whole again", wholeness::isWhole, () -> wholeness + " " + nodes());
     events.deliverLateProposals();

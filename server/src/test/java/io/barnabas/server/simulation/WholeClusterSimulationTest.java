@@ -21,13 +21,18 @@ class WholeClusterSimulationTest {
   void nothingForbiddenIsSeenAndAllComesTogetherAgain() {
     long acknowledged = 0;
     long read = 0;
+    long journalHits = 0;
     for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
       Result result = WholeClusterRun.run(seed);
       acknowledged += result.acknowledged();
       read += result.read();
+      journalHits += result.journalHits();
     }
     assertThat(acknowledged).as("batches acknowledged").isGreaterThan(20L * SEEDS);
     assertThat(read).as("records read").isGreaterThan(20L * SEEDS);
+    assertThat(journalHits)
+        .as("faults after a write to a journal")
+        .isGreaterThanOrEqualTo(SEEDS / 50);
   }
 
   @Test
