@@ -29,6 +29,22 @@ class MutatedClassesTest {
     }
   }
 
+  /** A simulation that also fails on the right program. */
+  static final class Broken {
+    private Broken() {}
+
+    static void run(long seed) {
+      assertThat(Sum.of(2, 3)).withFailMessage("seed " + seed).isEqualTo(6);
+    }
+  }
+
+  /** A test that takes no seed. */
+  static final class SumCheck {
+    void twoAndThreeAreFive() {
+      assertThat(Sum.of(2, 3)).as("the sum").isEqualTo(5);
+    }
+  }
+
   private static SafetyRule rule(Mutation bug) {
     return new SafetyRule("2 and 3 are 5", Sum.class, seed -> seed % 2 == 0, "seed", bug);
   }
@@ -55,8 +71,30 @@ class MutatedClassesTest {
     assertThat(classes.failure(found, 1, 10).orElseThrow()).contains("run 1", "seed 6");
     // The only seed that suits the bug is below the likely one.
     SafetyRule elsewhere =
-        new SafetyRule(found.text(), Sum.class, seed -> seed == 2, "seed", found.bug(), 6);
+        new SafetyRule(found.text(), Sum.class, seed -> seed == 2, "seed", found.bug())
+            .lastFoundBy(6);
     assertThat(classes.failure(elsewhere, 1, 10).orElseThrow()).contains("run 1", "seed 2");
+  }
+
+  @Test
+  void aSeedThatAlsoFailsWithoutTheBugHasNotFoundIt() {
+    SafetyRule rule = new SafetyRule("any", Broken.class, seed -> true, "seed", call("addExact"));
+    assertThatThrownBy(() -> new MutatedClasses(List.of(rule)).failure(rule, 7, 10))
+        .hasMessage("Seed 7 also fails without the bug")
+        .hasRootCauseMessage("seed 7");
+  }
+
+  @Test
+  void aTestOfItsOwnMayGuardARule() throws Exception {
+    SafetyRule harmless = ofTest(Mutation.body(SUM, "of", code -> code.iconst_5().ireturn()));
+    SafetyRule harmful = ofTest(call("addExact"));
+    MutatedClasses classes = new MutatedClasses(List.of(harmless, harmful));
+    assertThat(classes.failure(harmless, 0, 10)).isEmpty();
+    assertThat(classes.failure(harmful, 0, 10).orElseThrow()).contains("run 1", "the sum");
+  }
+
+  private static SafetyRule ofTest(Mutation bug) {
+    return SafetyRule.ofTest("2 and 3 are 5", SumCheck.class, "twoAndThreeAreFive", "sum", bug);
   }
 
   @Test

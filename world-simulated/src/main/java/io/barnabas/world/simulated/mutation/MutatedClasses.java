@@ -3,17 +3,18 @@ package io.barnabas.world.simulated.mutation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Loads all classes of the program and its tests anew, with planted bugs. One bug at a time is
- * active.
- */
+/** All classes of the program and its tests anew, with bugs of which one at a time is active. */
 public final class MutatedClasses extends ClassLoader {
   private static final String HOUSE = "io.barnabas.";
+  private static final int NO_BUG = 0;
 
   private final List<Mutation> mutations;
 
@@ -24,36 +25,77 @@ public final class MutatedClasses extends ClassLoader {
   }
 
   /**
-   * Breaks a rule, and runs its simulation until a seed fails.
+   * Breaks a rule, and runs its guard until a seed fails. Then runs that seed without the bug. A
+   * test that takes no seed runs once.
    *
    * @param count of the seeds from the first one on; those that do not suit the bug are left out,
    *     and those below the rule's likely one come last
-   * @return the simulation's failure; empty if it does not find the bug
-   * @throws IllegalStateException if the program no longer has the code that the bug changes
+   * @return what the guard says; empty if it does not find the bug
+   * @throws IllegalStateException if the program no longer has the code that the bug changes, or if
+   *     the seed also fails without the bug
    */
   public Optional<String> failure(SafetyRule rule, long first, int count)
       throws ReflectiveOperationException {
-    // Loaded at once, because a simulation would report a missing class as an ordinary failure.
+    // At once, as a simulation would take a missing class for one of many failures.
     loadClass(rule.bug().className());
-    loadClass(ActiveMutation.class.getName())
-        .getField("number")
-        .setInt(null, 1 + mutations.indexOf(rule.bug()));
-    Method run = loadClass(rule.simulation().getName()).getDeclaredMethod("run", long.class);
-    run.setAccessible(true);
+    Method guard = method(rule.guard());
+    int bug = 1 + mutations.indexOf(rule.bug());
+    int seeds = guard.getParameterCount() == 0 ? 1 : count;
     int runs = 0;
-    long likely = Math.max(0, rule.likelySeed() - first) % count;
-    for (int i = 0; i < count; i++) {
-      long seed = first + (likely + i) % count;
+    long likely = Math.max(0, rule.likelySeed() - first) % seeds;
+    for (int i = 0; i < seeds; i++) {
+      long seed = first + (likely + i) % seeds;
       if (rule.seeds().test(seed)) {
         runs++;
-        try {
-          run.invoke(null, seed);
-        } catch (InvocationTargetException e) {
-          return Optional.of("run %s, seed %s: %s".formatted(runs, seed, e.getCause()));
+        Optional<Throwable> failure = run(guard, seed, bug);
+        if (failure.isPresent()) {
+          requirePassWithoutBug(guard, seed);
+          return Optional.of("run %s, seed %s: %s".formatted(runs, seed, failure.get()));
         }
       }
     }
     return Optional.empty();
+  }
+
+  private void requirePassWithoutBug(Method guard, long seed) throws ReflectiveOperationException {
+    Optional<Throwable> failure = run(guard, seed, NO_BUG);
+    if (failure.isPresent()) {
+      throw new IllegalStateException(
+          "Seed %s also fails without the bug".formatted(seed), failure.get());
+    }
+  }
+
+  private Method method(SafetyRule.Guard guard) throws ReflectiveOperationException {
+    for (Method method : loadClass(guard.type().getName()).getDeclaredMethods()) {
+      List<Class<?>> parameters = List.of(method.getParameterTypes());
+      if (method.getName().equals(guard.method())
+          && (parameters.isEmpty() || parameters.equals(List.of(long.class)))) {
+        method.setAccessible(true);
+        return method;
+      }
+    }
+    throw new NoSuchMethodException(guard.toString());
+  }
+
+  /** Returns what the guard throws while the bug with this number is active. */
+  private Optional<Throwable> run(Method guard, long seed, int bug)
+      throws ReflectiveOperationException {
+    loadClass(ActiveMutation.class.getName()).getField("number").setInt(null, bug);
+    Object test =
+        Modifier.isStatic(guard.getModifiers()) ? null : create(guard.getDeclaringClass());
+    Object[] arguments = guard.getParameterCount() == 0 ? new Object[0] : new Object[] {seed};
+    try {
+      guard.invoke(test, arguments);
+      return Optional.empty();
+    } catch (InvocationTargetException e) {
+      return Optional.of(Objects.requireNonNull(e.getCause()));
+    }
+  }
+
+  private static Object create(Class<?> test) throws ReflectiveOperationException {
+    Constructor<?> constructor = test.getDeclaredConstructor();
+    constructor.setAccessible(true);
+    return constructor.newInstance();
   }
 
   @Override

@@ -3,31 +3,46 @@ package io.barnabas.world.simulated.mutation;
 import java.util.function.LongPredicate;
 
 /**
- * A rule that a simulation guards, and a bug that breaks it where the program keeps it.
+ * A rule that a simulation or a test guards, and a bug that breaks it where the program keeps it.
  *
  * @param text the rule in one sentence
- * @param simulation has a static method {@code run(long seed)}, which throws an {@link
- *     AssertionError} for a broken rule
- * @param seeds the seeds whose faults suit the bug
- * @param signs a regular expression for the text of the bug's failure
+ * @param guard finds the bug
+ * @param seeds those whose faults suit the bug
+ * @param signs what the failure says of the bug, as a regular expression
  * @param likelySeed the search begins with it
  */
 public record SafetyRule(
-    String text,
-    Class<?> simulation,
-    LongPredicate seeds,
-    String signs,
-    Mutation bug,
-    long likelySeed) {
+    String text, Guard guard, LongPredicate seeds, String signs, Mutation bug, long likelySeed) {
 
-  /** A rule whose bug the first seeds find. */
+  /**
+   * A method that throws an {@link AssertionError} for what is wrong. It takes a seed as a {@code
+   * long}, or nothing. JUnit does not run it, so it must need no set-up but its constructor.
+   */
+  public record Guard(Class<?> type, String method) {
+    @Override
+    public String toString() {
+      return type.getSimpleName() + "." + method;
+    }
+  }
+
+  /**
+   * A rule whose bug the first seeds of a simulation find.
+   *
+   * @param simulation has a static method {@code run(long seed)}
+   */
   public SafetyRule(
       String text, Class<?> simulation, LongPredicate seeds, String signs, Mutation bug) {
-    this(text, simulation, seeds, signs, bug, 0);
+    this(text, new Guard(simulation, "run"), seeds, signs, bug, 0);
+  }
+
+  /** A rule that matters too rarely for a simulation. A test of its own finds its bug. */
+  public static SafetyRule ofTest(
+      String text, Class<?> test, String method, String signs, Mutation bug) {
+    return new SafetyRule(text, new Guard(test, method), seed -> true, signs, bug, 0);
   }
 
   /** The same rule with the seed that found its bug last time, as few seeds do. */
   public SafetyRule lastFoundBy(long seed) {
-    return new SafetyRule(text, simulation, seeds, signs, bug, seed);
+    return new SafetyRule(text, guard, seeds, signs, bug, seed);
   }
 }
