@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,12 @@ abstract class QuorumContract {
 
     /** A longer entry is refused. */
     int maxEntryBytes();
+
+    /** Cuts a member off: it hears no other member, and no other member hears it. */
+    void isolate(QuorumMember member);
+
+    /** Ends {@link #isolate}. */
+    void heal(QuorumMember member);
   }
 
   /** A test. */
@@ -74,11 +81,16 @@ abstract class QuorumContract {
 
     /** The node that decides; its listener knows. */
     int awaitActive() {
+      return awaitActive(node -> true);
+    }
+
+    int awaitActive(IntPredicate among) {
       int[] active = {-1};
       await(
           () -> {
             active[0] =
                 IntStream.range(0, listeners.size())
+                    .filter(among)
                     .filter(node -> listeners.get(node).leadership().active())
                     .filter(node -> quorums.get(node).leadership().active())
                     .findFirst()
@@ -243,6 +255,34 @@ abstract class QuorumContract {
           assertThat(all.quorums().get(next).leadership().epoch() > epoch).isEqualTo(!alone);
           all.commit(next, "b", 1);
           all.awaitAll(List.of("a0", "b0"));
+          all.close();
+        });
+  }
+
+  /** The only member of a quorum is its majority, and is never replaced. */
+  @Test
+  void aLeaderThatWasCutOffAndReplacedGivesNoOldIndex() throws Exception {
+    with(
+        nodes -> {
+          Running all = Running.start(nodes);
+          int first = all.awaitActive();
+          all.commit(first, "a", 1);
+          all.awaitAll(List.of("a0"));
+          Quorum old = all.quorums().get(first);
+          assertThat(old.readIndex().join()).isEqualTo(1);
+          nodes.isolate(nodes.members().get(first));
+          // The leader has not noticed the cut yet.
+          CompletableFuture<Long> early = old.readIndex();
+          if (nodes.members().size() == 1) {
+            assertThat(early.join()).isEqualTo(1);
+          } else {
+            all.commit(all.awaitActive(node -> node != first), "b", 1);
+            assertThatThrownBy(old.readIndex()::join).hasCauseInstanceOf(IOException.class);
+            assertThatThrownBy(early::join).hasCauseInstanceOf(IOException.class);
+            nodes.heal(nodes.members().get(first));
+            all.awaitAll(List.of("a0", "b0"));
+            assertThat(old.readIndex().join()).isEqualTo(2);
+          }
           all.close();
         });
   }

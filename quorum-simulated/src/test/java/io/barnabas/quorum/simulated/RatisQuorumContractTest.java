@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +26,17 @@ class RatisQuorumContractTest extends QuorumContract {
   /** No pause of a busy machine ends a leadership, and a snapshot is taken of ten entries. */
   private static final RatisTuning TUNING = new RatisTuning(1_000, 2_000, 20, 20 << 20, 2, 1 << 10);
 
+  /** The calls by which Raft's servers hear each other. */
+  private static final List<String> CALLS =
+      List.of("RaftServerImpl.appendEntries", "RaftServerImpl.requestVote");
+
   @TempDir Path directory;
+
+  /** A cut holds for the whole process, so a failed test must not leave one behind. */
+  @AfterEach
+  void connect() {
+    CALLS.forEach(CodeInjectionForTesting::remove);
+  }
 
   @Override
   void with(Body body) throws Exception {
@@ -63,6 +75,27 @@ class RatisQuorumContractTest extends QuorumContract {
     @Override
     public int maxEntryBytes() {
       return TUNING.maxEntryBytes();
+    }
+
+    @Override
+    public void isolate(QuorumMember member) {
+      String idPrefix = member.nodeId() + "-";
+      for (String call : CALLS) {
+        CodeInjectionForTesting.put(
+            call,
+            (local, remote, request) -> {
+              if (local.toString().startsWith(idPrefix)
+                  != String.valueOf(remote).startsWith(idPrefix)) {
+                throw new IllegalStateException("Cut off");
+              }
+              return true;
+            });
+      }
+    }
+
+    @Override
+    public void heal(QuorumMember member) {
+      CALLS.forEach(CodeInjectionForTesting::remove);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 class SimulatedQuorumContractTest extends QuorumContract {
@@ -56,6 +57,22 @@ class SimulatedQuorumContractTest extends QuorumContract {
     @Override
     public int maxEntryBytes() {
       return SimulatedQuorum.MAX_ENTRY_BYTES;
+    }
+
+    @Override
+    public void isolate(QuorumMember member) {
+      withEachOther(member, world::cut);
+    }
+
+    @Override
+    public void heal(QuorumMember member) {
+      withEachOther(member, world::heal);
+    }
+
+    private void withEachOther(QuorumMember member, BiConsumer<String, String> machines) {
+      members.stream()
+          .filter(other -> !other.equals(member))
+          .forEach(other -> machines.accept("n" + member.nodeId(), "n" + other.nodeId()));
     }
   }
 }

@@ -39,5 +39,15 @@ class SingleNodeQuorumContractTest extends QuorumContract {
     public int maxEntryBytes() {
       return OPTIONS.maxEntryBytes();
     }
+
+    @Override
+    public void isolate(QuorumMember member) {
+      // There is no other member.
+    }
+
+    @Override
+    public void heal(QuorumMember member) {
+      // Nothing was cut.
+    }
   }
 }

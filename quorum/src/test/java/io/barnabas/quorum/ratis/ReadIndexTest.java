@@ -2,13 +2,20 @@ package io.barnabas.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.barnabas.quorum.Quorum;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -17,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReadIndexTest {
@@ -34,9 +43,17 @@ class ReadIndexTest {
     CALLS.forEach(CodeInjectionForTesting::remove);
   }
 
-  /** Ratis alone (3.3.0) would give the old index: most voters have confirmed that one before. */
-  @Test
-  void aLeaderThatWasCutOffAndReplacedGivesNoOldIndex() throws IOException {
+  static IntStream tries() {
+    return IntStream.rangeClosed(1, Integer.getInteger("quorum.tries", 1));
+  }
+
+  /**
+   * Ratis alone (3.3.0) would give the old index: most voters have confirmed that one before.
+   * {@code -Dquorum.tries=100} tries more often than the normal build.
+   */
+  @ParameterizedTest
+  @MethodSource("tries")
+  void aLeaderThatWasCutOffAndReplacedGivesNoOldIndex(int number) throws IOException {
     try (TestNodes nodes = new TestNodes(root, STUBBORN, 3, 0)) {
       nodes.start(1, 2, 3);
       elect(nodes, 1);
@@ -45,13 +62,67 @@ class ReadIndexTest {
       awaitAllCommitted(nodes, 1);
       Quorum old = nodes.get(1).quorum();
       assertThat(old.readIndex().join()).isEqualTo(3);
-      isolate("1-");
-      elect(nodes, 3);
-      assertThat(nodes.get(3).quorum().propose(3, new byte[] {'b'}).join()).isTrue();
-      assertThatThrownBy(old.readIndex()::join).hasCauseInstanceOf(IOException.class);
-      connect();
-      awaitFollowed(nodes, 3);
-      assertThat(old.readIndex().join()).isEqualTo(4);
+      Reader reader = new Reader(nodes.world, old, 3);
+      try (reader) {
+        reader.awaitAnswer();
+        isolate("1-");
+        elect(nodes, 3);
+        assertThat(nodes.get(3).quorum().propose(3, new byte[] {'b'}).join()).isTrue();
+        reader.acknowledged = 4;
+        assertThatThrownBy(old.readIndex()::join).hasCauseInstanceOf(IOException.class);
+        connect();
+        awaitFollowed(nodes, 3);
+        assertThat(old.readIndex().join()).isEqualTo(4);
+      }
+      assertThat(reader.reads).as("try %s", number).allSatisfy(Read::assertNotStale);
+    }
+  }
+
+  /** A question for the index, and the last entry that was acknowledged before it. */
+  private record Read(long acknowledged, CompletableFuture<Long> answer) {
+    void assertNotStale() {
+      Throwable failure = catchThrowable(answer::join);
+      if (failure == null) {
+        assertThat(answer.join()).isGreaterThanOrEqualTo(acknowledged);
+      } else {
+        assertThat(failure).hasCauseInstanceOf(IOException.class);
+      }
+    }
+  }
+
+  /** Asks a node for the index again and again, and does not wait for the answers. */
+  private static final class Reader implements AutoCloseable {
+    /** Fewer questions are open at this pace than a leader takes. */
+    private static final long PAUSE_NANOS = 5_000_000;
+
+    private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Long> firstAnswer = new CompletableFuture<>();
+    private final WorldThread thread;
+    private volatile long acknowledged;
+    private volatile boolean closed;
+
+    Reader(World world, Quorum quorum, long acknowledged) {
+      this.acknowledged = acknowledged;
+      thread = world.threads().startPlatform("reader", () -> read(world, quorum));
+    }
+
+    private void read(World world, Quorum quorum) {
+      while (!closed) {
+        Read read = new Read(acknowledged, quorum.readIndex());
+        reads.add(read);
+        var _ = read.answer().thenAccept(firstAnswer::complete);
+        world.threads().sleep(PAUSE_NANOS);
+      }
+    }
+
+    void awaitAnswer() {
+      firstAnswer.join();
+    }
+
+    @Override
+    public void close() {
+      closed = true;
+      thread.join();
     }
   }
 
