@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The rules that keep the cluster metadata and its elections safe. A simulation of controllers
- * guards each of them: it finds the bug that breaks the rule. The log says with which seed.
+ * guards them: it finds the bug that breaks a rule. The log says with which seed. A rule that
+ * matters too rarely for that names the test that finds its bug.
  */
 class ControllerMutationsTest {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerMutationsTest.class);
@@ -92,7 +93,13 @@ class ControllerMutationsTest {
             ReplacedControllerSimulationTest.class,
             seed -> true,
             "said .* after",
-            Mutation.body(CONTROL + "Confirmation", "holds", returning(1))));
+            Mutation.body(CONTROL + "Confirmation", "holds", returning(1))),
+        SafetyRule.ofTest(
+            "An entry of a replaced controller changes nothing",
+            CommittedStateTest.class,
+            "whatIsDecidedInAnotherEpochThanThatOfTheControllerInChargeChangesNothing",
+            "expected: -?\\d+L\\s+but was",
+            Mutation.body(CONTROL + "Entry", "isOfControllerInCharge", returning(1))));
   }
 
   private static SafetyRule rule(String text, String signs, Mutation bug) {
