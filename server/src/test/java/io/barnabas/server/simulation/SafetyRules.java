@@ -21,18 +21,23 @@ import java.util.stream.Stream;
  * the moment that the faults aim at, what the simulation says, and the bug that breaks the rule
  * where the program keeps it.
  *
- * <p>The rules of the cluster metadata and its elections are in {@code ControllerMutationsTest}.
- * Some rules matter so rarely that only tests of their own guard them:
+ * <p>A seeded simulation finds each bug of this class. Other classes have the other rules:
  *
  * <ul>
- *   <li>{@code LeaderStateTest}: which followers join the in-sync replicas
- *   <li>{@code IsrDoubtTest}: proposals without a known outcome
- *   <li>{@code DeletedRecordsTest}: records that were deleted
- *   <li>{@code OffsetHandlersTest}: the end that a new leader tells
- *   <li>{@code ReplicasFaultTest}: producers that wait when a leadership ends
- *   <li>{@code LeaderFetcherTest}: logs that part more than once
- *   <li>{@code EarlierEpochTest}: writes in an earlier leader epoch, also by a restarted leader
- *   <li>{@code CommittedStateTest}: entries of a replaced controller
+ *   <li>{@code ControllerMutationsTest}: the cluster metadata and its elections. Simulations of
+ *       controllers find these bugs. {@code CommittedStateTest} finds the bug that takes in entries
+ *       of a replaced controller.
+ *   <li>{@code ReplicaMutationsTest}: rules that matter so rarely that single tests find their
+ *       bugs:
+ *       <ul>
+ *         <li>{@code LeaderStateTest}: which followers join the in-sync replicas, and proposals
+ *             without a known outcome
+ *         <li>{@code IsrDoubtTest}: proposals of a leader whose log is opened anew
+ *         <li>{@code ReplicasFaultTest}: producers that wait when a leadership ends
+ *         <li>{@code LeaderFetcherTest}: logs that part more than once
+ *         <li>{@code EarlierEpochTest}: writes in an earlier leader epoch, also by a restarted
+ *             leader
+ *       </ul>
  * </ul>
  */
 final class SafetyRules {
@@ -93,17 +98,18 @@ final class SafetyRules {
   private static List<SafetyRule> highWatermark() {
     return List.of(
         rule(
-            "The high watermark counts only what is on the leader's disk",
-            Moment.APPEND,
-            LOSS,
-            Mutation.call(
-                REPLICA + "Replication",
-                "advance",
-                LOG,
-                "acknowledgedEnd",
-                code ->
-                    code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
-                        .invokevirtual(VIEW, "logEndOffset", TO_LONG))),
+                "The high watermark counts only what is on the leader's disk",
+                Moment.APPEND,
+                LOSS,
+                Mutation.call(
+                    REPLICA + "Replication",
+                    "advance",
+                    LOG,
+                    "acknowledgedEnd",
+                    code ->
+                        code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
+                            .invokevirtual(VIEW, "logEndOffset", TO_LONG)))
+            .lastFoundBy(199),
         rule(
             "A follower tells its leader only of what is on its disk",
             Moment.FETCH,
@@ -119,13 +125,13 @@ final class SafetyRules {
                 Moment.PROPOSAL,
                 LOSS,
                 Mutation.call(REPLICA + "LeaderState", "replicatedEnd", SET, "iterator", none()))
-            .lastFoundBy(540),
+            .lastFoundBy(1184),
         rule(
                 "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
                 Moment.NONE,
                 LOSS,
                 Mutation.body(REPLICA + "Role$Leader", "enough", returning(1)))
-            .lastFoundBy(1561));
+            .lastFoundBy(217));
   }
 
   private static Mutation followerThatDoesNotForce() {
@@ -176,7 +182,21 @@ final class SafetyRules {
             Mutation.body(
                 REPLICA + "ReplicaReads",
                 "end",
-                code -> code.aload(0).invokevirtual(VIEW, "logEndOffset", TO_LONG).lreturn())));
+                code -> code.aload(0).invokevirtual(VIEW, "logEndOffset", TO_LONG).lreturn())),
+        rule(
+                "A new leader tells no lower end of a partition than an earlier leader has told",
+                Moment.EPOCH,
+                "stale-end|end-back",
+                Mutation.body(REPLICA + "Replication", "isSettled", returning(1)))
+            .lastFoundBy(27),
+        new SafetyRule(
+            "A deletion of records is answered only once every in-sync replica has made it",
+            new SafetyRule.Guard(
+                "io.barnabas.server.DeletedRecordsTest", "theNextLeaderDoesNotHaveThem"),
+            seed -> true,
+            "expected: OFFSET_OUT_OF_RANGE",
+            Mutation.body(REPLICA + "LeaderState", "deletedTo", code -> code.lload(1).lreturn()),
+            0));
   }
 
   // --- in-sync replicas
@@ -241,7 +261,7 @@ final class SafetyRules {
                     code ->
                         code.pop()
                             .invokeinterface(stream, "findFirst", MethodTypeDesc.of(OPTIONAL))))
-            .lastFoundBy(233));
+            .lastFoundBy(831));
   }
 
   // --- groups
@@ -252,9 +272,10 @@ final class SafetyRules {
                 "A coordinator remembers nothing that it could not append",
                 Moment.APPEND,
                 // Members wait for others that only the coordinator's memory has.
-                "groups are settled|lost: |went back|refused, and there|but since then",
+                "groups are settled|lost: |went back|two in one epoch|refused, and there"
+                    + "|but since then",
                 coordinatorThatRemembersTooMuch())
-            .lastFoundBy(1242),
+            .lastFoundBy(1641),
         ofGroups(
             "A member commits only in the present generation of its group",
             Moment.NONE,

@@ -66,7 +66,7 @@ public final class MutatedClasses extends ClassLoader {
   }
 
   private Method method(SafetyRule.Guard guard) throws ReflectiveOperationException {
-    for (Method method : loadClass(guard.type().getName()).getDeclaredMethods()) {
+    for (Method method : loadClass(guard.className()).getDeclaredMethods()) {
       List<Class<?>> parameters = List.of(method.getParameterTypes());
       if (method.getName().equals(guard.method())
           && (parameters.isEmpty() || parameters.equals(List.of(long.class)))) {

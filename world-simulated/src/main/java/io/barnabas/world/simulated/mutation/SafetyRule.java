@@ -18,10 +18,10 @@ public record SafetyRule(
    * A method that throws an {@link AssertionError} for what is wrong. It takes a seed as a {@code
    * long}, or nothing. JUnit does not run it, so it must need no set-up but its constructor.
    */
-  public record Guard(Class<?> type, String method) {
+  public record Guard(String className, String method) {
     @Override
     public String toString() {
-      return type.getSimpleName() + "." + method;
+      return className + "." + method;
     }
   }
 
@@ -32,13 +32,13 @@ public record SafetyRule(
    */
   public SafetyRule(
       String text, Class<?> simulation, LongPredicate seeds, String signs, Mutation bug) {
-    this(text, new Guard(simulation, "run"), seeds, signs, bug, 0);
+    this(text, new Guard(simulation.getName(), "run"), seeds, signs, bug, 0);
   }
 
   /** A rule that matters too rarely for a simulation. A test of its own finds its bug. */
   public static SafetyRule ofTest(
       String text, Class<?> test, String method, String signs, Mutation bug) {
-    return new SafetyRule(text, new Guard(test, method), seed -> true, signs, bug, 0);
+    return new SafetyRule(text, new Guard(test.getName(), method), seed -> true, signs, bug, 0);
   }
 
   /** The same rule with the seed that found its bug last time, as few seeds do. */
