@@ -34,8 +34,8 @@ abstract class GroupMember implements Runnable {
   static final int SESSION_MS = 1_500;
   static final int REBALANCE_MS = 1_000;
   private static final int BEAT_MS = 250;
-  private static final int NO_PRODUCER = -1;
-  private static final Asked NEVER = new Asked(NO_PRODUCER, NO_PRODUCER, 0);
+  private static final int NOBODY = -1;
+  private static final Asked NEVER = new Asked(NOBODY, NOBODY, 0);
 
   /** By these a coordinator refuses what a member asks for; nothing has become of it. */
   private static final Set<Errors> REFUSALS =
@@ -69,7 +69,7 @@ abstract class GroupMember implements Runnable {
   /** How far it has read what it has; of the others it has to ask first. */
   private final Map<TopicPartition, Long> positions = new HashMap<>();
 
-  private int coordinator = NO_PRODUCER;
+  private int coordinator = NOBODY;
   private int lives;
   private boolean ended;
   private long nextBeatNanos;
@@ -109,7 +109,7 @@ abstract class GroupMember implements Runnable {
     int chance = run.nodes().isHealed() ? Integer.MAX_VALUE : client.below(120);
     if (chance == 0) {
       loseAll();
-      if (coordinator != NO_PRODUCER) {
+      if (coordinator != NOBODY) {
         leave(coordinator);
       }
       end();
@@ -134,7 +134,7 @@ abstract class GroupMember implements Runnable {
   }
 
   private void goOn() {
-    if (coordinator == NO_PRODUCER) {
+    if (coordinator == NOBODY) {
       findCoordinator();
       return;
     }
@@ -145,7 +145,7 @@ abstract class GroupMember implements Runnable {
       Hold hold = lost.get(client.below(lost.size()));
       commit(hold, hold.epoch(), client.below(50));
     }
-    if (coordinator != NO_PRODUCER && client.now() >= nextBeatNanos) {
+    if (coordinator != NOBODY && client.now() >= nextBeatNanos) {
       nextBeatNanos = client.now() + BEAT_MS * ClusterRun.MILLISECOND_NANOS;
       beat(coordinator);
     }
@@ -216,7 +216,7 @@ abstract class GroupMember implements Runnable {
   }
 
   final void forgetCoordinator() {
-    coordinator = NO_PRODUCER;
+    coordinator = NOBODY;
   }
 
   /** Whether an error says that it has to look for its coordinator; it does. */
@@ -301,7 +301,7 @@ abstract class GroupMember implements Runnable {
   // --- how far it has read
 
   private void commitOne() {
-    if (held.isEmpty() || !isIn() || coordinator == NO_PRODUCER) {
+    if (held.isEmpty() || !isIn() || coordinator == NOBODY) {
       return;
     }
     List<TopicPartition> all = new ArrayList<>(held.keySet());
