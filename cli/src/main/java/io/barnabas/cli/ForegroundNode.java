@@ -125,10 +125,7 @@ final class ForegroundNode {
 
   private static void warnOfOfflinePartitions(Node node) {
     Map<?, String> offline = node.offlinePartitions();
-    offline.entrySet().stream()
-        .limit(MOST_NAMED)
-        .forEach(
-            partition -> LOG.warn("{} is offline: {}", partition.getKey(), partition.getValue()));
+    offline.values().stream().limit(MOST_NAMED).forEach(LOG::warn);
     if (offline.size() > MOST_NAMED) {
       LOG.warn("{} more partitions are offline.", offline.size() - MOST_NAMED);
     }

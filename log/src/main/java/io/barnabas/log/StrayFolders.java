@@ -1,5 +1,6 @@
 package io.barnabas.log;
 
+import io.barnabas.log.directory.BrokerEpochs;
 import io.barnabas.log.directory.CleanerCheckpoint;
 import io.barnabas.log.directory.Folders;
 import io.barnabas.log.directory.OffsetCheckpoints;
@@ -36,6 +37,11 @@ public final class StrayFolders {
     this.disk = disk;
     this.directory = directory;
     folders = new Folders(disk, directory);
+  }
+
+  /** Whether a node of a cluster has used the directory, and not only a node alone. */
+  public boolean isOfCluster() {
+    return BrokerEpochs.areIn(disk, directory);
   }
 
   /** The partitions that a node would find. */

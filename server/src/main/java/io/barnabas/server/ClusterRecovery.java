@@ -13,6 +13,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -179,7 +180,9 @@ public final class ClusterRecovery implements AutoCloseable {
                 }
               });
     }
-    elsewhere.sort(null);
+    // The operator's own topics come before the fifty partitions of an internal one.
+    elsewhere.sort(
+        Comparator.comparing((String name) -> name.startsWith("__")).thenComparing(name -> name));
     return elsewhere;
   }
 

@@ -113,6 +113,9 @@ public final class Node implements AutoCloseable {
     controller.onLeadership(missingVoters::heard);
     admission.follow(controller::image);
     CatchUp.await(world, opened.quorum(), controller, ended);
+    if (quorums.isOnDisk() && settings.cluster().hasQuorum()) {
+      UnknownBroker.refuse(controller.image(), nodeId(), directories);
+    }
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());
     NodeIdentity self = self(world, directories);

@@ -101,7 +101,9 @@ final class StrayPlan {
             .orElse(List.of());
     if (!replicas.contains(nodeId)) {
       count(id, StrayRecovery.Outcome.IS_NO_REPLICA);
-    } else if (replicas.size() > 1 && !its.stream().allMatch(Folder::isSetAside)) {
+    } else if (replicas.size() > 1
+        && only(its).filter(Folder::isSetAside).isPresent()
+        && !its.stream().allMatch(Folder::isSetAside)) {
       // The node would cut the folder's records off as soon as it follows another replica.
       count(id, StrayRecovery.Outcome.HAS_GONE_ON);
     } else {

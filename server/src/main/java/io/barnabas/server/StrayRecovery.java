@@ -142,6 +142,17 @@ public final class StrayRecovery implements AutoCloseable {
         return Optional.of(StoredMetadata.read(world, node.clusterId().get(), stored.get()));
       }
     }
+    boolean isAlone = directories.stream().anyMatch(each -> disk.exists(each.resolve(METADATA)));
+    for (Path directory : directories) {
+      if (!isAlone
+          && (disk.exists(directory.resolve(METADATA_OF_SEVERAL))
+              || new StrayFolders(disk, directory).isOfCluster())) {
+        throw new StartupException(
+            ("%s is of a cluster of several nodes, whose metadata is in none of these directories:"
+                    + " name the node's metadata.log.dir, too, with its %s in place.")
+                .formatted(directory, METADATA_OF_SEVERAL));
+      }
+    }
     return Optional.empty();
   }
 

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.replica.Replicas;
 import io.barnabas.server.StrayRecovery.Outcome;
 import io.barnabas.server.StrayRecovery.Part;
 import io.barnabas.server.settings.NodeSettings;
@@ -15,7 +16,9 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -28,29 +31,39 @@ class MemberDirectoriesTest {
   private static final Uuid ANY_ID = new Uuid(7, 7);
 
   private final RealWorld world = RealWorld.create();
-  private final int quorumPort = FreePorts.one();
+  private final int[] quorumPorts = {FreePorts.one(), FreePorts.one()};
+  private final Map<Integer, Replicas> replicas = new HashMap<>();
 
   @TempDir Path root;
 
   private Node start(int node, String metadata, String data) throws Exception {
+    return start(node, metadata, data, Map.of());
+  }
+
+  private Node start(int node, String metadata, String data, Map<String, String> more)
+      throws Exception {
     Map<String, String> settings = new HashMap<>(directories(node, metadata, data));
+    settings.putAll(more);
     settings.put(
         "listeners",
         "PLAINTEXT://127.0.0.1:%s,CONTROLLER://127.0.0.1:%s"
-            .formatted(FreePorts.one(), node == 1 ? quorumPort : FreePorts.one()));
+            .formatted(FreePorts.one(), quorumPorts[node - 1]));
     settings.put("process.roles", node == 1 ? "broker,controller" : "broker");
     settings.put("controller.listener.names", "CONTROLLER");
-    settings.put("controller.quorum.voters", "1@127.0.0.1:" + quorumPort);
-    return ready(Node.start(world, NodeSettings.parse(settings)));
+    settings.put("controller.quorum.voters", "1@127.0.0.1:" + quorumPorts[0]);
+    return start(settings);
   }
 
   private Node startAlone(int node, String metadata, String data) throws Exception {
     Map<String, String> settings = new HashMap<>(directories(node, metadata, data));
     settings.put("listeners", "PLAINTEXT://127.0.0.1:" + FreePorts.one());
-    return ready(Node.start(world, NodeSettings.parse(settings)));
+    return start(settings);
   }
 
-  private static Node ready(Node node) {
+  private Node start(Map<String, String> settings) throws Exception {
+    NodeWatch watch = new NodeWatch();
+    Node node = Node.start(world, NodeSettings.parse(settings), watch);
+    replicas.put(node.nodeId(), watch.parts().orElseThrow().replicas());
     assertThat(node.awaitReady()).isTrue();
     return node;
   }
@@ -66,6 +79,10 @@ class MemberDirectoriesTest {
   private Uuid write(Node node, String topic) throws IOException {
     try (TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
       Uuid id = Requests.createTopicOn(client, topic, List.of(node.nodeId()));
+      // Another node may have answered, before this one has opened the replica.
+      Objects.requireNonNull(replicas.get(node.nodeId()))
+          .reconciled(TimeUnit.MINUTES.toNanos(1))
+          .join();
       assertThat(Requests.produce(client, id, 0, -1, -1, List.of(topic)).errorCode()).isZero();
       return id;
     }
@@ -119,6 +136,25 @@ class MemberDirectoriesTest {
     }
   }
 
+  /** A controller without partitions cannot know that its empty directory is the wrong one. */
+  @Test
+  void aBrokerKeepsItsPartitionsFromANewClusterWithTheOldId() throws Exception {
+    Map<String, String> sameId = Map.of("cluster.id", ANY_ID.toString());
+    try (Node _ = start(1, "first", "first", sameId);
+        Node second = start(2, "lost", "second", sameId)) {
+      var _ = write(second, "ours");
+    }
+    try (Node _ = start(1, "empty", "empty", sameId)) {
+      // At the second start the new metadata directory belongs to the new cluster.
+      for (int start = 0; start < 2; start++) {
+        assertThatThrownBy(() -> start(2, "new", "second", sameId))
+            .isInstanceOf(StartupException.class)
+            .hasMessageContaining("knows neither this broker nor any of its topics");
+      }
+    }
+    assertThat(root.resolve("second/ours-0")).isDirectory();
+  }
+
   @Test
   void straysComeBackIfTheClusterHasThemOnThisNode() throws Exception {
     try (Node other = startAlone(1, "other", "other")) {
@@ -131,6 +167,8 @@ class MemberDirectoriesTest {
     Files.move(root.resolve("other/unknown-0"), root.resolve("data/unknown-0"));
     setAside("data", "unknown-0");
     setAside("data", "orders-0");
+    assertThatThrownBy(() -> StrayRecovery.open(world, List.of(root.resolve("data"))))
+        .hasMessageContaining("name the node's metadata.log.dir, too");
     try (StrayRecovery recovery =
         StrayRecovery.open(world, List.of(root.resolve("data"), root.resolve("metadata")))) {
       assertThat(recovery.parts().keySet())

@@ -38,6 +38,7 @@ class StrayPlanTest {
     "1, 1, empty, COMES_BACK",
     "1, 3, empty, HAS_GONE_ON",
     "1, 1, written, IS_THERE_TWICE",
+    "1, 3, written, IS_THERE_TWICE",
     "2, 3, none, IS_NO_REPLICA"
   })
   void aStrayComesBackOnlyIfNoOtherReplicaWouldCutIt(

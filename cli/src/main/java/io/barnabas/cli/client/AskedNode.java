@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
@@ -175,20 +176,21 @@ final class AskedNode implements Closeable {
             + " If it is a node's port, the node is starting or hangs: see its log output.");
   }
 
-  /** How many partitions are on their way to other nodes; none if the node cannot tell. */
-  int reassigning() {
+  /** How many partitions are on their way to other nodes; empty if the node cannot tell. */
+  OptionalInt reassigning() {
     try {
-      return ((ListPartitionReassignmentsResponse)
-              client.ask(
-                  node,
-                  new ListPartitionReassignmentsRequest.Builder(
-                      new ListPartitionReassignmentsRequestData().setTopics(null)),
-                  deadline.beginWait()))
-          .data().topics().stream().mapToInt(topic -> topic.partitions().size()).sum();
+      return OptionalInt.of(
+          ((ListPartitionReassignmentsResponse)
+                  client.ask(
+                      node,
+                      new ListPartitionReassignmentsRequest.Builder(
+                          new ListPartitionReassignmentsRequestData().setTopics(null)),
+                      deadline.beginWait()))
+              .data().topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
     } catch (IOException e) {
       // Only the active controller knows the number, and it does not answer.
       deadline.waitRanOut();
-      return 0;
+      return OptionalInt.empty();
     }
   }
 

@@ -127,7 +127,7 @@ final class ClusterStatus extends ClusterCommand {
     json.put("partitions", view.partitions().size());
     json.put("withoutLeader", view.withoutLeader());
     json.put("underReplicated", view.underReplicated());
-    json.put("reassigning", view.reassigning());
+    json.put("reassigning", orNull(view.reassigning()));
     List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
     view.members().forEach(member -> nodes.add(json(member)));
     json.put("nodes", nodes);
@@ -180,10 +180,11 @@ final class ClusterStatus extends ClusterCommand {
                 Amounts.count(view.partitions().size(), "partition"),
                 isLed ? "" : ", as %s knew them last".formatted(node.address())));
     out.line(partitions(view));
-    if (view.reassigning() > 0) {
+    int reassigning = view.reassigning().orElse(0);
+    if (reassigning > 0) {
       out.line(
-          Amounts.count(view.reassigning(), "partition")
-              + (view.reassigning() == 1 ? " is" : " are")
+          Amounts.count(reassigning, "partition")
+              + (reassigning == 1 ? " is" : " are")
               + " on the way to other nodes.");
     }
     out.line(controller(view));

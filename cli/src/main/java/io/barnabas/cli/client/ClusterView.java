@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a cluster, as one of its nodes knows it.
  *
- * @param reassigning how many partitions are on their way to other nodes
+ * @param reassigning how many partitions are on their way to other nodes; empty if no active
+ *     controller has said so
  */
 record ClusterView(
     String clusterId,
     List<Topic> topics,
-    long reassigning,
+    OptionalInt reassigning,
     QuorumView quorum,
     OptionalInt activeController,
     List<Member> members) {
@@ -102,7 +103,7 @@ record ClusterView(
     }
     boolean isTold = quorum.state() != QuorumView.State.UNTOLD || cluster.controllerId() < 0;
     OptionalInt active = isTold ? quorum.leader() : OptionalInt.of(cluster.controllerId());
-    int reassigning = active.isPresent() ? node.reassigning() : 0;
+    OptionalInt reassigning = active.isPresent() ? node.reassigning() : OptionalInt.empty();
     // This question comes last, because a silent broker uses up the time until the deadline.
     Map<Integer, Long> bytes = node.bytes(worthAsking(brokers.values(), quorum));
     return new ClusterView(

@@ -1,5 +1,6 @@
 package io.barnabas.cli.client;
 
+import io.barnabas.cli.CliException;
 import io.barnabas.metadata.UpgradeProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,8 +71,16 @@ record QuorumView(
     observers = List.copyOf(observers);
   }
 
-  /** Reads an answer. */
+  /**
+   * Reads an answer.
+   *
+   * @throws CliException if the access rules do not let this client ask
+   */
   static QuorumView of(DescribeQuorumResponseData answer) {
+    if (answer.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
+      throw new CliException(
+          "The access rules do not let this user describe the cluster. Log in as one that may, with --client-config.");
+    }
     if (answer.topics().isEmpty() || answer.topics().getFirst().partitions().isEmpty()) {
       return without(State.UNKNOWN);
     }

@@ -1,6 +1,7 @@
 package io.barnabas.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.cli.client.ClusterView.Member;
 import io.barnabas.cli.client.QuorumView.Controller;
@@ -12,6 +13,8 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class ClusterAdviceTest {
@@ -55,7 +58,16 @@ class ClusterAdviceTest {
   }
 
   private static ClusterView view(QuorumView quorum, ClusterView.Topic topic, Member... members) {
-    return new ClusterView("id", List.of(topic), 0, quorum, quorum.leader(), List.of(members));
+    return new ClusterView(
+        "id", List.of(topic), OptionalInt.of(0), quorum, quorum.leader(), List.of(members));
+  }
+
+  @Test
+  void aRefusalOfTheAccessRulesIsNoSilence() {
+    DescribeQuorumResponseData refusal =
+        new DescribeQuorumResponseData().setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
+    assertThatThrownBy(() -> QuorumView.of(refusal))
+        .hasMessageContaining("do not let this user describe the cluster");
   }
 
   @Test

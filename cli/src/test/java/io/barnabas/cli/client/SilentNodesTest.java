@@ -22,8 +22,10 @@ import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Commands against ports that take connections and stay silent, as those of frozen nodes do. */
+@Timeout(120)
 class SilentNodesTest {
   @Test
   void aSilentPortWithTlsIsTriedOnce() throws Exception {
@@ -47,7 +49,7 @@ class SilentNodesTest {
         NodeClient client = new NodeClient(config(slow, "PLAINTEXT"), true)) {
       List<Node> nodes = List.of(node(1, slow), node(2, frozen));
       CompletableFuture<List<Node>> connected =
-          CompletableFuture.supplyAsync(() -> client.connect(nodes, 2_000));
+          CompletableFuture.supplyAsync(() -> client.connect(nodes, 1_000));
       try (Socket toSlow = slow.accept().socket();
           Socket toFrozen = frozen.accept().socket()) {
         toSlow.getOutputStream().write(0); // The first byte of the answer's length.

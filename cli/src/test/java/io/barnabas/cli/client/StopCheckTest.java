@@ -48,7 +48,8 @@ class StopCheckTest {
     ClusterView.Topic topic =
         new ClusterView.Topic(
             "t", false, List.of(new TopicPartitionInfo(0, isr.getFirst(), replicas, isr)));
-    return new ClusterView("id", List.of(topic), 0, quorum, quorum.leader(), List.of(members));
+    return new ClusterView(
+        "id", List.of(topic), OptionalInt.of(0), quorum, quorum.leader(), List.of(members));
   }
 
   private static ClusterView three(List<Node> replicas, List<Node> isr, Member.State third) {

@@ -66,6 +66,11 @@ public final class BrokerEpochs {
     }
   }
 
+  /** Whether a broker has registered with these files. A node alone notes no registration. */
+  public static boolean areIn(Disk disk, Path directory) {
+    return disk.exists(directory.resolve(USED));
+  }
+
   /** The epoch in a file; empty if there is no file, {@link #NONE} if the file names none. */
   private OptionalLong read(String name) throws IOException {
     Path file = directory.resolve(name);

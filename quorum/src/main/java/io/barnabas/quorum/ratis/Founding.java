@@ -129,12 +129,15 @@ final class Founding {
         .orElse("");
   }
 
+  private Optional<String> objection(Map<Voter, Answer> answers) {
+    return Stream.concat(Stream.of(objection()), answers.values().stream().map(Answer::refusal))
+        .filter(text -> !text.isEmpty())
+        .findFirst();
+  }
+
   /** Goes on with the answers of voters of which none belongs to a cluster. */
   Round foundIfAllAgree(Map<Voter, Answer> answers) throws IOException {
-    Optional<String> objection =
-        Stream.concat(Stream.of(objection()), answers.values().stream().map(Answer::refusal))
-            .filter(text -> !text.isEmpty())
-            .findFirst();
+    Optional<String> objection = objection(answers);
     if (objection.isPresent()) {
       return new Round(Optional.empty(), objection.get());
     }
@@ -212,6 +215,10 @@ final class Founding {
                     + "; two clusters cannot become one: a node that is to join another one's"
                     + " cluster needs an empty data directory");
       }
+    }
+    Optional<String> objection = objection(answers);
+    if (objection.isPresent()) {
+      return new Round(Optional.empty(), objection.get());
     }
     List<Voter> missing = missing(answers);
     if (!missing.isEmpty()) {

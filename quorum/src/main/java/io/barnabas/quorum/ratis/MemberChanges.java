@@ -312,7 +312,9 @@ final class MemberChanges {
     if (stuck) {
       LOG.info("The quorum's members can still not be changed: {}", failure.getMessage());
     } else {
-      LOG.warn("The quorum's members cannot be changed by this leader any more", failure);
+      // Common when two nodes join at once, and the next leader goes on with it.
+      LOG.info("This leader cannot change the quorum's members, so its leadership ends");
+      LOG.debug("The failure of Ratis", failure);
     }
     stuck = true;
     RaftConfiguration members = node.configuration();

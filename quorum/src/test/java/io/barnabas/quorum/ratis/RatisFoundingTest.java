@@ -3,6 +3,7 @@ package io.barnabas.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.quorum.Origin;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.MembershipMessage.Kind;
 import io.barnabas.quorum.ratis.MembershipMessage.Question;
@@ -77,6 +78,25 @@ class RatisFoundingTest {
         assertThat(round.obstacle()).contains("node %s has partitions".formatted(withPartitions));
         assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
         assertThat(second.founded()).isNotDone();
+      }
+    }
+  }
+
+  /** The other voter's partitions show that the cluster has grown since this copy was made. */
+  @Test
+  void aCopyOfANodeAloneDoesNotGrowWithAVoterThatHasPartitions() throws IOException {
+    UUID clusterId = new UUID(7, 7);
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
+      Heritage alone =
+          new Heritage(Optional.of(new Origin(1, 1, new byte[0])), Heritage.none().maker());
+      RatisOptions first = nodes.options(1, clusterId, alone);
+      RatisOptions second =
+          nodes.options(2, clusterId, Heritage.none().withOrphansIn(Path.of("second")));
+      try (RatisQuorum _ = RatisQuorum.open(RealWorld.create(), second);
+          MembershipRpc rpc = new MembershipRpc(first)) {
+        assertThat(new Founding(first, first.self(), rpc).ask().obstacle())
+            .contains("node 2 has partitions");
+        assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
       }
     }
   }

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** All classes of the program and its tests anew, with bugs of which one at a time is active. */
+/**
+ * Loads all classes of the program and its tests anew, with planted bugs. One at a time is active.
+ */
 public final class MutatedClasses extends ClassLoader {
   private static final String HOUSE = "io.barnabas.";
   private static final int NO_BUG = 0;
@@ -36,7 +38,7 @@ public final class MutatedClasses extends ClassLoader {
    */
   public Optional<String> failure(SafetyRule rule, long first, int count)
       throws ReflectiveOperationException {
-    // At once, as a simulation would take a missing class for one of many failures.
+    // Loaded at once, because a simulation would report a missing class as an ordinary failure.
     loadClass(rule.bug().className());
     Method guard = method(rule.guard());
     int bug = 1 + mutations.indexOf(rule.bug());

@@ -7,15 +7,15 @@ import java.util.function.LongPredicate;
  *
  * @param text the rule in one sentence
  * @param guard finds the bug
- * @param seeds those whose faults suit the bug
- * @param signs what the failure says of the bug, as a regular expression
+ * @param seeds the seeds whose faults suit the bug
+ * @param signs a regular expression for the text of the bug's failure
  * @param likelySeed the search begins with it
  */
 public record SafetyRule(
     String text, Guard guard, LongPredicate seeds, String signs, Mutation bug, long likelySeed) {
 
   /**
-   * A method that throws an {@link AssertionError} for what is wrong. It takes a seed as a {@code
+   * A method that throws an {@link AssertionError} for a broken rule. It takes a seed as a {@code
    * long}, or nothing. JUnit does not run it, so it must need no set-up but its constructor.
    */
   public record Guard(String className, String method) {
