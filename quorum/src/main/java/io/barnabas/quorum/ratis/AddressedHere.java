@@ -93,7 +93,7 @@ final class AddressedHere<Q, A> extends ForwardingServerCallListener<Q> implemen
     try {
       call.close(Status.UNAVAILABLE.withDescription(why), new Metadata());
     } catch (IllegalStateException e) {
-      RatisGroup.LOG.debug("Ratis has ended the call already", e);
+      QuorumLog.LOG.debug("Ratis has ended the call already", e);
     }
     return true;
   }

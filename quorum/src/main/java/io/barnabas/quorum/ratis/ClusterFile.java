@@ -288,6 +288,14 @@ record ClusterFile(
     }
   }
 
+  /** Notes that a directory is a copy from a backup. Does nothing if it belongs to no cluster. */
+  static void declareRestored(Path directory) throws IOException {
+    Optional<ClusterFile> known = read(directory);
+    if (known.isPresent()) {
+      known.get().asRestored(true).write(directory);
+    }
+  }
+
   private static String text(QuorumMember member) {
     return member.nodeId() + "/" + member.directoryId() + "/" + member.host() + ":" + member.port();
   }

@@ -104,15 +104,15 @@ final class CommitReporter {
 
   private static void log(Leadership leadership) {
     if (leadership.active()) {
-      RatisGroup.LOG.info("This node is the active controller, in epoch {}", leadership.epoch());
+      QuorumLog.LOG.info("This node is the active controller, in epoch {}", leadership.epoch());
     } else if (leadership.leaderId().isPresent()) {
-      RatisGroup.LOG.info(
+      QuorumLog.LOG.info(
           "Node {} leads the controllers, in epoch {}",
           leadership.leaderId().getAsInt(),
           leadership.epoch());
     } else {
       // Part of every election. The node warns if it lasts.
-      RatisGroup.LOG.debug("The controllers have no leader, in epoch {}", leadership.epoch());
+      QuorumLog.LOG.debug("The controllers have no leader, in epoch {}", leadership.epoch());
     }
   }
 

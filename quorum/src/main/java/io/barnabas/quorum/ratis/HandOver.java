@@ -61,7 +61,7 @@ final class HandOver {
           .join()
           .isSuccess();
     } catch (IOException | RuntimeException e) {
-      RatisGroup.LOG.info("Not handed over to {}: {}", next, e.getMessage());
+      QuorumLog.LOG.info("Not handed over to {}: {}", next, e.getMessage());
       return false;
     }
   }

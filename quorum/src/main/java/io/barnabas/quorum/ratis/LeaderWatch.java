@@ -110,7 +110,7 @@ final class LeaderWatch {
       begin(kept, division, new Watched(leader, term, now.reached));
     } else if (now.end == End.GONE && !now.stood && isFirst(kept, division, now)) {
       now.stood = true;
-      RatisGroup.LOG.info("Node {} leads no more: it has ended", PeerNames.nodeId(leader));
+      QuorumLog.LOG.info("Node {} leads no more: it has ended", PeerNames.nodeId(leader));
       kept.call(() -> stand(division, leader));
     }
   }
@@ -224,7 +224,7 @@ final class LeaderWatch {
                           last == null ? TermIndexProto.getDefaultInstance() : last.toProto())
                       .build());
     } catch (IOException e) {
-      RatisGroup.LOG.info("Not elected early: {}", e.getMessage());
+      QuorumLog.LOG.info("Not elected early: {}", e.getMessage());
     }
   }
 

@@ -28,7 +28,6 @@ import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.util.JavaUtils;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Changes of the members, carried out by the leader, one at a time. Each is one change of Raft's
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * so this one hands over, or begins anew if there is no other voter.
  */
 final class MemberChanges {
-  private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
+  private static final Logger LOG = QuorumLog.LOG;
 
   /**
    * A new member that restarts while it is brought up may leave the change under way for ever, and

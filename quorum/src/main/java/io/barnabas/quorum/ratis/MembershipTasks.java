@@ -95,7 +95,7 @@ final class MembershipTasks {
       throws IOException {
     Optional<Answer> earlier = Founding.overruling(cluster, answers.values());
     if (earlier.isPresent()) {
-      RatisQuorum.declareRestored(options.directory());
+      ClusterFile.declareRestored(options.directory());
       throw new IOException(Returning.earlierOneServes(earlier.get().self().nodeId()));
     }
   }

@@ -4,14 +4,13 @@ import io.barnabas.quorum.QuorumMember;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns if the settings name other voters than the quorum has. The settings only count when a
  * cluster is founded. For one thread.
  */
 final class NamedVoters {
-  private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
+  private static final Logger LOG = QuorumLog.LOG;
 
   private final List<Integer> named;
   private List<Integer> told = List.of();

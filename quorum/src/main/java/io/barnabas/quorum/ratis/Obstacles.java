@@ -2,7 +2,6 @@ package io.barnabas.quorum.ratis;
 
 import io.barnabas.world.Clock;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -10,7 +9,7 @@ import org.slf4j.event.Level;
  * moment: only what stays is a warning, and is repeated. For one thread.
  */
 final class Obstacles {
-  private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
+  private static final Logger LOG = QuorumLog.LOG;
   private static final long AGAIN_NANOS = 5_000_000_000L;
 
   private final Clock clock;

@@ -131,7 +131,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     try {
       storage.loadLatestSnapshot();
       load();
-      RatisGroup.LOG.info("A snapshot was received that has all up to entry {}", index);
+      QuorumLog.LOG.info("A snapshot was received that has all up to entry {}", index);
     } catch (IOException | RuntimeException e) {
       events.failed(new IOException("A snapshot that was received cannot be used", e));
       throw e;
@@ -175,7 +175,7 @@ final class QuorumStateMachine extends BaseStateMachine {
     }
     Path file = storage.write(applied, new SnapshotFiles.Content(index, state));
     snapshotsDue.taken();
-    RatisGroup.LOG.info("Snapshot {} has all up to entry {}", file.getFileName(), index);
+    QuorumLog.LOG.info("Snapshot {} has all up to entry {}", file.getFileName(), index);
     return applied.getIndex();
   }
 

@@ -23,7 +23,6 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A thread that keeps this node in its cluster and its quorum. It restarts a Ratis server that
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * and that Ratis has stopped.
  */
 final class QuorumSupervisor {
-  private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
+  private static final Logger LOG = QuorumLog.LOG;
 
   private static final long ROUND_NANOS = 100_000_000L;
 

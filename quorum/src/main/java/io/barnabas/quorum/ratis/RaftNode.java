@@ -279,7 +279,7 @@ final class RaftNode {
       try {
         var _ = server.appendEntriesAsync(heartbeat(current, other.get().getId()));
       } catch (IOException e) {
-        RatisGroup.LOG.info("This node does not vote yet: {}", e.getMessage());
+        QuorumLog.LOG.info("This node does not vote yet: {}", e.getMessage());
       }
     }
   }

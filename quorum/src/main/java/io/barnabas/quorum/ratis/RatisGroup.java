@@ -24,11 +24,10 @@ import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The cluster's running Raft group on this node: proposals, reads and the leader. */
 final class RatisGroup implements QuorumStateMachine.Events {
-  static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
+  private static final Logger LOG = QuorumLog.LOG;
 
   /** While so many are open, another one is refused. */
   static final int MAX_OPEN_PROPOSALS = 16;

@@ -101,10 +101,7 @@ public final class RatisQuorum implements Quorum {
    * cluster anew, or joins it. Does nothing if the directory belongs to no cluster.
    */
   public static void declareRestored(Path directory) throws IOException {
-    Optional<ClusterFile> known = ClusterFile.read(directory);
-    if (known.isPresent()) {
-      known.get().asRestored(true).write(directory);
-    }
+    ClusterFile.declareRestored(directory);
   }
 
   /** Whether that was declared, and still holds. */
@@ -429,7 +426,7 @@ public final class RatisQuorum implements Quorum {
       node().close();
       rpc.close();
     } catch (IOException | RuntimeException e) {
-      RatisGroup.LOG.warn("Closing the quorum: {}", e.toString());
+      QuorumLog.LOG.warn("Closing the quorum: {}", e.toString());
     } finally {
       closing.lock();
       try {

@@ -94,7 +94,7 @@ final class Returning {
       }
       if (!own.restored() && Founding.overruling(own, ours).isPresent()) {
         // This founding stays overruled while the others are down.
-        RatisQuorum.declareRestored(options.directory());
+        ClusterFile.declareRestored(options.directory());
       }
       if (other.contradicts(own.generation())
           || (newest.get().isSettled() && own.generation().isLaterThan(other))) {

@@ -23,11 +23,11 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
     if (logDirs.isEmpty()) {
       throw new SettingsException("The setting log.dirs must name a directory.");
     }
-    for (String each : values.list(NodeSettings.CORDONED)) {
+    for (String each : values.list(SettingNames.CORDONED)) {
       if (logDirs.stream().noneMatch(directory -> isNamed(each, directory))) {
         throw new SettingsException(
             "The setting %s names %s, which is not in log.dirs."
-                .formatted(NodeSettings.CORDONED, each));
+                .formatted(SettingNames.CORDONED, each));
       }
     }
     return new DataPaths(logDirs, metadataLogDir(values.text("metadata.log.dir"), logDirs));

@@ -46,7 +46,7 @@ public record GroupCoordinatorSettings(
         values.number("offsets.retention.check.interval.ms"),
         values.integer("offsets.commit.timeout.ms"),
         values.integer("offsets.load.buffer.size"),
-        values.integer(NodeSettings.OFFSETS_PARTITIONS),
+        values.integer(SettingNames.OFFSETS_PARTITIONS),
         values.integer("offsets.topic.segment.bytes"),
         consumers(values));
   }

@@ -98,7 +98,7 @@ final class GroupDefinitions {
 
   private static void topic(ConfigDef d) {
     d.define(
-        NodeSettings.OFFSETS_PARTITIONS,
+        SettingNames.OFFSETS_PARTITIONS,
         INT,
         50,
         atLeast(1),
@@ -106,7 +106,7 @@ final class GroupDefinitions {
         "Partitions of __consumer_offsets at its creation. Their number must not change"
             + " later, because it decides which partition has a group's offsets.");
     d.define(
-        NodeSettings.OFFSETS_REPLICATION_FACTOR,
+        SettingNames.OFFSETS_REPLICATION_FACTOR,
         SHORT,
         (short) 3,
         between(1, Short.MAX_VALUE),

@@ -54,7 +54,7 @@ public final class LiveSettings {
             SENDING_RATE,
             FETCHING_RATE,
             MOVING_RATE,
-            NodeSettings.CORDONED,
+            SettingNames.CORDONED,
             "group.consumer.assignment.interval.ms",
             "log.cleaner.backoff.ms",
             "log.cleaner.dedupe.buffer.size",
@@ -113,7 +113,7 @@ public final class LiveSettings {
     changes.putAll(image.configsOf(thisNode));
     changes.keySet().retainAll(CHANGEABLE);
     // The list may name directories of other nodes, which this node's check would refuse.
-    changes.remove(NodeSettings.CORDONED);
+    changes.remove(SettingNames.CORDONED);
     // Released versions accepted NaN as a number.
     changes.values().removeIf(value -> value.trim().endsWith("NaN"));
     Changed known = last;
@@ -153,8 +153,8 @@ public final class LiveSettings {
    */
   public boolean isCordoned(Path directory, ClusterImage image) {
     String cordoned =
-        Optional.ofNullable(image.configsOf(thisNode).get(NodeSettings.CORDONED))
-            .or(() -> Optional.ofNullable(image.configsOf(allNodes).get(NodeSettings.CORDONED)))
+        Optional.ofNullable(image.configsOf(thisNode).get(SettingNames.CORDONED))
+            .or(() -> Optional.ofNullable(image.configsOf(allNodes).get(SettingNames.CORDONED)))
             .orElseGet(atStart::cordonedLogDirs);
     return DataPaths.isNamed(cordoned, directory);
   }
@@ -203,7 +203,7 @@ public final class LiveSettings {
   }
 
   private static Optional<String> defaultOf(NodeSettings.Setting setting, ClusterImage image) {
-    return setting.name().equals(NodeSettings.REPLICATION_FACTOR)
+    return setting.name().equals(SettingNames.REPLICATION_FACTOR)
         ? Optional.of(Integer.toString(ClusterDefaults.replicationFactor(image)))
         : setting.defaultValue();
   }

@@ -27,17 +27,6 @@ import org.apache.kafka.common.config.types.Password;
 
 /** A node's settings under Kafka's names, checked and complete. Immutable. */
 public final class NodeSettings {
-  /** The setting for the replicas of new topics. Its default depends on the cluster. */
-  static final String REPLICATION_FACTOR = "default.replication.factor";
-
-  /** The data directories that take no new partitions. */
-  static final String CORDONED = "cordoned.log.dirs";
-
-  static final String OFFSETS_PARTITIONS = "offsets.topic.num.partitions";
-  static final String OFFSETS_REPLICATION_FACTOR = "offsets.topic.replication.factor";
-  static final String TRANSACTION_PARTITIONS = "transaction.state.log.num.partitions";
-  static final String TRANSACTION_REPLICATION_FACTOR = "transaction.state.log.replication.factor";
-  static final String TRANSACTION_MIN_ISR = "transaction.state.log.min.isr";
 
   private static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
   private static final String UNCLEAN = "unclean.leader.election.enable";
@@ -214,8 +203,8 @@ public final class NodeSettings {
    * @param image decides if the setting is not given
    */
   public int replicasOfOffsets(ClusterImage image) {
-    return given.containsKey(OFFSETS_REPLICATION_FACTOR)
-        ? values.integer(OFFSETS_REPLICATION_FACTOR)
+    return given.containsKey(SettingNames.OFFSETS_REPLICATION_FACTOR)
+        ? values.integer(SettingNames.OFFSETS_REPLICATION_FACTOR)
         : ClusterDefaults.replicationFactor(image);
   }
 
@@ -230,15 +219,15 @@ public final class NodeSettings {
    * @param image decides if the setting is not given
    */
   public int replicasOfTransactionState(ClusterImage image) {
-    return given.containsKey(TRANSACTION_REPLICATION_FACTOR)
-        ? values.integer(TRANSACTION_REPLICATION_FACTOR)
+    return given.containsKey(SettingNames.TRANSACTION_REPLICATION_FACTOR)
+        ? values.integer(SettingNames.TRANSACTION_REPLICATION_FACTOR)
         : ClusterDefaults.replicationFactor(image);
   }
 
   /** How many replicas of that topic must be in sync; empty if it uses the cluster's setting. */
   public OptionalInt minInsyncOfTransactionState() {
-    return given.containsKey(TRANSACTION_MIN_ISR)
-        ? OptionalInt.of(values.integer(TRANSACTION_MIN_ISR))
+    return given.containsKey(SettingNames.TRANSACTION_MIN_ISR)
+        ? OptionalInt.of(values.integer(SettingNames.TRANSACTION_MIN_ISR))
         : OptionalInt.empty();
   }
 
@@ -267,7 +256,7 @@ public final class NodeSettings {
 
   /** The data directories that take no new partitions, as they were written. */
   String cordonedLogDirs() {
-    return String.join(",", values.list(CORDONED));
+    return String.join(",", values.list(SettingNames.CORDONED));
   }
 
   /** The largest request accepted, in bytes. */
@@ -331,8 +320,8 @@ public final class NodeSettings {
    * @param image decides if the setting is not given
    */
   public int replicasOfNewTopics(ClusterImage image) {
-    return given.containsKey(REPLICATION_FACTOR)
-        ? values.integer(REPLICATION_FACTOR)
+    return given.containsKey(SettingNames.REPLICATION_FACTOR)
+        ? values.integer(SettingNames.REPLICATION_FACTOR)
         : ClusterDefaults.replicationFactor(image);
   }
 

@@ -54,7 +54,7 @@ final class TransactionDefinitions {
 
   private static void topic(ConfigDef d) {
     d.define(
-        NodeSettings.TRANSACTION_PARTITIONS,
+        SettingNames.TRANSACTION_PARTITIONS,
         INT,
         50,
         atLeast(1),
@@ -62,7 +62,7 @@ final class TransactionDefinitions {
         "Partitions of __transaction_state at its creation. Their number must not change"
             + " later, because it decides which partition has a transactional id.");
     d.define(
-        NodeSettings.TRANSACTION_REPLICATION_FACTOR,
+        SettingNames.TRANSACTION_REPLICATION_FACTOR,
         SHORT,
         (short) 3,
         between(1, Short.MAX_VALUE),
@@ -70,7 +70,7 @@ final class TransactionDefinitions {
         "Replicas of __transaction_state at its creation. If it is not given, 1 in a"
             + " cluster of less than three brokers.");
     d.define(
-        NodeSettings.TRANSACTION_MIN_ISR,
+        SettingNames.TRANSACTION_MIN_ISR,
         INT,
         2,
         atLeast(1),

@@ -19,7 +19,7 @@ public record TransactionSettings(
             values.integer("transactional.id.expiration.ms"),
             values.integer("transaction.remove.expired.transaction.cleanup.interval.ms")),
         values.integer("transaction.state.log.load.buffer.size"),
-        values.integer(NodeSettings.TRANSACTION_PARTITIONS),
+        values.integer(SettingNames.TRANSACTION_PARTITIONS),
         values.integer("transaction.state.log.segment.bytes"));
   }
 }
