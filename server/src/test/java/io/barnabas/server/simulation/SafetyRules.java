@@ -128,10 +128,10 @@ final class SafetyRules {
             .lastFoundBy(1184),
         rule(
                 "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
-                Moment.NONE,
+                Moment.PROPOSAL,
                 LOSS,
                 Mutation.body(REPLICA + "Role$Leader", "enough", returning(1)))
-            .lastFoundBy(217));
+            .lastFoundBy(211));
   }
 
   private static Mutation followerThatDoesNotForce() {
