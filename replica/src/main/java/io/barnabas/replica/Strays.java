@@ -29,7 +29,8 @@ final class Strays {
   private static final Logger LOG = LoggerFactory.getLogger(Strays.class);
 
   private static final String MOVED_DURING_BACKUP =
-      " since this copy was made. If all nodes were restored, the copies of those brokers may lack its records: see docs/recovery.md";
+      " since this copy was made. If all nodes were restored, the copies of those brokers may lack"
+          + " its records: see docs/recovery.md";
 
   private final int nodeId;
   private final LogDirectories directories;

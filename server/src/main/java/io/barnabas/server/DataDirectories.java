@@ -6,6 +6,7 @@ import io.barnabas.control.ForeignDirectoryException;
 import io.barnabas.log.DirectoryInUseException;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.server.settings.SettingsException;
 import io.barnabas.world.World;
@@ -40,6 +41,7 @@ final class DataDirectories {
   private final List<Path> missing = new ArrayList<>();
   private final OwnDirectories.Found found;
   private final Stopping stopping;
+  private final boolean hasMetadataOnDisk;
   private final Consumer<String> onFatalFailure;
 
   /**
@@ -63,6 +65,7 @@ final class DataDirectories {
     this.world = world;
     this.settings = settings;
     this.stopping = stopping;
+    this.hasMetadataOnDisk = hasMetadataOnDisk;
     this.onFatalFailure = onFatalFailure;
     found = OwnDirectories.check(world.disk(), settings, hasMetadataOnDisk);
     metadata = settings.metadataLogDir();
@@ -203,6 +206,13 @@ final class DataDirectories {
       }
     }
     return new LogDirectories(byId, missing);
+  }
+
+  /** Refuses a cluster that only has the id of these directories' cluster. */
+  void checkAgainst(ClusterImage image) throws IOException, StartupException {
+    if (hasMetadataOnDisk && settings.cluster().hasQuorum()) {
+      UnknownBroker.refuse(image, settings.nodeId(), logs());
+    }
   }
 
   /** Logs whether each directory is new, and whether its last node stopped cleanly. */

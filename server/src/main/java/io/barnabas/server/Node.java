@@ -113,9 +113,7 @@ public final class Node implements AutoCloseable {
     controller.onLeadership(missingVoters::heard);
     admission.follow(controller::image);
     CatchUp.await(world, opened.quorum(), controller, ended);
-    if (quorums.isOnDisk() && settings.cluster().hasQuorum()) {
-      UnknownBroker.refuse(controller.image(), nodeId(), directories);
-    }
+    data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());
     NodeIdentity self = self(world, directories);

@@ -34,7 +34,8 @@ final class StartProgress {
     /** The metadata directory is new, and another one has partitions. */
     HAS_NO_METADATA(
         0,
-        "Node %s has partitions but not their metadata, and waits for a controller that has it. If none has, mount or restore their metadata directories."),
+        "Node %s has partitions but not their metadata, and waits for a controller that has it. If"
+            + " none has, mount or restore their metadata directories."),
     /** The directory names its cluster. */
     WAITS_FOR_CONTROLLER(0, "Node %s is starting, and waits for an active controller."),
     /** The node has the cluster metadata. */

@@ -32,7 +32,8 @@ class TidyTest {
 
   private static final Pattern SHIPS =
       Pattern.compile(
-          "(world|log|metadata|quorum|replica|coordinator|net|control|server|console|cli)/src/main/.*");
+          "(world|log|metadata|quorum|replica|coordinator|net|control"
+              + "|server|console|cli)/src/main/.*");
 
   private static final Pattern PACKAGE_DOC =
       Pattern.compile("\\A/\\*\\*.{40,}?\\*/\\s*@NullMarked\\s", Pattern.DOTALL);

@@ -79,7 +79,8 @@ record QuorumView(
   static QuorumView of(DescribeQuorumResponseData answer) {
     if (answer.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
       throw new CliException(
-          "The access rules do not let this user describe the cluster. Log in as one that may, with --client-config.");
+          "The access rules do not let this user describe the cluster. Log in as one that may, with"
+              + " --client-config.");
     }
     if (answer.topics().isEmpty() || answer.topics().getFirst().partitions().isEmpty()) {
       return without(State.UNKNOWN);

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
           + " record is changed or deleted. If you still have the old quorum/, stop the node and"
           + " put that in place first: it has the topics' settings.",
       "",
-      "A node of a cluster gets back the replicas that the cluster's metadata has on it. Do that on all nodes before you start any.",
+      "A node of a cluster gets back the replicas that the cluster's metadata has on it. Do that on"
+          + " all nodes before you start any.",
       "",
       "Without --execute it changes nothing, and says what it would do. It can be repeated."
     })

@@ -118,10 +118,10 @@ final class Founding {
         .orphans()
         .map(
             directory ->
-                ("node %s has partitions of the cluster %s in %s, and no controller that answers has"
-                        + " that cluster's metadata. Start a controller with its metadata"
-                        + " directory, mounted or restored from a backup. A new cluster begins"
-                        + " only if all data directories are empty")
+                ("node %s has partitions of the cluster %s in %s, and no controller that answers"
+                     + " has that cluster's metadata. Start a controller with its metadata"
+                     + " directory, mounted or restored from a backup. A new cluster begins only if"
+                     + " all data directories are empty")
                     .formatted(
                         self.nodeId(),
                         ClusterIds.text(options.clusterId().orElseThrow()),
