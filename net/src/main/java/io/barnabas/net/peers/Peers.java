@@ -112,10 +112,15 @@ public final class Peers implements AutoCloseable {
         return CompletableFuture.failedFuture(new NotSentException("The node is stopping"));
       }
       PeerConnection present = connections.get(address);
-      if (present == null || !present.offer(exchange, timeoutMs)) {
-        boolean _ = open(address).offer(exchange, timeoutMs);
+      if ((present != null && present.offer(exchange, timeoutMs))
+          || open(address).offer(exchange, timeoutMs)) {
+        return exchange.reply();
       }
-      return exchange.reply();
+      // The new connection's thread was refused before this one could hand it the request.
+      return CompletableFuture.failedFuture(
+          new NotSentException(
+              "%s:%s: there is no connection"
+                  .formatted(address.getHostString(), address.getPort())));
     } finally {
       monitor.unlock();
     }

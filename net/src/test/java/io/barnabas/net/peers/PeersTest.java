@@ -3,8 +3,17 @@ package io.barnabas.net.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
+import io.barnabas.world.Counters;
+import io.barnabas.world.Disk;
 import io.barnabas.world.Listener;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.Network;
+import io.barnabas.world.Randomness;
+import io.barnabas.world.Threads;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -53,6 +62,73 @@ class PeersTest {
 
   private static String clusterId(ApiMessage reply) {
     return ((MetadataResponseData) reply).clusterId();
+  }
+
+  /** Each new thread has ended before the thread that started it goes on. */
+  private record QuickThreads(World world) implements World, Threads {
+    @Override
+    public WorldThread startVirtual(String name, Runnable body) {
+      body.run();
+      return world.threads().startVirtual(name, () -> {});
+    }
+
+    @Override
+    public WorldThread startPlatform(String name, Runnable body) {
+      return startVirtual(name, body);
+    }
+
+    @Override
+    public void sleep(long nanos) {
+      world.threads().sleep(nanos);
+    }
+
+    @Override
+    public Monitor newMonitor() {
+      return world.threads().newMonitor();
+    }
+
+    @Override
+    public Threads threads() {
+      return this;
+    }
+
+    @Override
+    public Clock clock() {
+      return world.clock();
+    }
+
+    @Override
+    public Network network() {
+      return world.network();
+    }
+
+    @Override
+    public Disk disk() {
+      return world.disk();
+    }
+
+    @Override
+    public Randomness randomness() {
+      return world.randomness();
+    }
+
+    @Override
+    public Counters counters() {
+      return world.counters();
+    }
+  }
+
+  @Test
+  void aRequestFailsIfItsConnectionIsRefusedBeforeItIsQueued() {
+    simulate(
+        1,
+        (world, _) -> {
+          try (Peers peers = new Peers(new QuickThreads(world), "test", LIMITS)) {
+            CompletableFuture<ApiMessage> reply = send(peers, NOWHERE, "a");
+            assertThat(reply).isCompletedExceptionally();
+            assertThat(reply.exceptionNow()).isInstanceOf(NotSentException.class);
+          }
+        });
   }
 
   @Test
