@@ -5,7 +5,9 @@ import io.barnabas.server.settings.NodeSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,28 +17,30 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code barnabas rehearse one} runs a node and every command once. {@code several} also runs a
- * cluster of two nodes. The JVM learns from this run which classes belong into its cache. The
- * launcher runs this command on first use.
+ * {@code barnabas rehearse} runs once what a kind of process does. The JVM learns from this run
+ * which classes belong into its cache. The launcher runs this command on first use.
  */
 @Command(
     name = "rehearse",
     hidden = true,
     description = "Run each command once, to fill the JVM's cache.")
 final class RehearseCommand implements Callable<Integer> {
-  private static final int LINES = 2_000;
   private static final int CLUSTER_SIZE = 2;
 
   /** A free port, as a node of this machine may have the usual one. */
   private static final String HTTP = "http.listener=http://127.0.0.1:0";
 
-  private enum Nodes {
-    ONE,
-    SEVERAL
+  private enum Kind {
+    /** A node alone, which also starts after a crash and after a stop. */
+    NODE,
+    /** Every command, and the node that they use. */
+    COMMANDS,
+    /** Both of these, and a cluster of two nodes. */
+    CLUSTER
   }
 
-  @Parameters(index = "0", paramLabel = "NODES", description = "${COMPLETION-CANDIDATES}")
-  private Nodes nodes = Nodes.ONE;
+  @Parameters(index = "0", paramLabel = "KIND", description = "${COMPLETION-CANDIDATES}")
+  private Kind kind = Kind.NODE;
 
   @Parameters(
       index = "1",
@@ -45,23 +49,70 @@ final class RehearseCommand implements Callable<Integer> {
   private Path directory = Path.of("");
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     Files.createDirectories(directory);
-    int exitCode = rehearseOne();
-    return exitCode == 0 && nodes == Nodes.SEVERAL ? rehearseSeveral() : exitCode;
+    boolean isWell =
+        switch (kind) {
+          case NODE -> rehearseAlone() && rehearseRestarts();
+          case COMMANDS -> rehearseAlone();
+          case CLUSTER -> rehearseAlone() && rehearseRestarts() && rehearseCluster();
+        };
+    return isWell ? 0 : 1;
   }
 
-  private int rehearseOne() throws IOException {
-    NodeSettings settings =
-        settings(
-            "listeners=PLAINTEXT://127.0.0.1:0", HTTP, "log.dirs=" + directory.resolve("data"));
+  /** Also leaves a copy of the running node's directory, which is what a crash would leave. */
+  private boolean rehearseAlone() throws IOException, InterruptedException {
+    Path data = directory.resolve("data");
+    NodeSettings settings = alone(data);
     try (Node node = ForegroundNode.start(settings)) {
       if (!node.awaitReady()) {
-        return 1;
+        return false;
       }
       System.out.println(ForegroundNode.readyLine(node, settings));
-      return useAll("127.0.0.1:" + node.addresses().getFirst().getPort());
+      RehearsedClients clients = new RehearsedClients(bootstrap(node), directory);
+      boolean isWell = kind == Kind.NODE ? clients.useNodeFromOutside() : clients.useNode();
+      if (kind != Kind.COMMANDS) {
+        copy(data, directory.resolve("crashed"));
+      }
+      return isWell;
     }
+  }
+
+  private boolean rehearseRestarts() {
+    NodeSettings settings = alone(directory.resolve("crashed"));
+    boolean startsAfterCrash = starts(settings);
+    boolean startsAfterStop = starts(settings);
+    return startsAfterCrash && startsAfterStop;
+  }
+
+  private static boolean starts(NodeSettings settings) {
+    try (Node node = ForegroundNode.start(settings)) {
+      return node.awaitReady();
+    }
+  }
+
+  /** Leaves out the files that the running node removes meanwhile. */
+  private static void copy(Path from, Path to) throws IOException {
+    try {
+      Files.copy(from, to);
+      if (Files.isDirectory(from)) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(from)) {
+          for (Path entry : entries) {
+            copy(entry, to.resolve(entry.getFileName()));
+          }
+        }
+      }
+    } catch (NoSuchFileException e) {
+      System.out.println(e.getFile() + " is gone");
+    }
+  }
+
+  private static String bootstrap(Node node) {
+    return "127.0.0.1:" + node.addresses().getFirst().getPort();
+  }
+
+  private static NodeSettings alone(Path data) {
+    return settings("listeners=PLAINTEXT://127.0.0.1:0", HTTP, "log.dirs=" + data);
   }
 
   private static NodeSettings settings(String... assignments) {
@@ -73,7 +124,7 @@ final class RehearseCommand implements Callable<Integer> {
         StartArguments.parse(arguments.toArray(String[]::new)).orElseThrow());
   }
 
-  private int rehearseSeveral() throws IOException {
+  private boolean rehearseCluster() throws IOException {
     int[] ports = freePorts(CLUSTER_SIZE);
     List<String> voters = new ArrayList<>();
     for (int id = 1; id <= CLUSTER_SIZE; id++) {
@@ -94,10 +145,10 @@ final class RehearseCommand implements Callable<Integer> {
     try {
       for (CompletableFuture<Node> node : started) {
         if (!node.join().awaitReady()) {
-          return 1;
+          return false;
         }
       }
-      return useBoth("127.0.0.1:" + started.getLast().join().addresses().getFirst().getPort());
+      return new RehearsedClients(bootstrap(started.getLast().join()), directory).useCluster();
     } finally {
       started.forEach(node -> node.thenAccept(Node::close).join());
     }
@@ -118,49 +169,5 @@ final class RehearseCommand implements Callable<Integer> {
         socket.close();
       }
     }
-  }
-
-  private int useBoth(String bootstrap) throws IOException {
-    Path lines = directory.resolve("lines");
-    String topic = "copied";
-    return run(
-        bootstrap,
-        List.of("topics", "create", topic, "-p", "2", "-r", "2"),
-        List.of("produce", topic, lines.toString()),
-        List.of("consume", topic),
-        List.of("cluster", "status"));
-  }
-
-  private int useAll(String bootstrap) throws IOException {
-    Path lines = directory.resolve("lines");
-    Files.writeString(lines, "key:a line of some text\n".repeat(LINES));
-    String topic = "rehearsal";
-    return run(
-        bootstrap,
-        List.of("--help"),
-        List.of("topics", "create", topic, "-p", "3"),
-        List.of("produce", topic, lines.toString(), "-k", ":"),
-        List.of("produce", topic, lines.toString(), "-z", "lz4", "--json"),
-        List.of("consume", topic),
-        List.of("consume", topic, "--json", "--from", "-10"),
-        List.of("topics", "list"),
-        List.of("topics", "describe", topic),
-        List.of("topics", "config", "get", topic),
-        List.of("cluster", "status"),
-        List.of("cluster", "disks"),
-        List.of("topics", "delete", topic));
-  }
-
-  @SafeVarargs
-  private static int run(String bootstrap, List<String>... commands) {
-    int failures = 0;
-    for (List<String> command : commands) {
-      List<String> arguments = new ArrayList<>(command);
-      if (command.size() > 1) {
-        arguments.addAll(List.of("--bootstrap", bootstrap));
-      }
-      failures += Commands.run(arguments.toArray(String[]::new));
-    }
-    return Math.min(failures, 1);
   }
 }

@@ -106,6 +106,7 @@ class LauncherTest {
               3/3: log
             Preparing quick starts; this happens once.
             """);
+    assertThat(run(Map.of(), "start").errors()).isEmpty();
     Result second = run(Map.of(), "topics", "list");
     assertThat(second.errors()).isEmpty();
     assertThat(second.output()).startsWith(" topics list in ");

@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.barnabas.log.batch.Origin;
+import io.barnabas.log.disk.Checkpoints;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.segment.DamagedLogException;
 import io.barnabas.log.segment.EpochEnd;
@@ -279,6 +280,25 @@ class RecoveryTest {
     assertThat(end).isEqualTo(RunEnd.CRASHED);
     disk.corrupt(log(0), BATCH_BYTES + IN_THE_VALUE, 1);
     damaged(log(0), BATCH_BYTES, 1, 1);
+  }
+
+  @Test
+  void aLogThatGrowsFastDoesNotWaitForTheNextCheckpoint() {
+    String value = "x".repeat(1_000_000);
+    run(
+        world -> {
+          try (LogDirectory logs = open(world)) {
+            PartitionLog log = logs.openOrCreate(ID, config());
+            for (int i = 0; i < 68; i++) {
+              log.append(batch(value), CLIENT);
+            }
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            Path points = DIRECTORY.resolve("recovery-point-offset-checkpoint");
+            assertThat(Checkpoints.readOffsets(world.disk(), points))
+                .containsEntry(ID.topicPartition(), 68L);
+            assertThat(world.disk().exists(FOLDER.resolve(Segment.name(0, ".index")))).isTrue();
+          }
+        });
   }
 
   @Test

@@ -1,28 +1,20 @@
 package io.barnabas.cli.logging;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** A logger whose level can change. It passes its messages on to another logger. Thread-safe. */
+/** A logger whose level can change. It passes its messages on to {@link Lines}. Thread-safe. */
 final class NodeLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1L;
 
-  private final transient Logger written;
   private transient volatile Threshold threshold;
 
-  /**
-   * Wraps another logger.
-   *
-   * @param written writes every message that it gets
-   */
-  NodeLogger(Logger written, Threshold threshold) {
-    this.written = written;
+  NodeLogger(String name, Threshold threshold) {
+    this.name = name;
     this.threshold = threshold;
-    name = written.getName();
   }
 
   void setThreshold(Threshold newThreshold) {
@@ -66,7 +58,7 @@ final class NodeLogger extends LegacyAbstractLogger {
       String message,
       Object @Nullable [] arguments,
       @Nullable Throwable cause) {
-    LoggingEventBuilder event = written.atLevel(level);
+    LoggingEventBuilder event = Lines.of(name).atLevel(level);
     if (cause != null) {
       event = event.setCause(cause);
     }

@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
-import org.slf4j.simple.SimpleLoggerFactory;
 
 /**
  * The program's loggers. Their levels can change while the program runs. As in slf4j-simple, a
@@ -19,7 +18,6 @@ import org.slf4j.simple.SimpleLoggerFactory;
 public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
   private static final String DEFAULT_LEVEL = "INFO";
 
-  private final ILoggerFactory written = new SimpleLoggerFactory();
   private final ConcurrentMap<String, NodeLogger> loggers = new ConcurrentHashMap<>();
   private final ReentrantLock changing = new ReentrantLock();
 
@@ -45,7 +43,7 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
     changing.lock();
     try {
       return loggers.computeIfAbsent(
-          name, each -> new NodeLogger(written.getLogger(each), Threshold.of(inEffect(each))));
+          name, each -> new NodeLogger(each, Threshold.of(inEffect(each))));
     } finally {
       changing.unlock();
     }

@@ -38,6 +38,9 @@ public final class NodeLoggingProvider implements SLF4JServiceProvider {
     }
     System.setProperty(DEFAULT, "trace");
     loggers = new NodeLoggers(levels);
+    if (!"OFF".equals(levels.get("root"))) {
+      Lines.prepare();
+    }
   }
 
   @Override

@@ -205,6 +205,7 @@ public final class LogAppender {
       }
       core.publishTransactions();
       core.state = new LogState(now.segments(), now.startOffset(), next, now.active().size());
+      maintenance.grew(now.activeBytes(), now.active().size());
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(e.getMessage(), e);
     } catch (IOException e) {

@@ -24,6 +24,13 @@ public final class LogMaintenance {
   /** After a crash, so many bytes may have to be read again beside the batches' headers. */
   private static final int RECOVERY_BYTES = 1 << 20;
 
+  /**
+   * A log that grows by so many bytes does not wait for the directory's next checkpoint. Else a
+   * start after a crash would read a minute of the full load. The few forces cost little beside
+   * those of so many records.
+   */
+  private static final int CHECKPOINT_BYTES = 64 << 20;
+
   /** The next start reads so few bytes faster than this one writes the files that spare it. */
   private static final int REREAD_BYTES = 64 * 1024;
 
@@ -167,6 +174,18 @@ public final class LogMaintenance {
       recoverableOffset = end;
     } finally {
       core.maintenance.unlock();
+    }
+  }
+
+  /** Notes that an append has changed the size of the active segment. */
+  void grew(int fromBytes, int toBytes) {
+    if (fromBytes / CHECKPOINT_BYTES < toBytes / CHECKPOINT_BYTES && core.config.flushes()) {
+      core.directory.later(
+          0,
+          () -> {
+            core.attempt(this::makeRecoverable);
+            core.directory.checkpoint();
+          });
     }
   }
 

@@ -40,7 +40,6 @@ final class MeteredRequests<Q extends ApiMessage> extends Handler<Q> {
   private final Clock clock;
   private final Quotas quotas;
   private final ApiHandler<Q> handler;
-  private final Optional<ThrottleTime> throttleTime;
 
   /** The handler carries the requests out. */
   MeteredRequests(Clock clock, Quotas quotas, ApiHandler<Q> handler) {
@@ -48,7 +47,6 @@ final class MeteredRequests<Q extends ApiMessage> extends Handler<Q> {
     this.clock = clock;
     this.quotas = quotas;
     this.handler = handler;
-    throttleTime = ThrottleTime.of(handler.api());
   }
 
   @Override
@@ -84,7 +82,7 @@ final class MeteredRequests<Q extends ApiMessage> extends Handler<Q> {
     return new AnsweringCall(
         call,
         answer -> {
-          throttleTime.ifPresent(field -> field.raise(answer, pauseMs));
+          ThrottleTime.of(answer).ifPresent(field -> field.raise(answer, pauseMs));
           call.answer(answer);
         });
   }
@@ -93,7 +91,7 @@ final class MeteredRequests<Q extends ApiMessage> extends Handler<Q> {
     return new AnsweringCall(
         call,
         answer -> {
-          int pauseMs = throttleTime.map(field -> field.get(answer)).orElse(0);
+          int pauseMs = ThrottleTime.of(answer).map(field -> field.get(answer)).orElse(0);
           if (pauseMs > 0) {
             call.holdFor(TimeUnit.MILLISECONDS.toNanos(Math.min(pauseMs, MAX_PAUSE_MS)));
           }

@@ -5,7 +5,6 @@ import static java.lang.invoke.MethodType.methodType;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.util.Optional;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -13,9 +12,21 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * answers have it, but their generated classes share no type with it.
  */
 record ThrottleTime(MethodHandle getter, MethodHandle setter) {
-  /** The field in the answers of an API; empty if they have none. */
-  static Optional<ThrottleTime> of(ApiKeys api) {
-    Class<?> answer = api.messageType.newResponse().getClass();
+  /** Looks a field up when it is first needed. For all APIs that would take a tenth of a start. */
+  private static final ClassValue<Optional<ThrottleTime>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected Optional<ThrottleTime> computeValue(Class<?> answer) {
+          return find(answer);
+        }
+      };
+
+  /** The field in an answer; empty if it has none. */
+  static Optional<ThrottleTime> of(ApiMessage answer) {
+    return FIELDS.get(answer.getClass());
+  }
+
+  private static Optional<ThrottleTime> find(Class<?> answer) {
     MethodHandles.Lookup lookup = MethodHandles.publicLookup();
     try {
       return Optional.of(

@@ -424,7 +424,6 @@ public final class NodeSettings {
 
   /** The setting of this name. */
   public Optional<Setting> setting(String name) {
-    KafkaOnly others = KafkaOnly.settings();
     return Optional.ofNullable(Definitions.all().configKeys().get(name))
         .map(
             key ->
@@ -434,13 +433,13 @@ public final class NodeSettings {
             () ->
                 Optional.ofNullable(GivenSettings.OTHER_NAMES.get(name))
                     .map(o -> otherName(name, o)))
-        .or(
-            () ->
-                Optional.ofNullable(others.definitions().configKeys().get(name))
-                    .map(
-                        key ->
-                            shown(
-                                key, others.type(key), ofKafka(key), kafkaOnly.containsKey(name))));
+        .or(() -> settingOfKafka(name));
+  }
+
+  private Optional<Setting> settingOfKafka(String name) {
+    KafkaOnly others = KafkaOnly.settings();
+    return Optional.ofNullable(others.definitions().configKeys().get(name))
+        .map(key -> shown(key, others.type(key), ofKafka(key), kafkaOnly.containsKey(name)));
   }
 
   private Optional<Object> ofKafka(ConfigDef.ConfigKey key) {
