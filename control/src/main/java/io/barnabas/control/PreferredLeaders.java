@@ -1,72 +1,40 @@
 package io.barnabas.control;
 
 import io.barnabas.metadata.RestorePreferredLeaders;
-import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
-import org.apache.kafka.common.errors.NotControllerException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Moves the leadership of partitions back to their preferred leaders at intervals, while this
- * node's controller is active. Safe for use by any thread.
+ * node's controller is active.
  */
-public final class PreferredLeaders implements AutoCloseable {
+public final class PreferredLeaders {
   /** Limited, so that not all clients have to look for new leaders at once. */
   static final int MOST_AT_ONCE = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(PreferredLeaders.class);
   private static final Duration PAUSE_WHILE_MORE_ARE_LEFT = Duration.ofSeconds(1);
 
-  private final World world;
-  private final Controller controller;
-  private final Duration interval;
-  private final ReentrantLock lock = new ReentrantLock();
-  private Clock.@Nullable Timer timer;
-  private boolean closed;
-
-  private PreferredLeaders(World world, Controller controller, Duration interval) {
-    this.world = world;
-    this.controller = controller;
-    this.interval = interval;
-  }
+  private PreferredLeaders() {}
 
   /** Begins after one interval. */
-  public static PreferredLeaders start(World world, Controller controller, Duration interval) {
-    PreferredLeaders started = new PreferredLeaders(world, controller, interval);
-    started.schedule(interval);
-    return started;
-  }
-
-  private void schedule(Duration delay) {
-    lock.lock();
-    try {
-      if (!closed) {
-        timer = world.clock().schedule(delay.toNanos(), this::restore);
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void restore() {
-    CompletableFuture<RestorePreferredLeaders.Restored> _ =
-        controller
-            .submit(new RestorePreferredLeaders(MOST_AT_ONCE))
-            .whenComplete(
-                (restored, failure) -> {
-                  if (failure == null) {
-                    tell(restored);
-                    schedule(restored.left() > 0 ? PAUSE_WHILE_MORE_ARE_LEFT : interval);
-                  } else {
-                    tell(failure);
-                    schedule(interval);
-                  }
-                });
+  public static RepeatedCommand<?> start(World world, Controller controller, Duration interval) {
+    return RepeatedCommand.start(
+        world,
+        controller,
+        interval,
+        new RepeatedCommand.Task<>(
+            new RestorePreferredLeaders(MOST_AT_ONCE),
+            restored -> {
+              tell(restored);
+              return restored.left() > 0 ? PAUSE_WHILE_MORE_ARE_LEFT : interval;
+            },
+            cause ->
+                LOG.warn(
+                    "Partitions could not be moved back to their preferred leaders: {}",
+                    cause.getMessage())));
   }
 
   private static void tell(RestorePreferredLeaders.Restored restored) {
@@ -75,28 +43,6 @@ public final class PreferredLeaders implements AutoCloseable {
           "{} partitions are led by their preferred leaders again; {} more will follow",
           restored.elected(),
           restored.left());
-    }
-  }
-
-  private static void tell(Throwable failure) {
-    Throwable cause = Failures.cause(failure);
-    if (!(cause instanceof NotControllerException)) {
-      LOG.warn(
-          "Partitions could not be moved back to their preferred leaders: {}", cause.getMessage());
-    }
-  }
-
-  /** Stops. A change that was submitted before still happens. */
-  @Override
-  public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      if (timer != null) {
-        timer.cancel();
-      }
-    } finally {
-      lock.unlock();
     }
   }
 }

@@ -75,7 +75,7 @@ class PreferredLeadersTest {
                       "cluster",
                       cause -> assertThat(cause).isNull())) {
                 controller.submit(all(facts())).join();
-                PreferredLeaders restoring = PreferredLeaders.start(world, controller, INTERVAL);
+                RepeatedCommand<?> restoring = PreferredLeaders.start(world, controller, INTERVAL);
                 pass(world, INTERVAL.minusMillis(100));
                 assertThat(ledBy(controller, 1)).isZero();
                 pass(world, Duration.ofMillis(900));
