@@ -92,6 +92,12 @@ public sealed interface Fact {
   record ScramCredentialChanged(
       ScramUser user, Optional<SecurityImage.StoredScramCredential> credential) implements Fact {}
 
+  /** A delegation token is like this from now on, or is gone if empty. */
+  record DelegationTokenChanged(String id, Optional<DelegationTokenImage> token) implements Fact {}
+
+  /** The cluster has had delegation tokens. Its metadata log may still have their facts. */
+  record DelegationTokensUsed() implements Fact {}
+
   /**
    * A broker as the cluster knows it.
    *

@@ -36,6 +36,8 @@ public final class FactCodec {
   private static final int SCRAM_CREDENTIAL_CHANGED = 17;
   private static final int LEADERS_CHANGED = 18;
   private static final int BROKER_EPOCHS_USED = 19;
+  static final int DELEGATION_TOKEN_CHANGED = 20;
+  static final int DELEGATION_TOKENS_USED = 21;
 
   private FactCodec() {}
 
@@ -147,7 +149,12 @@ public final class FactCodec {
           Fact.ControllerUnregistered _,
           Fact.ControllerActivated _ ->
           writeNode(body, fact, layouts);
-      case Fact.AclAdded _, Fact.AclRemoved _, Fact.QuotaChanged _, Fact.ScramCredentialChanged _ ->
+      case Fact.AclAdded _,
+          Fact.AclRemoved _,
+          Fact.QuotaChanged _,
+          Fact.ScramCredentialChanged _,
+          Fact.DelegationTokenChanged _,
+          Fact.DelegationTokensUsed _ ->
           writeSecurity(body, fact);
     };
   }
@@ -216,6 +223,12 @@ public final class FactCodec {
         body.optional(changed.credential(), FactFields::writeScramCredential);
         yield SCRAM_CREDENTIAL_CHANGED;
       }
+      case Fact.DelegationTokenChanged changed -> {
+        body.string(changed.id());
+        body.optional(changed.token(), FactFields::writeDelegationToken);
+        yield DELEGATION_TOKEN_CHANGED;
+      }
+      case Fact.DelegationTokensUsed _ -> DELEGATION_TOKENS_USED;
       default -> throw new IllegalStateException(fact.toString());
     };
   }
@@ -267,6 +280,10 @@ public final class FactCodec {
       case SCRAM_CREDENTIAL_CHANGED ->
           new Fact.ScramCredentialChanged(
               FactFields.readScramUser(in), in.optional(FactFields::readScramCredential));
+      case DELEGATION_TOKEN_CHANGED ->
+          new Fact.DelegationTokenChanged(
+              in.string(), in.optional(FactFields::readDelegationToken));
+      case DELEGATION_TOKENS_USED -> new Fact.DelegationTokensUsed();
       default -> throw new IllegalStateException("Kind " + kind);
     };
   }

@@ -200,6 +200,20 @@ final class FactFields {
             AclPermissionType.fromCode((byte) in.count())));
   }
 
+  static void writeDelegationToken(FactOutput out, DelegationTokenImage token) {
+    out.string(token.owner());
+    out.string(token.requester());
+    out.list(token.renewers(), FactOutput::string);
+    out.int64(token.issuedMs());
+    out.int64(token.expiryMs());
+    out.int64(token.maxMs());
+  }
+
+  static DelegationTokenImage readDelegationToken(FactInput in) {
+    return new DelegationTokenImage(
+        in.string(), in.string(), in.list(FactInput::string), in.int64(), in.int64(), in.int64());
+  }
+
   static void writeQuotaEntity(FactOutput out, ClientQuotaEntity entity) {
     List<Map.Entry<String, String>> parts =
         new ArrayList<>(new TreeMap<>(entity.entries()).entrySet());

@@ -18,7 +18,11 @@ record FactLayouts(List<Since> newer) {
    * level from which on it is written. {@link FactCodec} must leave the new fields out of older
    * layouts.
    */
-  static final FactLayouts ALL = new FactLayouts(List.of());
+  static final FactLayouts ALL =
+      new FactLayouts(
+          List.of(
+              new Since(FactCodec.DELEGATION_TOKEN_CHANGED, 0, ReleaseLevels.DELEGATION_TOKENS),
+              new Since(FactCodec.DELEGATION_TOKENS_USED, 0, ReleaseLevels.DELEGATION_TOKENS)));
 
   /** A layout of a kind of facts may be written from a level on. */
   record Since(int kind, int layout, short level) {}
@@ -54,9 +58,16 @@ record FactLayouts(List<Since> newer) {
     return layout <= newest(kind, Short.MAX_VALUE);
   }
 
-  /** Whether logs may have facts that nodes of a level cannot read, if they were above it once. */
+  /**
+   * Whether logs may have facts that nodes of a level cannot read, if they were above it once. The
+   * facts of delegation tokens do not count, because the image says whether a cluster had any.
+   */
   boolean hasNewerThan(short level) {
-    return newer.stream().anyMatch(each -> each.level() > level);
+    return newer.stream().anyMatch(each -> each.level() > level && !isOfTokens(each.kind()));
+  }
+
+  private static boolean isOfTokens(int kind) {
+    return kind == FactCodec.DELEGATION_TOKEN_CHANGED || kind == FactCodec.DELEGATION_TOKENS_USED;
   }
 
   private int newest(int kind, short level) {

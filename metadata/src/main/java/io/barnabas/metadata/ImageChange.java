@@ -85,7 +85,12 @@ final class ImageChange {
         digest.replace(new Fact.ProducerIdsAllocated(nextProducerId), allocated);
         nextProducerId = allocated.nextProducerId();
       }
-      case Fact.AclAdded _, Fact.AclRemoved _, Fact.QuotaChanged _, Fact.ScramCredentialChanged _ ->
+      case Fact.AclAdded _,
+          Fact.AclRemoved _,
+          Fact.QuotaChanged _,
+          Fact.ScramCredentialChanged _,
+          Fact.DelegationTokenChanged _,
+          Fact.DelegationTokensUsed _ ->
           secure(fact);
     }
   }
@@ -112,7 +117,22 @@ final class ImageChange {
             changed.credential().isPresent() ? changed : null);
         security = security.with(changed);
       }
+      case Fact.DelegationTokenChanged changed -> {
+        useDelegationTokens();
+        digest.replace(
+            security.delegationTokenFact(changed.id()),
+            changed.token().isPresent() ? changed : null);
+        security = security.with(changed);
+      }
+      case Fact.DelegationTokensUsed _ -> useDelegationTokens();
       default -> throw new IllegalStateException(fact.toString());
+    }
+  }
+
+  private void useDelegationTokens() {
+    if (!security.hadDelegationTokens()) {
+      digest.replace(null, new Fact.DelegationTokensUsed());
+      security = security.withDelegationTokens(security.delegationTokens());
     }
   }
 

@@ -126,6 +126,12 @@ public final class ImageCodec {
                 facts.add(
                     new Fact.ScramCredentialChanged(
                         entry.getKey(), Optional.of(entry.getValue()))));
+    if (security.hadDelegationTokens()) {
+      facts.add(new Fact.DelegationTokensUsed());
+      new TreeMap<>(security.delegationTokens())
+          .forEach(
+              (id, token) -> facts.add(new Fact.DelegationTokenChanged(id, Optional.of(token))));
+    }
   }
 
   /** The default entity's name is null. It gets a marker with which no real name begins. */

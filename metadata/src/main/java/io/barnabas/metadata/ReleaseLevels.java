@@ -12,6 +12,9 @@ import org.apache.kafka.common.config.ConfigResource;
  * {@link FactLayouts}.
  */
 final class ReleaseLevels {
+  /** The level from which on a cluster may have delegation tokens. */
+  static final short DELEGATION_TOKENS = 1;
+
   /**
    * Settings of topics since level 1. Each has one value, its default, so nothing is lost if it is
    * not stored. Controllers of the first release refuse every change of a topic that has one.
@@ -50,6 +53,10 @@ final class ReleaseLevels {
       return Optional.of(
           "The cluster has had transactions: nodes of level 0 would take the offsets of aborted"
               + " ones as committed.");
+    }
+    if (level < DELEGATION_TOKENS && image.security().hadDelegationTokens()) {
+      return Optional.of(
+          "The cluster has had delegation tokens: nodes of level 0 cannot read its metadata.");
     }
     Set<String> topics = new TreeSet<>();
     image

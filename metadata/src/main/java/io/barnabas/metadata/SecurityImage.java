@@ -10,20 +10,29 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The access rules, the quotas, and the credentials of users.
+ * The access rules, the quotas, the credentials of users, and the delegation tokens.
  *
  * @param aclIndex the same access rules, for {@link Authorizer}
+ * @param delegationTokens by their ids; an expired token stays until the controller removes it
+ * @param hadDelegationTokens whether the cluster has ever had such a token
  */
 public record SecurityImage(
     PMap<Uuid, AclBinding> acls,
     AclIndex aclIndex,
     PMap<ClientQuotaEntity, PMap<String, Double>> quotas,
-    PMap<Fact.ScramUser, StoredScramCredential> scramCredentials) {
+    PMap<Fact.ScramUser, StoredScramCredential> scramCredentials,
+    PMap<String, DelegationTokenImage> delegationTokens,
+    boolean hadDelegationTokens) {
 
-  /** No rules, no quotas, no credentials. */
+  /** No rules, no quotas, no credentials, no tokens. */
   public static final SecurityImage EMPTY =
       new SecurityImage(
-          HashTreePMap.empty(), AclIndex.EMPTY, HashTreePMap.empty(), HashTreePMap.empty());
+          HashTreePMap.empty(),
+          AclIndex.EMPTY,
+          HashTreePMap.empty(),
+          HashTreePMap.empty(),
+          HashTreePMap.empty(),
+          false);
 
   SecurityImage with(Fact.AclAdded fact) {
     SecurityImage without = with(new Fact.AclRemoved(fact.id()));
@@ -31,7 +40,9 @@ public record SecurityImage(
         without.acls.plus(fact.id(), fact.binding()),
         without.aclIndex.plus(fact.id(), fact.binding()),
         quotas,
-        scramCredentials);
+        scramCredentials,
+        delegationTokens,
+        hadDelegationTokens);
   }
 
   SecurityImage with(Fact.AclRemoved fact) {
@@ -39,7 +50,12 @@ public record SecurityImage(
     return removed == null
         ? this
         : new SecurityImage(
-            acls.minus(fact.id()), aclIndex.minus(fact.id(), removed), quotas, scramCredentials);
+            acls.minus(fact.id()),
+            aclIndex.minus(fact.id(), removed),
+            quotas,
+            scramCredentials,
+            delegationTokens,
+            hadDelegationTokens);
   }
 
   SecurityImage with(Fact.QuotaChanged fact) {
@@ -53,7 +69,9 @@ public record SecurityImage(
         acls,
         aclIndex,
         after.isEmpty() ? quotas.minus(fact.entity()) : quotas.plus(fact.entity(), after),
-        scramCredentials);
+        scramCredentials,
+        delegationTokens,
+        hadDelegationTokens);
   }
 
   SecurityImage with(Fact.ScramCredentialChanged fact) {
@@ -63,7 +81,27 @@ public record SecurityImage(
         quotas,
         fact.credential()
             .map(credential -> scramCredentials.plus(fact.user(), credential))
-            .orElseGet(() -> scramCredentials.minus(fact.user())));
+            .orElseGet(() -> scramCredentials.minus(fact.user())),
+        delegationTokens,
+        hadDelegationTokens);
+  }
+
+  SecurityImage with(Fact.DelegationTokenChanged fact) {
+    return withDelegationTokens(
+        fact.token()
+            .map(token -> delegationTokens.plus(fact.id(), token))
+            .orElseGet(() -> delegationTokens.minus(fact.id())));
+  }
+
+  /** The same in a cluster that has had delegation tokens, and has these now. */
+  SecurityImage withDelegationTokens(PMap<String, DelegationTokenImage> tokens) {
+    return new SecurityImage(acls, aclIndex, quotas, scramCredentials, tokens, true);
+  }
+
+  /** The fact that creates a delegation token; null if no token has this id. */
+  @Nullable Fact delegationTokenFact(String id) {
+    DelegationTokenImage token = delegationTokens.get(id);
+    return token == null ? null : new Fact.DelegationTokenChanged(id, Optional.of(token));
   }
 
   /** The fact that creates a rule; null if no rule has this id. */

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class FactCodecTest {
   private static final Uuid ID = new Uuid(Long.MIN_VALUE, 2);
-  private static final List<Fact> ONE_OF_EACH =
+  private static final List<Fact> OF_FIRST_RELEASE =
       List.of(
           new Fact.TopicCreated("wörter", ID),
           new Fact.PartitionAdded(
@@ -126,6 +127,16 @@ class FactCodecTest {
           new Fact.FeatureLevelSet("metadata.version", (short) 33),
           new Fact.ProducerIdsAllocated(1L << 40));
 
+  private static final List<Fact> OF_TOKENS =
+      List.of(
+          new Fact.DelegationTokenChanged(
+              "i", Optional.of(new DelegationTokenImage("o", "q", List.of("r"), 1, 2, 3))),
+          new Fact.DelegationTokenChanged("i", Optional.empty()),
+          new Fact.DelegationTokensUsed());
+
+  private static final List<Fact> ONE_OF_EACH =
+      Stream.concat(OF_FIRST_RELEASE.stream(), OF_TOKENS.stream()).toList();
+
   /** A client of any name, used by one user. */
   private static Map<String, String> entity() {
     Map<String, String> entity = new HashMap<>();
@@ -148,6 +159,20 @@ class FactCodecTest {
             FactCodec.encode(
                 List.of(new Fact.TopicCreated("a", new Uuid(1, 2))), Features.newestRelease()))
         .containsExactly(2, 1, 1, 0, 18, 1, 'a', 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 2);
+  }
+
+  @Test
+  void theFactsOfTokensHaveTheseBytesAndWaitForTheirLevel() {
+    assertThat(HexFormat.of().formatHex(FactCodec.encode(OF_TOKENS, (short) 1)))
+        .isEqualTo(
+            "0203"
+                + "140022016901016f0171010172000000000000000100000000000000020000000000000003"
+                + "140003016900"
+                + "150000");
+    for (Fact fact : OF_TOKENS) {
+      assertThatThrownBy(() -> FactCodec.encode(List.of(fact), (short) 0))
+          .hasMessageContaining("may not be written at level 0");
+    }
   }
 
   @Test
@@ -213,7 +238,7 @@ class FactCodecTest {
   /** The sum is of what that release (commit 3c26858) makes of the same facts. */
   @Test
   void nodesOfTheFirstReleaseReadWhatIsWrittenAtTheirLevel() throws NoSuchAlgorithmException {
-    byte[] bytes = FactCodec.encode(ONE_OF_EACH, (short) 0);
+    byte[] bytes = FactCodec.encode(OF_FIRST_RELEASE, (short) 0);
     assertThat(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes)))
         .isEqualTo("1947f2e794ee9e67204d3b6790a92cf035d10e799b36e980f2997df117dc5815");
   }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class FactLayoutsTest {
-  private static final int NEW_KIND = 20;
+  private static final int NEW_KIND = 90;
   private static final int TOPIC_CREATED = 1;
   private static final List<Fact> FACTS = List.of(new Fact.TopicCreated("t", new Uuid(1, 2)));
 
@@ -36,9 +36,16 @@ class FactLayoutsTest {
     assertThat(LATER.at((short) 3, NEW_KIND)).isZero();
     assertThatThrownBy(() -> LATER.at((short) 2, NEW_KIND))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("kind 20 may not be written at level 2 of barnabas.version");
+        .hasMessageContaining("kind 90 may not be written at level 2 of barnabas.version");
     assertThatThrownBy(() -> FactLayouts.ALL.at(Short.MAX_VALUE, NEW_KIND))
         .isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void onlyTheFactsOfTokensLeaveTheWayBackOpen() {
+    assertThat(FactLayouts.ALL.hasNewerThan((short) 0)).isFalse();
+    assertThat(new FactLayouts(List.of(new Since(NEW_KIND, 0, (short) 1))).hasNewerThan((short) 0))
+        .isTrue();
   }
 
   @Test

@@ -1,0 +1,85 @@
+package io.barnabas.metadata;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/**
+ * Creates a delegation token. Each user that can log in may ask for tokens, and each node keeps all
+ * of them in memory. So their number and their size are limited.
+ *
+ * @param id new, and drawn at random
+ * @param periodMs the token ends after this time, unless it is renewed; 1 or more
+ * @param lifetimeMs no renewal goes beyond this time from now; 1 or more
+ */
+public record CreateDelegationToken(
+    String id,
+    String owner,
+    String requester,
+    List<String> renewers,
+    long periodMs,
+    long lifetimeMs)
+    implements Command<DelegationTokenImage> {
+  /** The most tokens of a cluster. */
+  public static final int MAX_TOKENS = 10_000;
+
+  /** One user alone cannot take the room of all others. */
+  static final int MAX_TOKENS_OF_REQUESTER = MAX_TOKENS / 2;
+
+  static final int MAX_RENEWERS = 20;
+
+  /** The limit for all names of a token together. */
+  static final int MAX_NAME_BYTES = 2_048;
+
+  /** Copies the list. */
+  public CreateDelegationToken {
+    renewers = List.copyOf(renewers);
+  }
+
+  /** Whether all nodes that may be in the cluster can read the facts of tokens. */
+  public static boolean isPossible(ClusterImage image) {
+    return Features.release(image) >= ReleaseLevels.DELEGATION_TOKENS;
+  }
+
+  @Override
+  public Decision<DelegationTokenImage> decide(ClusterImage image, long nowMs) {
+    if (!isPossible(image)) {
+      throw new UnsupportedVersionException(
+          "Delegation tokens need level %s of %s."
+              .formatted(ReleaseLevels.DELEGATION_TOKENS, Features.RELEASE));
+    }
+    long maxMs = DelegationTokenImage.after(nowMs, lifetimeMs);
+    DelegationTokenImage token =
+        new DelegationTokenImage(owner, requester, renewers, nowMs, maxMs, maxMs)
+            .expiringIn(periodMs, nowMs);
+    checkSize(token);
+    checkRoom(image.security().delegationTokens().values());
+    return new Decision<>(List.of(new Fact.DelegationTokenChanged(id, Optional.of(token))), token);
+  }
+
+  private static void checkSize(DelegationTokenImage token) {
+    if (token.renewers().size() > MAX_RENEWERS || nameBytes(token) > MAX_NAME_BYTES) {
+      throw new InvalidRequestException(
+          "A delegation token has at most %s renewers, and %s bytes of names."
+              .formatted(MAX_RENEWERS, MAX_NAME_BYTES));
+    }
+  }
+
+  private static long nameBytes(DelegationTokenImage token) {
+    return token.users().mapToLong(name -> name.getBytes(StandardCharsets.UTF_8).length).sum();
+  }
+
+  private void checkRoom(Collection<DelegationTokenImage> tokens) {
+    if (tokens.size() >= MAX_TOKENS
+        || tokens.stream().filter(token -> token.requester().equals(requester)).count()
+            >= MAX_TOKENS_OF_REQUESTER) {
+      throw new PolicyViolationException(
+          "A cluster has at most %s delegation tokens, and %s of one requester."
+              .formatted(MAX_TOKENS, MAX_TOKENS_OF_REQUESTER));
+    }
+  }
+}
