@@ -1,5 +1,6 @@
 package io.barnabas.net;
 
+import io.barnabas.net.sasl.Delegation;
 import io.barnabas.net.sasl.RefusedLoginException;
 import io.barnabas.net.sasl.SaslExchange;
 import io.barnabas.net.sasl.SaslServers;
@@ -48,6 +49,9 @@ final class Login {
   private boolean expires;
   private volatile @Nullable KafkaPrincipal principal;
 
+  /** The delegation token of the last login, if it had one. */
+  private Optional<Delegation> delegation = Optional.empty();
+
   Login(World world, SaslServers servers) {
     this.world = world;
     this.servers = servers;
@@ -92,6 +96,9 @@ final class Login {
     }
     if (principal != null && expires && world.clock().nanoTime() - expiresNanos > 0) {
       throw new MalformedRequestException("its login has expired, and it has not logged in again");
+    }
+    if (delegation.isPresent() && delegation.get().leftMs().getAsLong() <= 0) {
+      throw new MalformedRequestException("its delegation token has ended");
     }
   }
 
@@ -199,7 +206,9 @@ final class Login {
   }
 
   private void complete(SaslExchange current) throws RefusedLoginException {
-    KafkaPrincipal proved = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, current.user());
+    KafkaPrincipal proved =
+        new KafkaPrincipal(
+            KafkaPrincipal.USER_TYPE, current.user(), current.delegation().isPresent());
     KafkaPrincipal before = principal;
     if (before != null && !before.equals(proved)) {
       throw refused(
@@ -208,6 +217,7 @@ final class Login {
     expires = current.sessionMs() > 0;
     expiresNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(current.sessionMs());
     mechanism = current.mechanism();
+    delegation = current.delegation();
     principal = proved;
     exchange = null;
     bare = false;

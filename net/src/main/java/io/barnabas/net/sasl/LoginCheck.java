@@ -26,6 +26,11 @@ interface LoginCheck extends AuthenticateCallbackHandler {
   /** How long the client's password or token proves its identity; empty if there is no limit. */
   OptionalLong lifetimeMs();
 
+  /** The delegation token that the client has named in place of a user. */
+  default Optional<Delegation> delegation() {
+    return Optional.empty();
+  }
+
   @Override
   default void configure(
       Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {

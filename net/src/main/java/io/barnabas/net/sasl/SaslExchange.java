@@ -1,6 +1,7 @@
 package io.barnabas.net.sasl;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -77,6 +78,11 @@ public final class SaslExchange {
   /** The user's name. Valid once the exchange is complete. */
   public String user() {
     return server.getAuthorizationID();
+  }
+
+  /** The delegation token that the client logged in with. Valid once the exchange is complete. */
+  public Optional<Delegation> delegation() {
+    return check.delegation();
   }
 
   /**

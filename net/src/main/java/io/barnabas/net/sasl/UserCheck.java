@@ -19,6 +19,7 @@ final class UserCheck implements LoginCheck {
   private final ScramCredentials credentials;
   private String user = "";
   private Optional<String> reason = Optional.empty();
+  private Optional<Delegation> delegation = Optional.empty();
 
   UserCheck(SaslSettings.Mechanism mechanism, ScramCredentials credentials) {
     this.mechanism = mechanism;
@@ -32,7 +33,7 @@ final class UserCheck implements LoginCheck {
         case NameCallback name -> user = String.valueOf(name.getDefaultName());
         case PlainAuthenticateCallback plain ->
             plain.authenticated(isPassword(new String(plain.password())));
-        case ScramCredentialCallback scram -> scramCredential().ifPresent(scram::scramCredential);
+        case ScramCredentialCallback scram -> answer(scram);
         default -> throw new UnsupportedCallbackException(callback);
       }
     }
@@ -65,6 +66,33 @@ final class UserCheck implements LoginCheck {
     return found;
   }
 
+  private void answer(ScramCredentialCallback asked) {
+    if (asked
+        instanceof
+        org.apache.kafka.common.security.token.delegation.internals
+                .DelegationTokenCredentialCallback
+            ofToken) {
+      findDelegation();
+      delegation.map(Delegation::owner).ifPresent(ofToken::tokenOwner);
+      delegation.map(Delegation::credential).ifPresent(asked::scramCredential);
+    } else {
+      scramCredential().ifPresent(asked::scramCredential);
+    }
+  }
+
+  /** The client has given the id of a token as its name. */
+  private void findDelegation() {
+    delegation = credentials.findDelegation(mechanism.name(), user);
+    // An unknown name is left out: a client that mixes up its options sends the HMAC there.
+    reason =
+        Optional.of(
+            delegation.isEmpty()
+                ? "its delegation token is unknown or has expired"
+                : ("the HMAC of the delegation token %s is wrong, or was made with another"
+                        + " delegation.token.secret.key")
+                    .formatted(shown()));
+  }
+
   private Optional<String> elsewhere() {
     return List.of(SaslServers.SCRAM_SHA_256, SaslServers.SCRAM_SHA_512).stream()
         .filter(other -> credentials.find(other, user).isPresent())
@@ -82,7 +110,15 @@ final class UserCheck implements LoginCheck {
 
   @Override
   public OptionalLong lifetimeMs() {
-    return OptionalLong.empty();
+    // A token may end during the login, and 0 would mean that the login never ends.
+    return delegation.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.max(1, delegation.get().leftMs().getAsLong()));
+  }
+
+  @Override
+  public Optional<Delegation> delegation() {
+    return delegation;
   }
 
   @Override
