@@ -43,7 +43,8 @@ final class FirstUsers {
     return facts;
   }
 
-  private static StoredScramCredential credential(
+  /** The stored form of a password, with a new salt. */
+  static StoredScramCredential credential(
       ScramMechanism mechanism, Password password, Randomness randomness) {
     byte[] salt = new byte[SALT_BYTES];
     randomness.nextBytes(salt);

@@ -1,6 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.control.Controller;
+import io.barnabas.control.ExpiredTokens;
 import io.barnabas.control.NewIds;
 import io.barnabas.control.PreferredLeaders;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
@@ -33,6 +34,7 @@ import io.barnabas.server.api.TransactionUpkeep;
 import io.barnabas.server.forwarding.Forwarder;
 import io.barnabas.server.quotas.Quotas;
 import io.barnabas.server.replication.PeerLinks;
+import io.barnabas.server.settings.DelegationTokenSettings;
 import io.barnabas.server.settings.LiveSettings;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.server.settings.SettingsException;
@@ -143,7 +145,7 @@ public final class Node implements AutoCloseable {
     ready = reconciler.carriedOut();
     restorePreferredLeaders(world);
     settings.upgradeDelay().ifPresent(controller.upgrade()::start);
-    credentials.follow(controller::image);
+    takeLogins(world);
     // Must follow it too: clients would see no broker, or the addresses of the previous start.
     serve(stopping.add("The server", server), context, amongNodes);
     membership.ifPresent(each -> each.onDisk(health -> standAside(health, server)));
@@ -262,6 +264,17 @@ public final class Node implements AutoCloseable {
     return settings.cluster().hasQuorum()
         ? Optional.of(forwards(world, TransactionUpkeep.CLIENT_ID))
         : Optional.empty();
+  }
+
+  private void takeLogins(World world) {
+    if (settings.delegationTokens().isPresent()) {
+      DelegationTokenSettings tokens = settings.delegationTokens().get();
+      credentials.accept(new Delegations(world, tokens, controller::image));
+      stopping.add(
+          "The removal of expired tokens",
+          ExpiredTokens.start(world, controller, tokens.checkInterval()));
+    }
+    credentials.follow(controller::image);
   }
 
   private void restorePreferredLeaders(World world) {

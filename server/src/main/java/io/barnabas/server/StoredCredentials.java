@@ -3,6 +3,7 @@ package io.barnabas.server;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import io.barnabas.net.sasl.Delegation;
 import io.barnabas.net.sasl.ScramCredentials;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -13,6 +14,14 @@ import org.apache.kafka.common.security.scram.ScramCredential;
 final class StoredCredentials implements ScramCredentials {
   /** Empty until this node has the cluster metadata. */
   private volatile Optional<Supplier<ClusterImage>> image = Optional.empty();
+
+  /** Empty on a node without the secret key of delegation tokens. */
+  private volatile Optional<Delegations> delegations = Optional.empty();
+
+  /** Lets clients log in with delegation tokens, too. Must be called before {@link #follow}. */
+  void accept(Delegations tokens) {
+    delegations = Optional.of(tokens);
+  }
 
   /** Takes the credentials from the newest image from now on. */
   void follow(Supplier<ClusterImage> newest) {
@@ -31,6 +40,12 @@ final class StoredCredentials implements ScramCredentials {
         .flatMap(
             newest -> Optional.ofNullable(newest.get().security().scramCredentials().get(wanted)))
         .map(StoredCredentials::credential);
+  }
+
+  @Override
+  public Optional<Delegation> findDelegation(String mechanism, String tokenId) {
+    ScramUser wanted = new ScramUser(tokenId, ScramMechanism.fromMechanismName(mechanism));
+    return delegations.flatMap(tokens -> tokens.find(wanted));
   }
 
   private static ScramCredential credential(StoredScramCredential stored) {

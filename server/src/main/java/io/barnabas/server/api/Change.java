@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
 record Change(Deed deed, String what, String detail, Errors error) {
   /** The kinds of changes. */
   enum Deed {
-    /** Creates a topic or an access rule. */
+    /** Creates a topic, an access rule or a delegation token. */
     CREATE("create the", "created the"),
     /** Deletes a topic or an access rule. */
     DELETE("delete the", "deleted the"),
@@ -34,6 +34,10 @@ record Change(Deed deed, String what, String detail, Errors error) {
     SET_PASSWORD("set a password of the", "set a password of the"),
     /** Deletes one password. The user may have another one. */
     DELETE_PASSWORD("delete a password of the", "deleted a password of the"),
+    /** Lets a delegation token count longer. */
+    RENEW("renew the", "renewed the"),
+    /** Ends a delegation token, at once or later. */
+    EXPIRE("set the end of the", "set the end of the"),
     /** Adds a voter. */
     ADD("add the", "added the"),
     /** Removes a voter or a broker. */

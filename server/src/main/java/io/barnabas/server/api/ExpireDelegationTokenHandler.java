@@ -1,31 +1,62 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ExpireDelegationToken;
 import io.barnabas.net.Call;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.net.Client;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Refuses to end a delegation token: there are none.
+ * Ends a delegation token, at once or after a period.
  *
  * <p>Versions 1 and 2: 2 has compact encoding.
  */
-final class ExpireDelegationTokenHandler extends Handler<ExpireDelegationTokenRequestData> {
-  private final NodeSettings settings;
+final class ExpireDelegationTokenHandler
+    extends DelegationTokenHandler<ExpireDelegationTokenRequestData> {
+  private final ControlContext context;
 
-  ExpireDelegationTokenHandler(NodeSettings settings) {
-    super(ApiKeys.EXPIRE_DELEGATION_TOKEN, 1, 2);
-    this.settings = settings;
+  ExpireDelegationTokenHandler(ControlContext context, Optional<DelegationTokens> tokens) {
+    super(ApiKeys.EXPIRE_DELEGATION_TOKEN, 2, tokens);
+    this.context = context;
   }
 
   @Override
-  public void handle(ExpireDelegationTokenRequestData request, Call call) {
-    Errors refusal = NoDelegationTokens.refusal(settings, call.client());
-    call.answer(
-        new ExpireDelegationTokenResponseData()
-            .setErrorCode(refusal.code())
-            .setExpiryTimestampMs(NoDelegationTokens.time(refusal)));
+  void carryOut(ExpireDelegationTokenRequestData request, Call call) {
+    Later.answer(
+        call,
+        context.alter(
+            new ExpireDelegationToken(
+                tokens().having(request.hmac()),
+                call.client().principal().getName(),
+                request.expiryTimePeriodMs())),
+        expiryMs -> new ExpireDelegationTokenResponseData().setExpiryTimestampMs(expiryMs),
+        error -> refusal(request, call, error));
+  }
+
+  @Override
+  ApiMessage refusal(ExpireDelegationTokenRequestData request, Call call, Errors error) {
+    return new ExpireDelegationTokenResponseData()
+        .setErrorCode(error.code())
+        .setExpiryTimestampMs(time(error));
+  }
+
+  @Override
+  Function<ApiMessage, List<Change>> changes(
+      ExpireDelegationTokenRequestData request, Client client) {
+    String token = tokens().name(context.image(), request.hmac());
+    return message -> {
+      ExpireDelegationTokenResponseData answer = (ExpireDelegationTokenResponseData) message;
+      Errors error = Errors.forCode(answer.errorCode());
+      String end =
+          error == Errors.NONE ? " to " + Instant.ofEpochMilli(answer.expiryTimestampMs()) : "";
+      return List.of(new Change(Change.Deed.EXPIRE, token, end, error));
+    };
   }
 }

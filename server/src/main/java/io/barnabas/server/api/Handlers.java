@@ -9,6 +9,7 @@ import io.barnabas.net.peers.Peers;
 import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.server.forwarding.EnvelopeHandler;
 import io.barnabas.server.forwarding.ForwardingHandler;
+import io.barnabas.server.settings.DelegationTokenSettings;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.server.telemetry.ClientMetricsReceiver;
 import io.barnabas.server.telemetry.ClientTelemetry;
@@ -81,10 +82,6 @@ public record Handlers(
     handlers.add(new DescribeTopicPartitionsHandler(context));
     handlers.add(new SaslHandshakeHandler());
     handlers.add(new SaslAuthenticateHandler());
-    handlers.add(new CreateDelegationTokenHandler(settings));
-    handlers.add(new RenewDelegationTokenHandler(settings));
-    handlers.add(new ExpireDelegationTokenHandler(settings));
-    handlers.add(new DescribeDelegationTokenHandler(settings));
     handlers.add(new DescribeClusterHandler(context));
     handlers.add(new DescribeConfigsHandler(context));
     handlers.add(new ListConfigResourcesHandler(context));
@@ -109,6 +106,7 @@ public record Handlers(
     for (ApiHandler<?> handler : decided) {
       handlers.add(new AuditedHandler<>(forwarding(context, handler), audit));
     }
+    addDelegationTokens(context, audit, handlers, decided);
     // The levels of loggers are each node's own.
     IncrementalAlterConfigsHandler configs = new IncrementalAlterConfigsHandler(context);
     decided.add(configs);
@@ -120,6 +118,37 @@ public record Handlers(
     List<ApiHandler<?>> all = new ArrayList<>(handlers);
     all.addAll(ofNodes(context, parts.members(), decided));
     return new Handlers(byApi(context, handlers), byApi(context, all));
+  }
+
+  /**
+   * Adds the handlers for delegation tokens.
+   *
+   * @param decided gets those that the active controller runs for other nodes
+   */
+  private static void addDelegationTokens(
+      ControlContext context,
+      AuditLog audit,
+      List<ApiHandler<?>> handlers,
+      List<ApiHandler<?>> decided) {
+    // A reference to the constructor would load its class also on a node without the key.
+    Optional<DelegationTokenSettings> settings = context.atStart().delegationTokens();
+    Optional<DelegationTokens> tokens =
+        settings.isPresent() ? Optional.of(new DelegationTokens(settings.get())) : Optional.empty();
+    DescribeDelegationTokenHandler describe = new DescribeDelegationTokenHandler(context, tokens);
+    handlers.add(new DelegationTokenGate<>(context, describe, describe, audit));
+    for (DelegationTokenHandler<?> handler :
+        List.<DelegationTokenHandler<?>>of(
+            new CreateDelegationTokenHandler(context, tokens),
+            new RenewDelegationTokenHandler(context, tokens),
+            new ExpireDelegationTokenHandler(context, tokens))) {
+      decided.add(handler);
+      handlers.add(gate(context, handler, audit));
+    }
+  }
+
+  private static <Q extends ApiMessage> ApiHandler<Q> gate(
+      ControlContext context, DelegationTokenHandler<Q> handler, AuditLog audit) {
+    return new DelegationTokenGate<>(context, handler, alwaysForwarding(context, handler), audit);
   }
 
   private static List<ApiHandler<?>> telemetry(

@@ -1,31 +1,62 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.RenewDelegationToken;
 import io.barnabas.net.Call;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.net.Client;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Refuses to prolong a delegation token: there are none.
+ * Lets a delegation token count longer.
  *
  * <p>Versions 1 and 2: 2 has compact encoding.
  */
-final class RenewDelegationTokenHandler extends Handler<RenewDelegationTokenRequestData> {
-  private final NodeSettings settings;
+final class RenewDelegationTokenHandler
+    extends DelegationTokenHandler<RenewDelegationTokenRequestData> {
+  private final ControlContext context;
 
-  RenewDelegationTokenHandler(NodeSettings settings) {
-    super(ApiKeys.RENEW_DELEGATION_TOKEN, 1, 2);
-    this.settings = settings;
+  RenewDelegationTokenHandler(ControlContext context, Optional<DelegationTokens> tokens) {
+    super(ApiKeys.RENEW_DELEGATION_TOKEN, 2, tokens);
+    this.context = context;
   }
 
   @Override
-  public void handle(RenewDelegationTokenRequestData request, Call call) {
-    Errors refusal = NoDelegationTokens.refusal(settings, call.client());
-    call.answer(
-        new RenewDelegationTokenResponseData()
-            .setErrorCode(refusal.code())
-            .setExpiryTimestampMs(NoDelegationTokens.time(refusal)));
+  void carryOut(RenewDelegationTokenRequestData request, Call call) {
+    Later.answer(
+        call,
+        context.alter(
+            new RenewDelegationToken(
+                tokens().having(request.hmac()),
+                call.client().principal().getName(),
+                tokens().settings().periodMs(request.renewPeriodMs()))),
+        expiryMs -> new RenewDelegationTokenResponseData().setExpiryTimestampMs(expiryMs),
+        error -> refusal(request, call, error));
+  }
+
+  @Override
+  ApiMessage refusal(RenewDelegationTokenRequestData request, Call call, Errors error) {
+    return new RenewDelegationTokenResponseData()
+        .setErrorCode(error.code())
+        .setExpiryTimestampMs(time(error));
+  }
+
+  @Override
+  Function<ApiMessage, List<Change>> changes(
+      RenewDelegationTokenRequestData request, Client client) {
+    String token = tokens().name(context.image(), request.hmac());
+    return message -> {
+      RenewDelegationTokenResponseData answer = (RenewDelegationTokenResponseData) message;
+      Errors error = Errors.forCode(answer.errorCode());
+      String end =
+          error == Errors.NONE ? " until " + Instant.ofEpochMilli(answer.expiryTimestampMs()) : "";
+      return List.of(new Change(Change.Deed.RENEW, token, end, error));
+    };
   }
 }

@@ -17,6 +17,7 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,12 +98,17 @@ public final class EnvelopeHandler implements ApiHandler<EnvelopeRequestData> {
   /** The original client, as the forwarding node describes it. */
   private static Client client(EnvelopeRequestData envelope, Client node)
       throws UnknownHostException {
+    KafkaPrincipal principal = Principals.read(envelope.requestPrincipal());
+    if (node.principal().tokenAuthenticated()) {
+      // No node logs in with a delegation token. An Envelope must not hide such a login.
+      principal.tokenAuthenticated(true);
+    }
     return new Client(
         node.connectionId(),
         node.listenerName(),
         node.localAddress(),
         Principals.readAddress(envelope.clientHostAddress()),
-        Principals.read(envelope.requestPrincipal()));
+        principal);
   }
 
   private static void refuse(Call call, Errors error) {

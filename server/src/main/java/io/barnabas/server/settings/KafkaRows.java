@@ -34,9 +34,6 @@ final class KafkaRows {
       controller.quota.window.num INT 11 1..
       controller.quota.window.size.seconds INT 1 1..
       controller.socket.timeout.ms INT 30000 *
-      delegation.token.expiry.check.interval.ms LONG 3600000 1..
-      delegation.token.expiry.time.ms LONG 86400000 1..
-      delegation.token.max.lifetime.ms LONG 604800000 1..
       delete.records.purgatory.purge.interval.requests INT 1 *
       early.start.listeners LIST - *
       errors.deadletterqueue.auto.create.topics.enable BOOLEAN false * live
@@ -214,7 +211,6 @@ final class KafkaRows {
   /** Passwords and tokens. */
   private static final String SASL =
       """
-      delegation.token.secret.key PASSWORD - *
       sasl.client.callback.handler.class CLASS - *
       sasl.kerberos.kinit.cmd STRING /usr/bin/kinit * live
       sasl.kerberos.min.time.before.relogin LONG 60000 * live

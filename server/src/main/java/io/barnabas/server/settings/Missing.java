@@ -6,7 +6,7 @@ final class Missing {
       "No other classes are loaded: authorizer.class.name switches the access rules on.";
   static final String SASL =
       "Clients log in with SASL PLAIN, SCRAM and OAUTHBEARER, nodes with PLAIN and SCRAM: there are"
-          + " no Kerberos, delegation tokens and classes of your own.";
+          + " no Kerberos and no classes of your own.";
   static final String TOKENS = "A token counts only if it has the expected issuer and audience.";
   static final String QUOTAS = "The quotas that kafka-configs.sh sets are enforced, no others.";
   static final String POLICIES =

@@ -144,6 +144,13 @@ public final class NodeSettings {
     return sasl.first();
   }
 
+  /** The settings of delegation tokens; empty if the node has no secret key for them. */
+  public Optional<DelegationTokenSettings> delegationTokens() {
+    return SaslDefinitions.hasDelegationKey(values)
+        ? Optional.of(DelegationTokenSettings.read(values))
+        : Optional.empty();
+  }
+
   /** Whether access rules are enforced. */
   public boolean enforcesAcls() {
     return AccessDefinitions.enforces(values);

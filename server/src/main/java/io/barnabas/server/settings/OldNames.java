@@ -24,7 +24,7 @@ final class OldNames {
           reliedOn("*authorizer*", "", Missing.ACCESS),
           reliedOn("sasl.*", "", Missing.SASL),
           reliedOn("*.sasl.*", "", Missing.SASL),
-          reliedOn("delegation.token.master.key", "", Missing.SASL),
+          reliedOn("delegation.token.master.key", "", "It is delegation.token.secret.key now."),
           reliedOn("quota.producer.default", UNLIMITED, Missing.QUOTAS),
           reliedOn("quota.consumer.default", UNLIMITED, Missing.QUOTAS),
           leftOver(

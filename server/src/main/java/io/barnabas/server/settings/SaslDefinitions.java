@@ -19,6 +19,12 @@ final class SaslDefinitions {
 
   static final String FIRST_USERS = "initial.scram.users";
 
+  static final String DELEGATION_KEY = "delegation.token.secret.key";
+  static final String DELEGATION_LIFETIME = "delegation.token.max.lifetime.ms";
+  static final String DELEGATION_PERIOD = "delegation.token.expiry.time.ms";
+  static final String DELEGATION_CHECK = "delegation.token.expiry.check.interval.ms";
+
+  private static final long HOUR_MS = 3_600_000;
   private static final int DEFAULT_TOKEN_BYTES = 512 * 1024;
 
   private SaslDefinitions() {}
@@ -76,5 +82,42 @@ final class SaslDefinitions {
         atLeast(1024),
         LOW,
         "The largest request of a client that has not logged in.");
+    delegationTokens(d);
+  }
+
+  private static void delegationTokens(ConfigDef d) {
+    d.define(
+        DELEGATION_KEY,
+        PASSWORD,
+        null,
+        MEDIUM,
+        "The secret from which nodes compute the HMACs of delegation tokens. All nodes need the"
+            + " same one. Without it there are no such tokens.");
+    d.define(
+        DELEGATION_LIFETIME,
+        LONG,
+        7 * 24 * HOUR_MS,
+        atLeast(1),
+        MEDIUM,
+        "The longest life of a delegation token. No renewal goes beyond it.");
+    d.define(
+        DELEGATION_PERIOD,
+        LONG,
+        24 * HOUR_MS,
+        atLeast(1),
+        MEDIUM,
+        "How long a delegation token counts after its creation or its last renewal.");
+    d.define(
+        DELEGATION_CHECK,
+        LONG,
+        HOUR_MS,
+        atLeast(1),
+        LOW,
+        "The pause between two removals of expired delegation tokens.");
+  }
+
+  /** Whether the node has a secret key for delegation tokens. */
+  static boolean hasDelegationKey(Values values) {
+    return !values.password(DELEGATION_KEY).orElse("").isEmpty();
   }
 }

@@ -1,0 +1,77 @@
+package io.barnabas.server.api;
+
+import io.barnabas.net.Call;
+import io.barnabas.net.Client;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The base of the handlers for delegation tokens. It also gets requests that other nodes forward,
+ * so it does not know the client's listener. {@link DelegationTokenGate} checks that.
+ */
+abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
+  private static final long NO_TIME = -1;
+
+  private final Optional<DelegationTokens> tokens;
+
+  /**
+   * Serves versions from 1 on.
+   *
+   * @param tokens empty on a node without the secret key
+   */
+  DelegationTokenHandler(ApiKeys api, int newestVersion, Optional<DelegationTokens> tokens) {
+    super(api, 1, newestVersion);
+    this.tokens = tokens;
+  }
+
+  @Override
+  public final void handle(Q request, Call call) {
+    Errors error = check(call.client());
+    if (error == Errors.NONE) {
+      carryOut(request, call);
+    } else {
+      call.answer(refusal(request, call, error));
+    }
+  }
+
+  /** The error for all requests of a client; NONE if it may ask. */
+  final Errors check(Client client) {
+    if (client.principal().tokenAuthenticated()) {
+      // Otherwise the holder of a token could get new ones for ever.
+      return Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+    }
+    return tokens.isPresent() ? Errors.NONE : Errors.DELEGATION_TOKEN_AUTH_DISABLED;
+  }
+
+  /** For requests that have passed {@link #check}. */
+  final DelegationTokens tokens() {
+    return tokens.orElseThrow();
+  }
+
+  /** Answers a request that has passed {@link #check}. */
+  abstract void carryOut(Q request, Call call);
+
+  /** The answer with an error. */
+  abstract ApiMessage refusal(Q request, Call call, Errors error);
+
+  /**
+   * Gives the audit's changes for an answer. Called before the request is carried out, because its
+   * token may be gone afterwards.
+   */
+  abstract Function<ApiMessage, List<Change>> changes(Q request, Client client);
+
+  /** The time in an answer with an error. Kafka's brokers give -1, and its controllers 0. */
+  static long time(Errors error) {
+    return switch (error) {
+      case DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+          DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+          INVALID_PRINCIPAL_TYPE ->
+          NO_TIME;
+      default -> 0;
+    };
+  }
+}
