@@ -1,6 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.net.tls.TlsNetwork;
+import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import java.util.List;
@@ -12,13 +13,15 @@ final class CertificateFiles implements AutoCloseable {
   private static final long PAUSE_NANOS = 30_000_000_000L;
 
   private final List<TlsNetwork> networks;
+  private final QuorumFactory quorums;
   private final Signal signal;
 
-  /** Watches the files of these networks, if there are any. */
-  CertificateFiles(World world, List<TlsNetwork> networks) {
-    this.networks = networks;
+  /** Watches the files of the listeners with TLS, the quorum's too, if there are any. */
+  CertificateFiles(World world, NodeSettings settings, Networks all, QuorumFactory quorums) {
+    networks = all.withTls();
+    this.quorums = quorums;
     signal = new Signal(world);
-    if (!networks.isEmpty()) {
+    if (!networks.isEmpty() || settings.cluster().tls().isPresent()) {
       world.threads().startPlatform("barnabas-certificates", this::run);
     }
   }
@@ -26,6 +29,7 @@ final class CertificateFiles implements AutoCloseable {
   private void run() {
     while (signal.goesOnAfter(PAUSE_NANOS)) {
       networks.forEach(TlsNetwork::renew);
+      quorums.renewCertificates();
     }
   }
 

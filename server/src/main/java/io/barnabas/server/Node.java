@@ -93,7 +93,8 @@ public final class Node implements AutoCloseable {
     // Comes first, so that a node without certificates or ports leaves new directories empty.
     Networks networks = Networks.of(world, settings);
     World amongNodes = networks.amongNodes();
-    stopping.add("The look at certificates", new CertificateFiles(world, networks.withTls()));
+    stopping.add(
+        "The look at certificates", new CertificateFiles(world, settings, networks, quorums));
     listeners =
         stopping.add("The listeners", Listening.bind(world, settings, networks, credentials));
     StartProgress progress = new StartProgress(world, settings, watch);

@@ -2,6 +2,7 @@ package io.barnabas.server;
 
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
+import io.barnabas.net.tls.TlsFiles;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.quorum.ratis.RatisTls;
 import io.barnabas.server.settings.NodeSettings;
@@ -9,16 +10,27 @@ import io.barnabas.world.World;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Arrays;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import javax.net.ssl.X509KeyManager;
 import org.apache.kafka.common.config.types.Password;
 
-/** Loads the keys and certificates for the quorum's connections. */
+/** The keys and certificates for the quorum's connections. They follow their files. */
 final class QuorumTls {
-  private QuorumTls() {}
+  private final World world;
+  private final NodeSettings node;
+  private final TlsFiles files;
+  private volatile Loaded newest;
+
+  private record Loaded(X509ExtendedKeyManager keys, X509ExtendedTrustManager trusted) {}
+
+  private QuorumTls(World world, NodeSettings node, TlsEngines stores) throws TlsException {
+    this.world = world;
+    this.node = node;
+    files = new TlsFiles(stores);
+    newest = managers(stores);
+  }
 
   /**
    * Loads the files that the settings name.
@@ -26,22 +38,38 @@ final class QuorumTls {
    * @param node has TLS for its quorum
    * @throws StartupException if a file cannot be used
    */
-  static RatisTls load(World world, NodeSettings node) throws StartupException {
+  static QuorumTls load(World world, NodeSettings node) throws StartupException {
+    try {
+      return new QuorumTls(world, node, TlsEngines.load(node.cluster().tls().orElseThrow()));
+    } catch (TlsException e) {
+      throw new StartupException(StartupException.sentence(e), e);
+    }
+  }
+
+  /** The form that Ratis takes. Each handshake gets the newest keys and certificates. */
+  RatisTls forRatis() {
+    return new RatisTls.Managers(
+        new CurrentKeys(() -> newest.keys()), new CurrentTrust(() -> newest.trusted()));
+  }
+
+  /** Reads the files again if they have changed. For one thread at a time; waits for the disk. */
+  void renew() {
+    files.renew(stores -> newest = managers(stores));
+  }
+
+  private Loaded managers(TlsEngines stores) throws TlsException {
     TlsSettings settings = node.cluster().tls().orElseThrow();
     try {
-      TlsEngines stores = TlsEngines.load(settings);
       X509ExtendedTrustManager trusted = trusted(stores.trusted());
-      return new RatisTls.Managers(
+      return new Loaded(
           keys(stores.keys(), password(settings)),
           node.cluster().admitsOnlyNodes()
               ? new NodesOnly(trusted, stores.keys(), node, world.clock())
               : trusted);
-    } catch (TlsException e) {
-      throw new StartupException(StartupException.sentence(e), e);
     } catch (GeneralSecurityException e) {
-      throw new StartupException(
+      throw new TlsException(
           "The key and trust stores of the listener %s cannot be used: %s"
-              .formatted(settings.listener(), StartupException.sentence(e)),
+              .formatted(settings.listener(), e.getMessage()),
           e);
     }
   }
@@ -55,11 +83,12 @@ final class QuorumTls {
     return new char[0];
   }
 
-  private static KeyManager keys(KeyStore store, char[] password) throws GeneralSecurityException {
+  private static X509ExtendedKeyManager keys(KeyStore store, char[] password)
+      throws GeneralSecurityException {
     KeyManagerFactory factory =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     factory.init(store, password);
-    return only(factory.getKeyManagers(), X509KeyManager.class);
+    return only(factory.getKeyManagers(), X509ExtendedKeyManager.class);
   }
 
   private static X509ExtendedTrustManager trusted(KeyStore store) throws GeneralSecurityException {

@@ -13,7 +13,6 @@ import io.barnabas.quorum.SingleNodeQuorum;
 import io.barnabas.quorum.ratis.Heritage;
 import io.barnabas.quorum.ratis.RatisOptions;
 import io.barnabas.quorum.ratis.RatisQuorum;
-import io.barnabas.quorum.ratis.RatisTls;
 import io.barnabas.quorum.ratis.RatisTuning;
 import io.barnabas.server.settings.ClusterSettings;
 import io.barnabas.server.settings.ListenerAddress;
@@ -37,6 +36,14 @@ final class Quorums implements QuorumFactory {
   private static final String ALONE_FOLDER = "quorum";
 
   private static final String FOLDER = "raft";
+
+  /** Empty until a quorum with TLS is being opened. */
+  private volatile Optional<QuorumTls> tls = Optional.empty();
+
+  @Override
+  public void renewCertificates() {
+    tls.ifPresent(QuorumTls::renew);
+  }
 
   @Override
   public boolean isOnDisk() {
@@ -198,17 +205,18 @@ final class Quorums implements QuorumFactory {
             .map(voter -> voter.nodeId())
             .filter(id -> id != settings.nodeId())
             .collect(Collectors.toSet());
-    return options(world, settings, identity)
+    return new Quorums()
+        .options(world, settings, identity)
         .with(heritage(world, settings, identity, false, others));
   }
 
-  private static RatisOptions options(
-      World world, NodeSettings settings, DirectoryIdentity identity) throws StartupException {
+  private RatisOptions options(World world, NodeSettings settings, DirectoryIdentity identity)
+      throws StartupException {
     ClusterSettings cluster = settings.cluster();
     ListenerAddress bound = cluster.quorumListener().orElseThrow();
     ListenerAddress told = cluster.quorumAddress().orElseThrow();
     RatisTuning usual = RatisTuning.defaults();
-    Optional<RatisTls> tls =
+    tls =
         cluster.tls().isPresent() ? Optional.of(QuorumTls.load(world, settings)) : Optional.empty();
     return new RatisOptions(
         settings.metadataLogDir().resolve(FOLDER),
@@ -223,7 +231,7 @@ final class Quorums implements QuorumFactory {
         cluster.voters().stream()
             .map(each -> new RatisOptions.Voter(each.nodeId(), each.host(), each.port()))
             .toList(),
-        tls,
+        tls.map(QuorumTls::forRatis),
         new RatisTuning(
             cluster.electionTimeoutMs(),
             2 * cluster.electionTimeoutMs(),

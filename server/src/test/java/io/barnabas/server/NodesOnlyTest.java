@@ -35,7 +35,8 @@ class NodesOnlyTest {
     settings.put("controller.quorum.voters", "1@h:9093");
     settings.putAll(more);
     RatisTls.Managers tls =
-        (RatisTls.Managers) QuorumTls.load(RealWorld.create(), NodeSettings.parse(settings));
+        (RatisTls.Managers)
+            QuorumTls.load(RealWorld.create(), NodeSettings.parse(settings)).forRatis();
     TlsEngines shown = NodeListenerTest.engines(certificates.showing(client));
     X509Certificate certificate = (X509Certificate) shown.keys().getCertificate("it");
     ((X509TrustManager) tls.trusted())

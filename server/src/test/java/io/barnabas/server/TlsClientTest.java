@@ -134,7 +134,7 @@ class TlsClientTest {
   }
 
   /** Needed because a file that is written twice within a moment could have the same time. */
-  private static void replace(Path file, String text) throws IOException {
+  static void replace(Path file, String text) throws IOException {
     FileTime before = Files.getLastModifiedTime(file);
     Files.writeString(file, text);
     Files.setLastModifiedTime(file, FileTime.fromMillis(before.toMillis() + 1_000));

@@ -31,6 +31,7 @@ public final class TlsNetwork implements Network {
   private final Packets packets = new Packets();
   private final Handshakes opening;
   private final Handshakes accepting;
+  private final TlsFiles files;
 
   /**
    * The reason of the last failure by address, so that a repeated one is logged once. The addresses
@@ -40,15 +41,11 @@ public final class TlsNetwork implements Network {
 
   private volatile TlsEngines engines;
 
-  /**
-   * The reason why changed files could not be used at the last check, so that it is logged once.
-   */
-  private String unusable = "";
-
   /** Runs over the world's own network. */
   public TlsNetwork(World world, TlsEngines engines) {
     this.world = world;
     this.engines = engines;
+    files = new TlsFiles(engines);
     opening = new Handshakes(world, MAX_HANDSHAKES);
     accepting = new Handshakes(world, MAX_HANDSHAKES);
   }
@@ -58,21 +55,7 @@ public final class TlsNetwork implements Network {
    * if they are valid. For one thread at a time; waits for the disk.
    */
   public void renew() {
-    TlsEngines before = engines;
-    if (!before.isOutdated()) {
-      return;
-    }
-    try {
-      engines = TlsEngines.load(before.settings());
-      unusable = "";
-      LOG.info("The listener {} uses its new keys and certificates", before.settings().listener());
-    } catch (TlsException e) {
-      String reason = String.valueOf(e.getMessage());
-      if (!reason.equals(unusable)) {
-        LOG.error("{}. The previous ones stay in use until the files are corrected.", reason);
-      }
-      unusable = reason;
-    }
+    files.renew(renewed -> engines = renewed);
   }
 
   @Override

@@ -40,8 +40,7 @@ final class TlsDefinitions {
             + " protocol SSL; listener.name.NAME.ssl.keystore.location, NAME in small letters,"
             + " goes before it for one listener. The same holds for all settings that begin"
             + " with ssl. In a PEM file the key comes first, then the certificate and its chain"
-            + " of signers. A file that changes is read anew within a minute; the listener in"
-            + " controller.listener.names needs a restart.");
+            + " of signers. A file that changes is read anew within a minute.");
     d.define(
         "ssl.keystore.password",
         PASSWORD,

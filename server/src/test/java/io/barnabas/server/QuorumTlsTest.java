@@ -1,0 +1,64 @@
+package io.barnabas.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.quorum.ratis.RatisTls;
+import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.world.RealWorld;
+import io.barnabas.world.simulated.Certificates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The managers that Ratis got at its start follow the files. */
+class QuorumTlsTest {
+  private static final String KEYS = "ssl.keystore.location";
+  private static final String TRUSTED = "ssl.truststore.location";
+
+  @TempDir Path directory;
+
+  @Test
+  void validNewFilesCountWithoutARestart() throws Exception {
+    Certificates certificates = new Certificates(directory);
+    Map<String, String> settings = certificates.inPemFiles("old", "old");
+    settings.put("listeners", "PLAINTEXT://h:9092,CONTROLLER://h:9093");
+    settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
+    settings.put("controller.quorum.voters", "1@h:9093");
+    QuorumTls tls = QuorumTls.load(RealWorld.create(), NodeSettings.parse(settings));
+    RatisTls.Managers managers = (RatisTls.Managers) tls.forRatis();
+
+    TlsClientTest.replace(file(settings, KEYS), "no key");
+    tls.renew();
+    assertShowsAndTrusts(managers, "CN=old");
+
+    Map<String, String> renewed = certificates.inPemFiles("renewed", "renewed");
+    copy(renewed, settings, KEYS);
+    copy(renewed, settings, TRUSTED);
+    tls.renew();
+    assertShowsAndTrusts(managers, "CN=renewed");
+  }
+
+  private static void assertShowsAndTrusts(RatisTls.Managers managers, String name) {
+    X509KeyManager keys = (X509KeyManager) managers.keys();
+    assertThat(keys.getCertificateChain(keys.chooseServerAlias("EC", null, null)))
+        .extracting(each -> each.getSubjectX500Principal().getName())
+        .containsExactly(name);
+    assertThat(((X509TrustManager) managers.trusted()).getAcceptedIssuers())
+        .extracting(each -> each.getSubjectX500Principal().getName())
+        .containsExactly(name);
+  }
+
+  private static void copy(Map<String, String> from, Map<String, String> to, String setting)
+      throws IOException {
+    TlsClientTest.replace(file(to, setting), Files.readString(file(from, setting)));
+  }
+
+  private static Path file(Map<String, String> settings, String setting) {
+    return Path.of(settings.getOrDefault(setting, ""));
+  }
+}
