@@ -1,6 +1,7 @@
 package io.barnabas.chaos;
 
 import io.barnabas.chaos.plan.Fault;
+import io.barnabas.chaos.secured.SecuredSetup;
 import io.barnabas.chaos.site.Site;
 import io.barnabas.conformance.ClassPaths;
 import io.barnabas.conformance.ClusterProcess;
@@ -13,6 +14,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -74,6 +76,11 @@ public final class Chaos implements Callable<Integer> {
   private int rate;
 
   @Option(
+      names = "--secured",
+      description = "With TLS, logins and access rules. Certificates and passwords change.")
+  private boolean secured;
+
+  @Option(
       names = {"-o", "--setting"},
       description = "A setting of every node, NAME=VALUE.")
   private Map<String, String> settings = new LinkedHashMap<>();
@@ -111,6 +118,10 @@ public final class Chaos implements Callable<Integer> {
     if (nodes < REPLICAS || nodes > 5 || seconds < 1 || rate < 1) {
       throw new IllegalArgumentException("Three to five nodes, some seconds, some records");
     }
+    if (secured && broker != Broker.BARNABAS) {
+      System.err.println("--secured works with Barnabas only. Leave out --broker.");
+      return CommandLine.ExitCode.USAGE;
+    }
     List<Fault> chosen = chosen();
     Set<Fault.Needs> needs =
         chosen.stream()
@@ -124,8 +135,12 @@ public final class Chaos implements Callable<Integer> {
         new JourneyPlan(broker.toString(), nodes, seconds, 1, seed, chosen, 3, 4, 3, 3, rate);
     try (Ground ground = new Ground()) {
       Site site = ground.site(() -> Site.create(directory, nodes, needs, diskMiB));
-      ClusterProcess cluster = ground.cluster(() -> start(directory, site));
-      return report(new Journey(cluster, site, plan).run(), directory);
+      Optional<SecuredSetup> setup =
+          secured
+              ? Optional.of(SecuredSetup.create(directory.resolve("keys"), site, nodes))
+              : Optional.empty();
+      ClusterProcess cluster = ground.cluster(() -> start(directory, site, setup));
+      return report(new Journey(cluster, site, plan, setup).run(), directory);
     }
   }
 
@@ -155,11 +170,16 @@ public final class Chaos implements Callable<Integer> {
     };
   }
 
-  private ClusterProcess start(Path directory, Site site) throws IOException, InterruptedException {
+  private ClusterProcess start(Path directory, Site site, Optional<SecuredSetup> setup)
+      throws IOException, InterruptedException {
     return switch (broker) {
       case BARNABAS ->
           ClusterProcess.barnabas(
-              List.of(launcher.toString()), directory, nodes, _ -> settings, site::host);
+              List.of(launcher.toString()),
+              directory,
+              nodes,
+              id -> settings(id, setup),
+              site::host);
       case KAFKA ->
           ClusterProcess.kafka(
               ClassPaths.readFrom(classPaths),
@@ -169,6 +189,13 @@ public final class Chaos implements Callable<Integer> {
               settings,
               site::host);
     };
+  }
+
+  private Map<String, String> settings(int node, Optional<SecuredSetup> setup) {
+    Map<String, String> all = new LinkedHashMap<>();
+    setup.ifPresent(each -> all.putAll(each.nodeSettings(node)));
+    all.putAll(settings);
+    return all;
   }
 
   private int report(Outcome outcome, Path directory) throws IOException {

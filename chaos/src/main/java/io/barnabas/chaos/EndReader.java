@@ -1,6 +1,7 @@
 package io.barnabas.chaos;
 
 import io.barnabas.chaos.check.EndWatch;
+import io.barnabas.chaos.secured.User;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,7 @@ final class EndReader implements Runnable {
 
   @Override
   public void run() {
-    try (Admin admin = admin(work.bootstrapServers())) {
+    try (Admin admin = admin(work.clients(), User.END_READER)) {
       while (!work.isStopped()) {
         ask(admin);
         TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
@@ -56,18 +57,12 @@ final class EndReader implements Runnable {
   }
 
   /** An admin client that does not wait for long. */
-  static Admin admin(String bootstrapServers) {
-    return Admin.create(
-        Map.of(
-            AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
-            bootstrapServers,
-            AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
-            3_000,
-            AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-            12_000,
-            AdminClientConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG,
-            2_000,
-            AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG,
-            200));
+  static Admin admin(Clients clients, User user) {
+    Map<String, Object> config = clients.settings(user);
+    config.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
+    config.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 12_000);
+    config.put(AdminClientConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
+    config.put(AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 200);
+    return Admin.create(config);
   }
 }

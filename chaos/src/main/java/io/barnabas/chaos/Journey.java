@@ -5,6 +5,9 @@ import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
 import io.barnabas.chaos.check.ReplicaFiles;
 import io.barnabas.chaos.plan.Plan;
+import io.barnabas.chaos.secured.SecuredRun;
+import io.barnabas.chaos.secured.SecuredSetup;
+import io.barnabas.chaos.secured.User;
 import io.barnabas.chaos.site.Site;
 import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
@@ -14,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,19 +47,31 @@ final class Journey {
   private final Site site;
   private final JourneyPlan plan;
   private final Findings findings = new Findings();
+  private final Optional<SecuredRun> secured;
   private final Workload work;
 
-  Journey(ClusterProcess cluster, Site site, JourneyPlan plan) {
+  /**
+   * A run that has not begun.
+   *
+   * @param setup what the nodes were started with, if the cluster is secured
+   */
+  Journey(ClusterProcess cluster, Site site, JourneyPlan plan, Optional<SecuredSetup> setup)
+      throws IOException {
     this.cluster = cluster;
     this.site = site;
     this.plan = plan;
     Parts parts = new Parts(plan.topics(), plan.partitions(), findings);
+    Acks acks = new Acks(parts.all().size(), (plan.seconds() + 1_800) * 1_000L);
+    this.secured =
+        setup.isPresent()
+            ? Optional.of(new SecuredRun(cluster, setup.get(), findings, acks::nowMs))
+            : Optional.empty();
     this.work =
         new Workload(
-            cluster.bootstrapServers(),
+            new Clients(cluster.bootstrapServers(), secured),
             parts,
-            new Acks(parts.all().size(), (plan.seconds() + 1_800) * 1_000L),
-            new Trouble(),
+            acks,
+            new Trouble(findings),
             findings,
             plan.seed(),
             Math.max(8_000, plan.seconds() * 1_000 / 8),
@@ -65,8 +81,11 @@ final class Journey {
 
   /** Does it all; the nodes have ended at its end. */
   Outcome run() throws IOException, InterruptedException, ExecutionException {
-    try (Admin admin = EndReader.admin(cluster.bootstrapServers())) {
+    try (Admin admin = EndReader.admin(work.clients(), User.OPERATOR)) {
       createTopics(admin);
+      if (secured.isPresent()) {
+        secured.get().begin(admin, work.parts().topics());
+      }
       List<Thread> clients = startClients();
       long beginMs;
       Nemesis nemesis = new Nemesis(cluster, site, admin, work);
@@ -83,6 +102,11 @@ final class Journey {
         }
         tell("healing");
         nemesis.nurse(true);
+        if (secured.isPresent()) {
+          tell("last certificates and passwords");
+          secured.get().finish();
+          nemesis.nurse(true);
+        }
       } finally {
         work.stopped().set(true);
         for (Thread client : clients) {
@@ -196,7 +220,7 @@ final class Journey {
   }
 
   private void readAll(Map<TopicPartition, Long> ends) {
-    try (KafkaConsumer<byte[], byte[]> consumer = Reader.consumer(work.bootstrapServers())) {
+    try (KafkaConsumer<byte[], byte[]> consumer = Reader.consumer(work.clients())) {
       consumer.assign(work.parts().ids());
       consumer.seekToBeginning(work.parts().ids());
       List<PartitionHistory.Session> sessions = work.parts().sessions("the final reading");

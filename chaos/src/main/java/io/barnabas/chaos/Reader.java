@@ -2,9 +2,9 @@ package io.barnabas.chaos;
 
 import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.PartitionHistory;
+import io.barnabas.chaos.secured.User;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -50,7 +50,7 @@ final class Reader implements Runnable {
     long endMs = work.acks().nowMs() + work.lifeMs() / 2 + random.nextInt(work.lifeMs());
     List<PartitionHistory.Session> sessions =
         work.parts().sessions("reader " + index + ", life " + lives);
-    try (KafkaConsumer<byte[], byte[]> consumer = consumer(work.bootstrapServers())) {
+    try (KafkaConsumer<byte[], byte[]> consumer = consumer(work.clients())) {
       consumer.assign(work.parts().ids());
       consumer.seekToBeginning(work.parts().ids());
       while (!work.isStopped() && work.acks().nowMs() < endMs) {
@@ -64,9 +64,8 @@ final class Reader implements Runnable {
   }
 
   /** A consumer without a group. */
-  static KafkaConsumer<byte[], byte[]> consumer(String bootstrapServers) {
-    Map<String, Object> config = new HashMap<>();
-    config.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
+  static KafkaConsumer<byte[], byte[]> consumer(Clients clients) {
+    Map<String, Object> config = clients.settings(User.READER);
     config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
     config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     config.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);

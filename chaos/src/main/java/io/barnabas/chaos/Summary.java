@@ -4,11 +4,13 @@ import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
 import io.barnabas.chaos.plan.Fault;
+import io.barnabas.chaos.secured.SecuredRun;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.LongStream;
 
 /** The figures of a run, as lines of Markdown tables. */
@@ -24,11 +26,16 @@ final class Summary {
     JourneyPlan plan = outcome.plan();
     return String.format(
         Locale.ROOT,
-        "%s, %s nodes, seed %s, %s s of faults",
+        "%s, %s%s nodes, seed %s, %s s of faults",
         plan.broker(),
         plan.nodes(),
+        secured().isPresent() ? " secured" : "",
         plan.seed(),
         plan.seconds());
+  }
+
+  private Optional<SecuredRun> secured() {
+    return outcome.work().clients().secured();
   }
 
   /** One sentence: what came of it. */
@@ -40,6 +47,15 @@ final class Summary {
 
   /** Name and value. */
   List<List<String>> figures() {
+    List<List<String>> rows = new ArrayList<>(figuresOfLoad());
+    secured()
+        .map(SecuredRun::figures)
+        .orElse(Map.of())
+        .forEach((name, value) -> rows.add(List.of(name, number(value))));
+    return rows;
+  }
+
+  private List<List<String>> figuresOfLoad() {
     Parts parts = outcome.work().parts();
     Acks acks = outcome.work().acks();
     return List.of(
@@ -62,6 +78,9 @@ final class Summary {
     Findings findings = outcome.work().findings();
     List<List<String>> rows = new ArrayList<>();
     for (AnomalyKind kind : AnomalyKind.values()) {
+      if (kind.needsSecurity() && secured().isEmpty() && findings.count(kind) == 0) {
+        continue;
+      }
       rows.add(
           List.of(
               kind.label(),

@@ -1,13 +1,21 @@
 package io.barnabas.chaos;
 
+import io.barnabas.chaos.check.Findings;
+import io.barnabas.chaos.check.LoginWatch;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Errors that clients were told of, which are theirs to live with: only counted. Any thread. */
+/** Errors that clients were told of, all counted. Only refusals are anomalies. Any thread. */
 final class Trouble {
   private final Map<String, Long> counts = new TreeMap<>();
+  private final Findings findings;
+
+  Trouble(Findings findings) {
+    this.findings = findings;
+  }
 
   synchronized void add(String client, Throwable error) {
+    LoginWatch.told(client, error, findings);
     Throwable cause = error;
     while (cause.getCause() != null && isWrapper(cause)) {
       cause = cause.getCause();

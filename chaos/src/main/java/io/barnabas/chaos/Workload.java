@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * What all clients have in common.
  *
- * @param bootstrapServers of the cluster
+ * @param clients how they reach the cluster
  * @param parts that they work on
  * @param acks when acknowledgements came
  * @param trouble errors that they were told of
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param stopped whether they shall end
  */
 record Workload(
-    String bootstrapServers,
+    Clients clients,
     Parts parts,
     Acks acks,
     Trouble trouble,

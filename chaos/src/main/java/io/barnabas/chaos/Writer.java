@@ -1,9 +1,9 @@
 package io.barnabas.chaos;
 
 import io.barnabas.chaos.check.Value;
+import io.barnabas.chaos.secured.User;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -75,8 +75,7 @@ final class Writer implements Runnable {
   }
 
   private Map<String, Object> config() {
-    Map<String, Object> config = new HashMap<>();
-    config.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, work.bootstrapServers());
+    Map<String, Object> config = work.clients().settings(User.WRITER);
     config.put(ProducerConfig.CLIENT_ID_CONFIG, "writer-" + index);
     config.put(ProducerConfig.ACKS_CONFIG, "all");
     config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);

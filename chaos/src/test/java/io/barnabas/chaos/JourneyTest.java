@@ -11,6 +11,7 @@ import io.barnabas.conformance.JavaProcess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +34,7 @@ class JourneyTest {
     try (Site site = Site.create(directory, 3, Set.of(), 0);
         ClusterProcess cluster =
             ClusterProcess.barnabas(launcher, directory, 3, _ -> Map.of(), site::host)) {
-      Outcome outcome = new Journey(cluster, site, plan).run();
+      Outcome outcome = new Journey(cluster, site, plan, Optional.empty()).run();
       assertThat(new Summary(outcome).told()).isEmpty();
       assertThat(outcome.bars())
           .extracting(bar -> bar.step().fault())

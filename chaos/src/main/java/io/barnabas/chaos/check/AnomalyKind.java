@@ -26,6 +26,14 @@ public enum AnomalyKind {
   REPLICAS_DIFFER(true, "replicas whose files differ below the high watermark"),
   /** A node ended by itself, or something did not come true again after all was healed. */
   NOT_WELL(true, "a node that ended by itself, or a cluster that does not recover"),
+  /** Kafka's Java clients take such a refusal as final. */
+  CUT_OFF(true, "a client with valid credentials and rights that was refused"),
+  /** A node accepts a password that was replaced. */
+  OLD_PASSWORD(true, "an old password that a node accepted after the change had reached it"),
+  /** A running node does not take up its changed file. */
+  OLD_CERTIFICATE(true, "an old certificate that a listener showed a minute after the renewal"),
+  /** SCRAM keeps one password for a user, and nodes and clients cannot change it at one instant. */
+  PASSWORD_RACE(false, "a login that was refused while its user's password was being changed"),
   /** A node cannot do without its metadata log, nor that without room. */
   GAVE_UP(false, "a node that ended by itself while there was no room on its disk"),
   /** Kafka's protocol lets a leader that was deposed answer readers until it learns of it. */
@@ -51,6 +59,14 @@ public enum AnomalyKind {
   /** Whether the model forbids it; what is allowed is only counted. */
   public boolean isForbidden() {
     return forbidden;
+  }
+
+  /** Whether only a secured run looks for it. */
+  public boolean needsSecurity() {
+    return switch (this) {
+      case CUT_OFF, OLD_PASSWORD, OLD_CERTIFICATE, PASSWORD_RACE -> true;
+      default -> false;
+    };
   }
 
   /** One line that says what it is. */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Short programs of the system. */
-final class Commands {
+public final class Commands {
   private static final int LIMIT_SECONDS = 60;
 
   private Commands() {}
@@ -23,7 +23,7 @@ final class Commands {
   }
 
   /** The same with arguments that may have spaces in them. */
-  static void run(List<String> command) throws IOException, InterruptedException {
+  public static void run(List<String> command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();

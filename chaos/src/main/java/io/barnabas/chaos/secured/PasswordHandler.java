@@ -1,0 +1,46 @@
+package io.barnabas.chaos.secured;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a running client its user's newest password at each login. Kafka's client creates it. */
+public final class PasswordHandler implements AuthenticateCallbackHandler {
+  private @Nullable Password password;
+
+  @Override
+  public void configure(
+      Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> entries) {
+    password = ClientLogins.in(settings).password();
+  }
+
+  @Override
+  public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
+    Password known = Objects.requireNonNull(password);
+    answer(callbacks, known.user(), known.value());
+  }
+
+  /** Answers the questions of a login with SCRAM. */
+  static void answer(Callback[] callbacks, User user, String password)
+      throws UnsupportedCallbackException {
+    for (Callback callback : callbacks) {
+      switch (callback) {
+        case NameCallback name -> name.setName(user.label());
+        case PasswordCallback secret -> secret.setPassword(password.toCharArray());
+        default -> throw new UnsupportedCallbackException(callback);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    // Holds nothing that must be released.
+  }
+}

@@ -1,0 +1,131 @@
+package io.barnabas.chaos.secured;
+
+import io.barnabas.conformance.RawClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.Map;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+import javax.security.sasl.SaslClient;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+
+/** Asks one listener for its certificate, or tries a password there. Any thread. */
+final class Probe {
+  private static final int LIMIT_MS = 2_000;
+
+  private final KeyManagerFactory keys;
+  private final TrustManagerFactory trusted;
+
+  /** Shows the first node's present certificate, because the quorum's listener asks for one. */
+  Probe(Authority authority) throws IOException {
+    Map<String, String> settings = new HashMap<>(authority.trusting());
+    settings.putAll(authority.showing(1));
+    try (DefaultSslEngineFactory stores = new DefaultSslEngineFactory()) {
+      stores.configure(new ConfigDef().withClientSslSupport().parse(settings));
+      keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+      keys.init(stores.keystore(), new char[0]);
+      trusted = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trusted.init(stores.truststore());
+    } catch (GeneralSecurityException e) {
+      throw new IOException("The keys cannot be used", e);
+    }
+  }
+
+  /**
+   * The serial number of the certificate that a listener shows.
+   *
+   * @throws IOException if the listener does not answer
+   */
+  long serial(InetSocketAddress listener) throws IOException {
+    try (SSLSocket socket = socket()) {
+      shakeHands(socket, listener);
+      X509Certificate shown = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+      return shown.getSerialNumber().longValueExact();
+    }
+  }
+
+  /**
+   * Whether a listener accepts a password.
+   *
+   * @throws IOException if the listener neither accepts nor refuses it
+   */
+  boolean accepts(InetSocketAddress listener, User user, String password) throws IOException {
+    try (SSLSocket socket = socket()) {
+      shakeHands(socket, listener);
+      RawClient client = RawClient.over(socket);
+      var handshake = new SaslHandshakeRequestData().setMechanism(SecuredSetup.MECHANISM);
+      check(
+          client
+              .call(ApiKeys.SASL_HANDSHAKE, 1, handshake, SaslHandshakeResponseData.class)
+              .errorCode());
+      SaslClient login = login(user, password);
+      byte[] token = login.evaluateChallenge(new byte[0]);
+      while (!login.isComplete()) {
+        var request = new SaslAuthenticateRequestData().setAuthBytes(token);
+        SaslAuthenticateResponseData answer =
+            client.call(ApiKeys.SASL_AUTHENTICATE, 1, request, SaslAuthenticateResponseData.class);
+        if (answer.errorCode() == Errors.SASL_AUTHENTICATION_FAILED.code()) {
+          return false;
+        }
+        check(answer.errorCode());
+        token = login.evaluateChallenge(answer.authBytes());
+      }
+      return true;
+    }
+  }
+
+  private static void check(short errorCode) throws IOException {
+    if (errorCode != Errors.NONE.code()) {
+      throw new IOException("The node answers " + Errors.forCode(errorCode));
+    }
+  }
+
+  private static SaslClient login(User user, String password) {
+    try {
+      return new ScramSaslClient(
+          ScramMechanism.forMechanismName(SecuredSetup.MECHANISM),
+          callbacks -> PasswordHandler.answer(callbacks, user, password));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Each JDK has the digests of SCRAM", e);
+    }
+  }
+
+  /** Each socket has a context of its own: a resumed session would name an earlier certificate. */
+  private SSLSocket socket() throws IOException {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys.getKeyManagers(), trusted.getTrustManagers(), null);
+      return (SSLSocket) context.getSocketFactory().createSocket();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("Each JDK has TLS", e);
+    }
+  }
+
+  private static void shakeHands(SSLSocket socket, InetSocketAddress listener) throws IOException {
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    // The quorum's listener speaks gRPC. The other listener ignores this.
+    parameters.setApplicationProtocols(new String[] {"h2"});
+    socket.setSSLParameters(parameters);
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(LIMIT_MS);
+    socket.connect(listener, LIMIT_MS);
+    socket.startHandshake();
+  }
+}

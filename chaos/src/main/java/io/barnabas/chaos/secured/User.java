@@ -1,0 +1,43 @@
+package io.barnabas.chaos.secured;
+
+import java.util.List;
+import java.util.Locale;
+import org.apache.kafka.common.acl.AclOperation;
+
+/** The users of a secured cluster. */
+public enum User {
+  /** The producers. */
+  WRITER(AclOperation.WRITE),
+  /** The consumers. */
+  READER(AclOperation.READ),
+  /** The client that asks for the ends of the partitions. */
+  END_READER(AclOperation.DESCRIBE),
+  /** Creates topics and users, and makes faults. A super user. */
+  OPERATOR(AclOperation.ALL),
+  /** The nodes log in at each other as this super user. */
+  NODE(AclOperation.ALL);
+
+  /** The users that have one right each, and whose passwords change. */
+  static final List<User> ORDINARY = List.of(WRITER, READER, END_READER);
+
+  private final AclOperation right;
+
+  User(AclOperation right) {
+    this.right = right;
+  }
+
+  /** What the user may do with the topics of the run. */
+  AclOperation right() {
+    return right;
+  }
+
+  /** The name with which the user logs in. */
+  String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** The name in access rules. */
+  String principal() {
+    return "User:" + label();
+  }
+}
