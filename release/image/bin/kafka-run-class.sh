@@ -13,6 +13,7 @@ declare -A classes=(
   [kafka-console-producer]=$tools.ConsoleProducer
   [kafka-consumer-groups]=$tools.consumer.group.ConsumerGroupCommand
   [kafka-consumer-perf-test]=$tools.ConsumerPerformance
+  [kafka-delegation-tokens]=$tools.DelegationTokenCommand
   [kafka-delete-records]=$tools.DeleteRecordsCommand
   [kafka-dump-log]=$tools.DumpLogSegments
   [kafka-e2e-latency]=$tools.EndToEndLatency

@@ -144,8 +144,7 @@ public final class Node implements AutoCloseable {
     membership = takePart(world, amongNodes, self, directories, news);
     // Must follow the registration: until then the image describes the previous start.
     ready = reconciler.carriedOut();
-    restorePreferredLeaders(world);
-    settings.upgradeDelay().ifPresent(controller.upgrade()::start);
+    ControllerTimers.start(world, settings, controller, stopping);
     takeLogins(world);
     // Must follow it too: clients would see no broker, or the addresses of the previous start.
     serve(stopping.add("The server", server), context, amongNodes);
@@ -268,26 +267,10 @@ public final class Node implements AutoCloseable {
   }
 
   private void takeLogins(World world) {
-    if (settings.delegationTokens().isPresent()) {
-      DelegationTokenSettings tokens = settings.delegationTokens().get();
-      credentials.accept(new Delegations(world, tokens, controller::image));
-      stopping.add(
-          "The removal of expired tokens",
-          ExpiredTokens.start(world, controller, tokens.checkInterval()));
-    }
+    settings
+        .delegationTokens()
+        .ifPresent(tokens -> credentials.accept(new Delegations(world, tokens, controller::image)));
     credentials.follow(controller::image);
-  }
-
-  private void restorePreferredLeaders(World world) {
-    if (settings.cluster().hasQuorum()) {
-      settings
-          .preferredLeadersInterval()
-          .ifPresent(
-              interval ->
-                  stopping.add(
-                      "The restoring of preferred leaders",
-                      PreferredLeaders.start(world, controller, interval)));
-    }
   }
 
   /**
