@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -26,11 +27,11 @@ enum AclPreset {
    * of Kafka's example file. Each sink reads as the group connect-NAME. Sources have transactions
    * if exactly.once.source.support is enabled.
    */
-  CONNECT("connect", "connect-cluster") {
+  CONNECT("connect", "group.id", "connect-cluster") {
     @Override
     void addTo(Rules rules, String group) {
       for (String topic : List.of("connect-configs", "connect-offsets", "connect-status")) {
-        rules.add(ResourceType.TOPIC, topic, PatternType.LITERAL, STORE);
+        rules.addTopic(topic, STORE);
       }
       rules.add(ResourceType.GROUP, group, PatternType.LITERAL, AclOperation.READ);
       rules.add(ResourceType.GROUP, "connect-", PatternType.PREFIXED, AclOperation.READ);
@@ -49,7 +50,7 @@ enum AclPreset {
    * names of its own topics and transactions begin with it. The application deletes records that it
    * has processed.
    */
-  STREAMS("streams", null) {
+  STREAMS("streams", "application.id", null) {
     @Override
     void addTo(Rules rules, String application) {
       rules.add(
@@ -69,31 +70,60 @@ enum AclPreset {
     }
   },
 
+  /**
+   * MirrorMaker 2 at the cluster from which it copies. The name is the alias of the other cluster.
+   * MirrorMaker notes here which offsets the copies have, and it copies its own heartbeats.
+   */
+  MIRROR_SOURCE("mirror-source", "alias of the target cluster", null) {
+    @Override
+    void addTo(Rules rules, String target) {
+      addMirrorWorker(rules, target);
+      rules.addTopic(
+          "mm2-offset-syncs." + target + ".internal",
+          AclOperation.READ,
+          AclOperation.WRITE,
+          AclOperation.CREATE);
+      rules.addTopic(HEARTBEATS, AclOperation.READ, AclOperation.DESCRIBE_CONFIGS);
+    }
+  },
+
+  /**
+   * MirrorMaker 2 at the cluster to which it copies. The name is the alias of the other cluster.
+   * MirrorMaker may not copy access rules: with that right it could allow itself everything.
+   */
+  MIRROR_TARGET("mirror-target", "alias of the source cluster", null) {
+    @Override
+    void addTo(Rules rules, String source) {
+      addMirrorWorker(rules, source);
+      rules.addTopic(
+          source + ".checkpoints.internal",
+          AclOperation.READ,
+          AclOperation.WRITE,
+          AclOperation.CREATE);
+      rules.addTopic(
+          source + "." + HEARTBEATS,
+          AclOperation.WRITE,
+          AclOperation.CREATE,
+          AclOperation.ALTER_CONFIGS);
+    }
+  },
+
   /** Confluent's Schema Registry. The name is its schema.registry.group.id. */
-  SCHEMA_REGISTRY("schema-registry", "schema-registry") {
+  SCHEMA_REGISTRY("schema-registry", "group", "schema-registry") {
     @Override
     void addTo(Rules rules, String group) {
-      rules.add(ResourceType.TOPIC, "_schemas", PatternType.LITERAL, STORE);
-      rules.add(
-          ResourceType.TOPIC,
-          Topic.GROUP_METADATA_TOPIC_NAME,
-          PatternType.LITERAL,
-          AclOperation.DESCRIBE,
-          AclOperation.DESCRIBE_CONFIGS);
+      rules.addTopic("_schemas", STORE);
+      rules.addTopic(
+          Topic.GROUP_METADATA_TOPIC_NAME, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
       rules.add(ResourceType.GROUP, group, PatternType.LITERAL, AclOperation.READ);
     }
   },
 
   /** A console that shows everything and changes nothing. The name is a topic, or * for all. */
-  CONSOLE("console", "*") {
+  CONSOLE("console", "topic", "*") {
     @Override
     void addTo(Rules rules, String topics) {
-      rules.add(
-          ResourceType.TOPIC,
-          topics,
-          PatternType.LITERAL,
-          AclOperation.READ,
-          AclOperation.DESCRIBE_CONFIGS);
+      rules.addTopic(topics, AclOperation.READ, AclOperation.DESCRIBE_CONFIGS);
       for (ResourceType type : List.of(ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)) {
         rules.add(type, "*", PatternType.LITERAL, AclOperation.DESCRIBE);
       }
@@ -111,12 +141,31 @@ enum AclPreset {
     AclOperation.READ, AclOperation.WRITE, AclOperation.CREATE, AclOperation.DESCRIBE_CONFIGS
   };
 
+  private static final String HEARTBEATS = "heartbeats";
+
   private final String program;
+
+  /** What the name after the program is, for the error that asks for it. */
+  private final String meaning;
+
   private final @Nullable String usualName;
 
-  AclPreset(String program, @Nullable String usualName) {
+  AclPreset(String program, String meaning, @Nullable String usualName) {
     this.program = program;
+    this.meaning = meaning;
     this.usualName = usualName;
+  }
+
+  /**
+   * MirrorMaker runs a worker of Connect in each of the two clusters. The worker writes heartbeats,
+   * and its group and topics are named after the other cluster.
+   */
+  private static void addMirrorWorker(Rules rules, String other) {
+    for (String store : List.of("configs", "offsets", "status")) {
+      rules.addTopic("mm2-%s.%s.internal".formatted(store, other), STORE);
+    }
+    rules.add(ResourceType.GROUP, other + "-mm2", PatternType.LITERAL, AclOperation.READ);
+    rules.addTopic(HEARTBEATS, AclOperation.WRITE, AclOperation.CREATE);
   }
 
   /**
@@ -131,9 +180,12 @@ enum AclPreset {
         .orElseThrow(
             () ->
                 new WrongUsageException(
-                    "There is no preset for %s, only for connect, streams, schema-registry"
-                            .formatted(program)
-                        + " and console. For other programs use 'barnabas acls create'."));
+                    "There is no preset for %s, only for %s.".formatted(program, programs())
+                        + " For other programs use 'barnabas acls create'."));
+  }
+
+  private static String programs() {
+    return Arrays.stream(values()).map(preset -> preset.program).collect(Collectors.joining(", "));
   }
 
   /**
@@ -147,7 +199,7 @@ enum AclPreset {
     String used =
         name.or(() -> Optional.ofNullable(usualName))
             .orElseThrow(
-                () -> new WrongUsageException("Give the application.id after " + program + "."));
+                () -> new WrongUsageException("Give the %s after %s.".formatted(meaning, program)));
     Rules rules = new Rules(principal, host, new ArrayList<>());
     addTo(rules, used);
     return rules.all();
@@ -158,6 +210,10 @@ enum AclPreset {
 
   /** Collects rules that allow something to one user. */
   record Rules(String principal, String host, List<AclBinding> all) {
+    void addTopic(String name, AclOperation... operations) {
+      add(ResourceType.TOPIC, name, PatternType.LITERAL, operations);
+    }
+
     void add(ResourceType type, String name, PatternType pattern, AclOperation... operations) {
       for (AclOperation operation : operations) {
         all.add(

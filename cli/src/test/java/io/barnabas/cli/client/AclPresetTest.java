@@ -41,6 +41,17 @@ class AclPresetTest {
     "streams, app, READ, GROUP, apple, false",
     "streams, app, READ, TOPIC, apple, false",
     "streams, app, READ, TOPIC, orders, false",
+    "mirror-source, new, WRITE, TOPIC, mm2-offset-syncs.new.internal, true",
+    "mirror-source, new, CREATE, TOPIC, mm2-configs.new.internal, true",
+    "mirror-source, new, READ, TOPIC, heartbeats, true",
+    "mirror-source, new, READ, TOPIC, mm2-configs.other.internal, false",
+    "mirror-source, new, READ, TOPIC, orders, false",
+    "mirror-target, old, READ, GROUP, old-mm2, true",
+    "mirror-target, old, WRITE, TOPIC, old.checkpoints.internal, true",
+    "mirror-target, old, ALTER_CONFIGS, TOPIC, old.heartbeats, true",
+    "mirror-target, old, WRITE, TOPIC, old.orders, false",
+    "mirror-target, old, READ, GROUP, billing, false",
+    "mirror-target, old, ALTER, CLUSTER, kafka-cluster, false",
     "schema-registry, , WRITE, TOPIC, _schemas, true",
     "schema-registry, , READ, GROUP, schema-registry, true",
     "schema-registry, , WRITE, TOPIC, orders, false",
@@ -77,6 +88,9 @@ class AclPresetTest {
     assertThatThrownBy(() -> AclPreset.of("streams").rules(USER, "*", Optional.empty()))
         .isInstanceOf(WrongUsageException.class)
         .hasMessageContaining("application.id");
+    assertThatThrownBy(() -> AclPreset.of("mirror-source").rules(USER, "*", Optional.empty()))
+        .isInstanceOf(WrongUsageException.class)
+        .hasMessage("Give the alias of the target cluster after mirror-source.");
     assertThatThrownBy(() -> AclPreset.of("stream"))
         .isInstanceOf(WrongUsageException.class)
         .hasMessageContaining("schema-registry");
