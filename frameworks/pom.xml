@@ -8,7 +8,7 @@
   </parent>
   <artifactId>barnabas-frameworks</artifactId>
   <name>Barnabas: frameworks of others</name>
-  <!-- Kafka Connect and Kafka Streams with the libraries of their own release, run as processes by tests of conformance. -->
+  <!-- Kafka Connect, MirrorMaker 2 and Kafka Streams with the libraries of their own release, run as processes by tests of conformance. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -33,6 +33,12 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-file</artifactId>
+      <version>${kafka.tools.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-mirror</artifactId>
       <version>${kafka.tools.version}</version>
       <scope>runtime</scope>
     </dependency>

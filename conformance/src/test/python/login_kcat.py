@@ -1,35 +1,30 @@
-"""Logs in with kcat; arguments: servers, user, password.
+"""Logs in with kcat; takes the arguments of LoggingIn.java.
 
-Tries each mechanism with the right password and with a wrong one, and prints what became of it.
+Tries each mechanism with the right secret and with a wrong one, and prints what became of it.
 """
 
 import subprocess
-import sys
+
+import login_librdkafka
 
 
-def main(servers, user, password):
-    for mechanism in ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"]:
-        for given in [password, "wrong"]:
-            print(mechanism, given == password, outcome(servers, mechanism, user, given))
+def main():
+    for mechanism in ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "TLS"]:
+        for is_right in [True, False]:
+            print(mechanism, is_right, outcome(login_librdkafka.settings(mechanism, is_right)))
 
 
-def outcome(servers, mechanism, user, password):
-    settings = {
-        "security.protocol": "SASL_PLAINTEXT",
-        "sasl.mechanism": mechanism,
-        "sasl.username": user,
-        "sasl.password": password,
-    }
-    command = ["kcat", "-L", "-m", "60", "-b", servers]
+def outcome(settings):
+    command = ["kcat", "-L", "-m", "60"]
     for name, value in settings.items():
         command += ["-X", name + "=" + value]
     kcat = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     try:
         # It would go on trying for all of its time.
         for line in kcat.stdout:
-            if "SASL authentication error" in line:
+            if login_librdkafka.is_refusal(line):
                 return "refused"
-            if "1 brokers:" in line:
+            if 'topic "private"' in line:
                 return "in"
         return "silence"
     finally:
@@ -37,4 +32,4 @@ def outcome(servers, mechanism, user, password):
         kcat.wait()
 
 
-main(*sys.argv[1:])
+main()

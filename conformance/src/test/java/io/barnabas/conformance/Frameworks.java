@@ -63,12 +63,17 @@ final class Frameworks implements AutoCloseable {
     }
   }
 
+  /** Ends the process with SIGKILL, and waits until it is gone. */
+  void kill() {
+    Process _ = process.destroyForcibly().onExit().join();
+  }
+
   @Override
   public void close() {
     process.destroy();
     Process _ = process.onExit().completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS).join();
     if (process.isAlive()) {
-      Process _ = process.destroyForcibly().onExit().join();
+      kill();
     }
   }
 }
