@@ -1,29 +1,26 @@
 package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.barnabas.world.simulated.FreePorts;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kafka Connect, in two workers that share the work, copies lines from one file to a topic and from
- * there to another file, while one node after the other is killed.
+ * there to another file, while one node after the other is killed. The test with transactions also
+ * kills workers. It runs only with {@code -Dexactly.once.connect=true}.
  */
 @OnEveryCluster
 class ClusterConnectTest {
@@ -31,131 +28,169 @@ class ClusterConnectTest {
       Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1));
 
   private static final int LINES = 200;
+  private static final int KILLED_WORKERS = 2;
+
+  private static final List<String> EXACTLY_ONCE =
+      List.of(
+          "exactly.once.source.support=enabled",
+          // The workers and the sink's group soon notice that a worker is killed.
+          "session.timeout.ms=6000",
+          "heartbeat.interval.ms=1000",
+          "consumer.session.timeout.ms=6000",
+          "consumer.heartbeat.interval.ms=1000");
 
   private final ClusterSubject subject;
   private final List<String> written = new ArrayList<>();
+  private final List<ConnectWorker> workers = new ArrayList<>();
+  private int startedWorkers;
   @TempDir Path directory = Path.of("target");
 
   ClusterConnectTest(ClusterSubject subject) {
     this.subject = subject;
   }
 
-  /** One worker, and where it listens. */
-  private record Worker(Frameworks process, URI address) {}
-
-  private Worker worker(String name, String group) throws IOException {
-    Map<String, String> settings = new HashMap<>();
-    URI address = URI.create("http://127.0.0.1:" + FreePorts.one());
-    settings.put("bootstrap.servers", subject.cluster().bootstrapServers());
-    settings.put("group.id", group);
-    settings.put("listeners", address.toString());
-    settings.put("key.converter", "org.apache.kafka.connect.storage.StringConverter");
-    settings.put("value.converter", "org.apache.kafka.connect.storage.StringConverter");
-    settings.put("offset.flush.interval.ms", "1000");
-    settings.put("scheduled.rebalance.max.delay.ms", "1000");
-    settings.put("plugin.discovery", "service_load");
-    for (String topic : List.of("offset", "config", "status")) {
-      settings.put(topic + ".storage.topic", group + "-" + topic);
-      settings.put(topic + ".storage.replication.factor", "3");
-    }
-    settings.put("offset.storage.partitions", "5");
-    Path file = directory.resolve(name + ".properties");
-    Files.writeString(
-        file,
-        settings.entrySet().stream()
-            .map(each -> each.getKey() + "=" + each.getValue())
-            .collect(Collectors.joining("\n")));
-    return new Worker(
-        Frameworks.start(
-            "org.apache.kafka.connect.cli.ConnectDistributed",
-            List.of(file.toString()),
-            Path.of("target", "connect-%s-%s.log".formatted(subject, name))),
-        address);
-  }
-
-  /** Connectors are made by whoever leads the group, which the others pass it on to. */
-  private static void create(HttpClient client, Worker worker, String name, String config)
-      throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(worker.address().resolve("/connectors/" + name + "/config"))
-            .header("Content-Type", "application/json")
-            .PUT(HttpRequest.BodyPublishers.ofString(config))
-            .build();
-    ClusterSubject.await(
-        "the connector " + name + " is there",
-        () -> {
-          worker.process().check();
-          try {
-            HttpResponse<String> answer = client.send(request, BodyHandlers.ofString());
-            return answer.statusCode() / 100 == 2;
-          } catch (IOException e) {
-            // It does not listen yet.
-            return false;
-          }
-        });
-  }
-
-  private void write(Path file) throws IOException {
-    List<String> more = new ArrayList<>();
-    for (int i = 0; i < LINES; i++) {
-      more.add("line " + (written.size() + i));
-    }
-    Files.write(file, more, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    written.addAll(more);
-  }
-
-  private void awaitCopied(Path to, Worker... workers) throws Exception {
-    ClusterSubject.await(
-        "all lines have come",
-        () -> {
-          for (Worker each : workers) {
-            each.process().check();
-          }
-          return Files.exists(to) && new HashSet<>(Files.readAllLines(to)).containsAll(written);
-        });
+  @AfterEach
+  void stopWorkers() {
+    workers.forEach(ConnectWorker::close);
   }
 
   @Test
   void aFileIsCopied() throws Exception {
-    Subject.Topic topic = subject.newTopic(PARTITIONS, Map.of("min.insync.replicas", "2"));
-    Path from = directory.resolve("from.txt");
-    Path to = directory.resolve("to.txt");
-    String group = "connect-" + topic.name();
-    Worker first = worker("first", group);
-    try (Frameworks _ = first.process();
-        HttpClient client = HttpClient.newHttpClient()) {
-      Worker second = worker("second", group);
-      try (Frameworks _ = second.process()) {
-        write(from);
-        create(client, first, "source-" + topic.name(), connector("Source", "topic", topic, from));
-        create(client, second, "sink-" + topic.name(), connector("Sink", "topics", topic, to));
-        awaitCopied(to, first, second);
-        for (int node : subject.cluster().ids()) {
-          write(from);
-          subject.cluster().node(node).kill();
-          try {
-            write(from);
-            awaitCopied(to, first, second);
-          } finally {
-            subject.cluster().node(node).restart();
-          }
-          subject.awaitOnEveryNode(
-              topic.name(),
-              told ->
-                  told.partitions().stream()
-                      .allMatch(each -> each.isrNodes().size() == subject.cluster().size()));
-        }
-      }
+    String topic = startCopying(List.of());
+    for (int node : subject.cluster().ids()) {
+      write(LINES);
+      copyWithout(node, List.of(topic));
     }
     // Connect promises each line once at least.
-    assertThat(new HashSet<>(Files.readAllLines(to))).isEqualTo(new HashSet<>(written));
+    assertThat(new HashSet<>(Files.readAllLines(to()))).isEqualTo(new HashSet<>(written));
   }
 
-  private static String connector(String kind, String topicKey, Subject.Topic topic, Path file) {
-    return """
-    {"connector.class": "org.apache.kafka.connect.file.FileStream%sConnector",
-     "tasks.max": "1", "%s": "%s", "file": "%s"}\
-    """
-        .formatted(kind, topicKey, topic.name(), file.toAbsolutePath());
+  @Test
+  void aSourceWithTransactionsWritesEachLineOnce() throws Exception {
+    assumeTrue(Boolean.getBoolean("exactly.once.connect"));
+    String topic = startCopying(EXACTLY_ONCE);
+    for (int node : subject.cluster().ids()) {
+      writeUntilATransactionIsOpen(topic);
+      copyWithout(node, List.of(topic, "__consumer_offsets", "__transaction_state"));
+    }
+    for (int i = 0; i < KILLED_WORKERS; i++) {
+      try (ConnectWorker worker = workerOfSource(topic)) {
+        writeUntilATransactionIsOpen(topic);
+        worker.kill();
+        workers.remove(worker);
+      }
+      startWorker(topic, EXACTLY_ONCE);
+      write(LINES);
+      awaitCopied();
+    }
+    assertThat(committed(topic)).containsExactlyInAnyOrderElementsOf(written);
+  }
+
+  private Path from() {
+    return directory.resolve("from.txt");
+  }
+
+  private Path to() {
+    return directory.resolve("to.txt");
+  }
+
+  /** Starts two workers, and returns their topic when they have copied the first lines. */
+  private String startCopying(List<String> settings) throws Exception {
+    String topic = subject.newTopic(PARTITIONS, Map.of("min.insync.replicas", "2")).name();
+    startWorker(topic, settings);
+    startWorker(topic, settings);
+    write(LINES);
+    workers.getFirst().createSource(from(), topic);
+    workers.getLast().createSink(topic, to());
+    awaitCopied();
+    return topic;
+  }
+
+  private void startWorker(String topic, List<String> more) throws IOException {
+    String group = "connect-" + topic;
+    List<String> settings = new ArrayList<>(more);
+    settings.add("bootstrap.servers=" + subject.cluster().bootstrapServers());
+    settings.add("group.id=" + group);
+    String name = "%s-%s-%s".formatted(subject, topic, ++startedWorkers);
+    workers.add(ConnectWorker.start(name, group, subject.cluster().size(), settings));
+  }
+
+  /** Kills a node, has more lines copied, and waits until the node is in sync again. */
+  private void copyWithout(int node, List<String> topics) throws Exception {
+    subject.cluster().node(node).kill();
+    try {
+      write(LINES);
+      awaitCopied();
+    } finally {
+      subject.cluster().node(node).restart();
+    }
+    for (String topic : topics) {
+      subject.awaitOnEveryNode(
+          topic,
+          told ->
+              told.partitions().stream()
+                  .allMatch(each -> each.isrNodes().size() == each.replicaNodes().size()));
+    }
+  }
+
+  private ConnectWorker workerOfSource(String topic) throws Exception {
+    List<ConnectWorker> found = new ArrayList<>();
+    ClusterSubject.await(
+        "a worker runs the source",
+        () -> {
+          for (ConnectWorker worker : workers) {
+            if (worker.runsSource(topic)) {
+              found.add(worker);
+            }
+          }
+          return !found.isEmpty();
+        });
+    return found.getFirst();
+  }
+
+  private void write(int lines) throws IOException {
+    List<String> more = new ArrayList<>();
+    for (int i = 0; i < lines; i++) {
+      more.add("line " + (written.size() + i));
+    }
+    Files.write(from(), more, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    written.addAll(more);
+  }
+
+  private void writeUntilATransactionIsOpen(String topic) throws Exception {
+    String servers = subject.cluster().bootstrapServers();
+    List<TopicPartition> partitions =
+        PARTITIONS.keySet().stream().map(number -> new TopicPartition(topic, number)).toList();
+    try (KafkaConsumer<String, String> all = IsolatedReads.consumer(servers, "read_uncommitted");
+        KafkaConsumer<String, String> stable = IsolatedReads.consumer(servers, "read_committed")) {
+      ClusterSubject.await(
+          "a transaction is open",
+          () -> {
+            write(1);
+            return sumOfEnds(all, partitions) > sumOfEnds(stable, partitions);
+          });
+    }
+  }
+
+  private static long sumOfEnds(KafkaConsumer<?, ?> consumer, List<TopicPartition> partitions) {
+    return consumer.endOffsets(partitions).values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  private void awaitCopied() throws Exception {
+    ClusterSubject.await(
+        "all lines have come",
+        () -> {
+          for (ConnectWorker worker : workers) {
+            worker.check();
+          }
+          return Files.exists(to()) && new HashSet<>(Files.readAllLines(to())).containsAll(written);
+        });
+  }
+
+  private List<String> committed(String topic) {
+    String servers = subject.cluster().bootstrapServers();
+    return IsolatedReads.values(servers, topic, PARTITIONS.size(), "read_committed").stream()
+        .flatMap(List::stream)
+        .toList();
   }
 }
