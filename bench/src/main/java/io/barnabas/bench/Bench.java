@@ -47,8 +47,8 @@ public final class Bench implements Runnable {
       split = ",",
       description =
           "What to measure: produce-100, produce-1000, latency, partitions, many-partitions,"
-              + " forced, cold-readers, consume, start, cluster-produce, cluster-paced, failover,"
-              + " cluster-restart, groups. All by default.")
+              + " forced, cold-readers, consume, start, security, scrape, cluster-produce,"
+              + " cluster-paced, failover, cluster-restart, groups. By default all but security.")
   private List<String> measures = List.of();
 
   @Option(
@@ -70,11 +70,14 @@ public final class Bench implements Runnable {
   @Option(names = "--tool-mib", description = "Data of a load by Kafka's client, MiB.")
   private int toolMiB;
 
-  @Option(names = "--many-partitions", description = "Partitions of many-partitions.")
+  @Option(names = "--many-partitions", description = "Partitions of many-partitions and scrape.")
   private int manyPartitions;
 
   @Option(names = "--cold-mib", description = "Data that cold-readers sweep through, MiB.")
   private int coldMiB;
+
+  @Option(names = "--paired-seconds", description = "Length of a turn of security, seconds.")
+  private int pairedSeconds;
 
   @Option(names = "--class-paths", hidden = true, required = true)
   private Path classPaths = Path.of("");
@@ -127,7 +130,7 @@ public final class Bench implements Runnable {
       }
     }
     return Measure.all().stream()
-        .filter(m -> measures.isEmpty() || measures.contains(m.name()))
+        .filter(m -> measures.isEmpty() ? m.isTakenUnasked() : measures.contains(m.name()))
         .toList();
   }
 
@@ -164,7 +167,8 @@ public final class Bench implements Runnable {
         usual.forcedSeconds(),
         coldMiB > 0 ? coldMiB : usual.coldMiB(),
         usual.steadySeconds(),
-        usual.faultLimitSeconds());
+        usual.faultLimitSeconds(),
+        pairedSeconds > 0 ? pairedSeconds : usual.pairedSeconds());
   }
 
   private void takeTurn(Measure measure, Contender contender, Results results) throws Exception {

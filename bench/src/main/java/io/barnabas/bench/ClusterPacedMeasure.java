@@ -21,8 +21,7 @@ final class ClusterPacedMeasure implements ClusterMeasure {
     trial.metered(
         FIGURE,
         () -> {
-          String bootstrap = trial.cluster().bootstrapServers();
-          Latencies latencies = PacedProducer.run(bootstrap, "paced", PARTITIONS, records);
+          Latencies latencies = PacedProducer.run(trial.connection(), "paced", PARTITIONS, records);
           latencies.report(trial, FIGURE, warmUp);
           return (long) records * PacedProducer.RECORD_BYTES;
         });

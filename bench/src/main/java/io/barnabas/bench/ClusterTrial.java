@@ -40,9 +40,14 @@ record ClusterTrial(ClusterProcess cluster, Turn turn) implements Figures {
     metered(pids, figure, load);
   }
 
+  /** The settings with which Kafka's clients connect. */
+  Map<String, String> connection() {
+    return Map.of("bootstrap.servers", cluster.bootstrapServers());
+  }
+
   /** Kafka's own programs, pointed at all nodes. */
   KafkaTools tools() {
-    return new KafkaTools(cluster.bootstrapServers(), turn.classPaths(), turn.scratch());
+    return new KafkaTools(connection(), turn.classPaths(), turn.scratch());
   }
 
   /** Creates a topic and waits until all its replicas are in sync. */

@@ -1,7 +1,6 @@
 package io.barnabas.bench;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +46,7 @@ final class ColdReadersMeasure implements NodeMeasure {
     produce(trial, "5000/s of 1000 B, acks=all, nobody reads");
     trial.createTopic(OLD, READERS, Map.of("flush.messages", Long.toString(Long.MAX_VALUE)));
     RawProducer.run(
-        trial.broker().address(),
+        trial.client(),
         new RawProducer.Load(OLD, READERS, RECORD_BYTES, 131_072, (short) 1, 5),
         (long) trial.sizes().coldMiB() * (1 << 20) / RECORD_BYTES,
         FILL_LIMIT_SECONDS);
@@ -55,7 +54,7 @@ final class ColdReadersMeasure implements NodeMeasure {
     Thread.sleep(SETTLE_SECONDS * 1_000L);
     AtomicBoolean goOn = new AtomicBoolean(true);
     try (ExecutorService threads = Executors.newFixedThreadPool(READERS)) {
-      InetSocketAddress broker = trial.broker().address();
+      Endpoint broker = trial.client();
       List<Future<Long>> readers = new ArrayList<>();
       for (int i = 0; i < READERS; i++) {
         int partition = i;
@@ -79,7 +78,7 @@ final class ColdReadersMeasure implements NodeMeasure {
   private static void produce(Trial trial, String figure) throws Exception {
     int warmUp = trial.sizes().fixedRateSeconds() * PacedProducer.PER_SECOND / 3;
     int records = warmUp + trial.sizes().fixedRateSeconds() * PacedProducer.PER_SECOND;
-    PacedProducer.run(trial.broker().bootstrapServers(), "new", PARTITIONS, records)
+    PacedProducer.run(trial.client().settings(), "new", PARTITIONS, records)
         .report(trial, figure, warmUp);
   }
 

@@ -1,6 +1,7 @@
 package io.barnabas.bench;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -28,37 +29,37 @@ final class ConsumeMeasure implements NodeMeasure {
   }
 
   @Override
+  public boolean takesProtected() {
+    return true;
+  }
+
+  @Override
   public void run(Trial trial) throws Exception {
     trial.createTopic(TOPIC, PARTITIONS, Map.of());
     long records =
         RawProducer.run(
-                trial.broker().address(),
+                trial.client(),
                 new RawProducer.Load(TOPIC, PARTITIONS, RECORD_BYTES, 16_384, (short) -1, 5),
                 trial.sizes().rawRecords(RECORD_BYTES),
                 LOAD_LIMIT_SECONDS)
             .records();
-    RawReader.read(trial.broker().address(), TOPIC, PARTITIONS, records);
+    RawReader.read(trial.client(), TOPIC, PARTITIONS, records);
     trial.metered("raw reader, 1000 B", () -> raw(trial, records));
     trial.metered("Java consumer, 1000 B", () -> java(trial, records));
   }
 
   private static long raw(Trial trial, long records) throws Exception {
     long startNanos = System.nanoTime();
-    long read = RawReader.read(trial.broker().address(), TOPIC, PARTITIONS, records);
+    long read = RawReader.read(trial.client(), TOPIC, PARTITIONS, records);
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     trial.add("raw reader, 1000 B: records/s", read / seconds);
     return read * RECORD_BYTES;
   }
 
   private static long java(Trial trial, long records) {
-    Map<String, Object> config =
-        Map.of(
-            "bootstrap.servers",
-            trial.broker().bootstrapServers(),
-            "enable.auto.commit",
-            "false",
-            "auto.offset.reset",
-            "earliest");
+    Map<String, Object> config = new HashMap<>(trial.client().settings());
+    config.put("enable.auto.commit", "false");
+    config.put("auto.offset.reset", "earliest");
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       consumer.assign(

@@ -1,5 +1,6 @@
 package io.barnabas.bench;
 
+import java.nio.file.Path;
 import java.util.Map;
 
 /** A broker with a promise about flushing and its settings; what stands in one column. */
@@ -10,10 +11,16 @@ enum Contender {
   KAFKA_FSYNC(true),
   /** Apache Kafka, noticing dead brokers as soon as Barnabas does by its settings. */
   KAFKA_SHORT_SESSION(true),
+  /** Apache Kafka as it comes, with TLS. */
+  KAFKA_TLS(true),
   /** Barnabas as it comes: it flushes before every acknowledgement. */
   BARNABAS(false),
   /** Barnabas, its topics set to Kafka's weaker promise. */
   BARNABAS_NO_FSYNC(false),
+  /** Barnabas as it comes, with logins, access rules and quotas. */
+  BARNABAS_SECURED(false),
+  /** Barnabas as it comes, with TLS. */
+  BARNABAS_TLS(false),
   /** Another build of Barnabas as it comes, such as the one before a change. */
   BASELINE(false);
 
@@ -30,7 +37,22 @@ enum Contender {
 
   /** Whether this is how the broker comes. */
   boolean isDefault() {
-    return topicSettings().isEmpty() && nodeSettings().isEmpty();
+    return topicSettings().isEmpty() && nodeSettings().isEmpty() && !isProtected();
+  }
+
+  /** Whether its clients need a login or TLS. */
+  boolean isProtected() {
+    return this == KAFKA_TLS || this == BARNABAS_SECURED || this == BARNABAS_TLS;
+  }
+
+  /** What a single node demands of its clients. Keys go into the directory. */
+  Protection protection(Path directory) throws Exception {
+    if (!isProtected()) {
+      return Protection.NONE;
+    }
+    return this == BARNABAS_SECURED
+        ? new AccessProtection(MetricsPage.onFreePort())
+        : TlsProtection.create(directory);
   }
 
   /** Whether it flushes otherwise than the broker as it comes. */
@@ -43,7 +65,14 @@ enum Contender {
     return switch (this) {
       case KAFKA_FSYNC -> Map.of("flush.messages", "1");
       case BARNABAS_NO_FSYNC -> Map.of("flush.messages", Long.toString(Long.MAX_VALUE));
-      case KAFKA, KAFKA_SHORT_SESSION, BARNABAS, BASELINE -> Map.of();
+      case KAFKA,
+          KAFKA_SHORT_SESSION,
+          KAFKA_TLS,
+          BARNABAS,
+          BARNABAS_SECURED,
+          BARNABAS_TLS,
+          BASELINE ->
+          Map.of();
     };
   }
 

@@ -1,7 +1,6 @@
 package io.barnabas.bench;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -12,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** How soon a broker takes a record; each try is one request, so nothing but the broker is slow. */
 final class FirstRecord {
-  private static final short METADATA_VERSION = 12;
+  static final short METADATA_VERSION = 12;
   private static final short CREATE_VERSION = 7;
   private static final int LIMIT_SECONDS = 60;
   private static final int PAUSE_MS = 2;
@@ -20,7 +19,7 @@ final class FirstRecord {
   private FirstRecord() {}
 
   /** Waits until every partition of a topic has a leader that takes a record. */
-  static void await(InetSocketAddress broker, String topic, int partitions)
+  static void await(Endpoint broker, String topic, int partitions)
       throws IOException, InterruptedException {
     try (RawConnection connection = new RawConnection(broker)) {
       long deadline = deadline();
@@ -32,7 +31,7 @@ final class FirstRecord {
   }
 
   /** Creates a topic of one partition and waits until it takes a record. */
-  static void createAndAwait(InetSocketAddress broker, String topic)
+  static void createAndAwait(Endpoint broker, String topic)
       throws IOException, InterruptedException {
     try (RawConnection connection = new RawConnection(broker)) {
       long deadline = deadline();
@@ -44,9 +43,9 @@ final class FirstRecord {
   }
 
   /** Waits until an existing topic's first partitions take a record each. */
-  static void awaitAcknowledged(InetSocketAddress broker, String topic, int partitions)
+  static void awaitAcknowledged(Endpoint broker, String topic, int partitions)
       throws IOException, InterruptedException {
-    RawProducer.Load load = new RawProducer.Load(topic, partitions, 100, 1, (short) -1, 1);
+    RawProducer.Load load = load(topic, partitions);
     long deadline = deadline();
     while (true) {
       try {
@@ -56,6 +55,11 @@ final class FirstRecord {
         pause(deadline, topic + " takes no records: " + e.getMessage());
       }
     }
+  }
+
+  /** A request with one small record for each of a topic's first partitions. */
+  static RawProducer.Load load(String topic, int partitions) {
+    return new RawProducer.Load(topic, partitions, 100, 1, (short) -1, 1);
   }
 
   private static boolean created(RawConnection connection, String topic) throws IOException {

@@ -57,7 +57,7 @@ final class ForcedMeasure implements NodeMeasure {
                 producers == 1 ? "producer" : "producers");
     int seconds = trial.sizes().forcedSeconds();
     Callable<RawProducer.Outcome> producer =
-        () -> RawProducer.run(trial.broker().address(), load, Integer.MAX_VALUE, seconds);
+        () -> RawProducer.run(trial.client(), load, Integer.MAX_VALUE, seconds);
     double perSecond = 0;
     List<Latencies> latencies = new ArrayList<>();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {

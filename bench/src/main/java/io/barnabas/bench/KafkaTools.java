@@ -3,19 +3,24 @@ package io.barnabas.bench;
 import io.barnabas.conformance.ClassPaths;
 import io.barnabas.conformance.JavaProcess;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Kafka's own performance programs, with the heap that Kafka's scripts give them.
  *
- * @param bootstrapServers whom they speak to
+ * @param connection the settings with which they connect
  * @param classPaths where they are
  * @param scratch a directory for their output
  */
-record KafkaTools(String bootstrapServers, ClassPaths classPaths, Path scratch) {
+record KafkaTools(Map<String, String> connection, ClassPaths classPaths, Path scratch) {
   private static final List<String> JVM =
       List.of("-Xms512m", "-Xmx512m", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error");
   private static final int LIMIT_SECONDS = 300;
@@ -35,8 +40,6 @@ record KafkaTools(String bootstrapServers, ClassPaths classPaths, Path scratch) 
         run(
             "org.apache.kafka.tools.ProducerPerformance",
             List.of(
-                "--bootstrap-server",
-                bootstrapServers,
                 "--topic",
                 topic,
                 "--num-records",
@@ -62,8 +65,6 @@ record KafkaTools(String bootstrapServers, ClassPaths classPaths, Path scratch) 
         result(
             "org.apache.kafka.tools.EndToEndLatency",
             List.of(
-                "--bootstrap-server",
-                bootstrapServers,
                 "--topic",
                 topic,
                 "--num-records",
@@ -86,8 +87,17 @@ record KafkaTools(String bootstrapServers, ClassPaths classPaths, Path scratch) 
 
   private JavaProcess.Result result(String mainClass, List<String> arguments)
       throws IOException, InterruptedException {
+    Properties settings = new Properties();
+    settings.putAll(connection);
+    Path file = scratch.resolve("kafka-tool.properties");
+    try (OutputStream out = Files.newOutputStream(file)) {
+      settings.store(out, null);
+    }
+    List<String> all = new ArrayList<>(arguments);
+    all.addAll(List.of("--bootstrap-server", settings.getProperty("bootstrap.servers")));
+    all.addAll(List.of("--command-config", file.toString()));
     return JavaProcess.run(
-        JavaProcess.command(JVM, classPaths.kafkaTools(), mainClass, arguments),
+        JavaProcess.command(JVM, classPaths.kafkaTools(), mainClass, all),
         LIMIT_SECONDS,
         scratch.resolve("kafka-tool.log").toFile());
   }

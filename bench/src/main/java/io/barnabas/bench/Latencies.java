@@ -33,6 +33,11 @@ final class Latencies {
     return count;
   }
 
+  /** The greatest latency, without the first events. */
+  long longestNanos(int warmUp) {
+    return Arrays.stream(nanos, warmUp, count).max().orElseThrow();
+  }
+
   /** Notes percentiles in ms, without the first events. */
   void report(Figures figures, String figure, int warmUp) {
     long[] sorted = Arrays.copyOfRange(nanos, warmUp, count);

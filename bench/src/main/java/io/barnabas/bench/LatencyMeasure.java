@@ -30,6 +30,11 @@ final class LatencyMeasure implements NodeMeasure {
   }
 
   @Override
+  public boolean takesProtected() {
+    return true;
+  }
+
+  @Override
   public void run(Trial trial) throws Exception {
     trial.createTopic("latency", PARTITIONS, Map.of());
     int warmUp = trial.sizes().fixedRateSeconds() * PER_SECOND / 3;
@@ -45,7 +50,7 @@ final class LatencyMeasure implements NodeMeasure {
 
   private static long java(Trial trial, int records, int warmUp) throws Exception {
     Latencies latencies =
-        PacedProducer.run(trial.broker().bootstrapServers(), "latency", PARTITIONS, records);
+        PacedProducer.run(trial.client().settings(), "latency", PARTITIONS, records);
     latencies.report(trial, "Java producer, 5000/s of 1000 B, acks=all", warmUp);
     return (long) records * RECORD_BYTES;
   }
@@ -59,7 +64,7 @@ final class LatencyMeasure implements NodeMeasure {
                 new RawProducer.Load("latency", 1, RECORD_BYTES, 1, (short) -1, 1)));
     Latencies latencies = new Latencies(records);
     AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
-    try (RawConnection connection = new RawConnection(trial.broker().address())) {
+    try (RawConnection connection = new RawConnection(trial.client())) {
       long firstDue = System.nanoTime();
       Thread reader =
           Thread.ofPlatform()

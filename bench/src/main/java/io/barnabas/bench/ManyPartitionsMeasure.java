@@ -35,7 +35,7 @@ final class ManyPartitionsMeasure implements NodeMeasure {
   public void run(Trial trial) throws Exception {
     int topics = Math.ceilDiv(trial.sizes().veryManyPartitions(), PER_TOPIC);
     String kind = topics * PER_TOPIC + " partitions: ";
-    FirstRecord.createAndAwait(trial.broker().address(), "first");
+    FirstRecord.createAndAwait(trial.client(), "first");
     ProcessUsage before = idle(trial);
     int filesBefore = ProcessUsage.openFiles(trial.broker().pid());
     long beganNanos = System.nanoTime();
@@ -68,7 +68,7 @@ final class ManyPartitionsMeasure implements NodeMeasure {
 
   private static void awaitAll(Trial trial, int topics, String figure) throws Exception {
     for (int i = 0; i < topics; i++) {
-      Served.await(trial.broker().address(), "many-" + i, PER_TOPIC);
+      Served.await(trial.client(), "many-" + i, PER_TOPIC);
     }
     trial.add(figure + " to the last one served, s", secondsSince(trial.broker().launchedNanos()));
   }

@@ -8,6 +8,11 @@ interface Measure {
   /** What the command line calls it. */
   String name();
 
+  /** Whether a run that names no measures takes this one. */
+  default boolean isTakenUnasked() {
+    return true;
+  }
+
   /** Whether a contender takes part: not if what sets it apart from another changes nothing. */
   boolean concerns(Contender contender);
 
@@ -26,6 +31,8 @@ interface Measure {
         new ColdReadersMeasure(),
         new ConsumeMeasure(),
         new StartMeasure(),
+        new SecurityMeasure(),
+        new ScrapeMeasure(),
         new ClusterProduceMeasure(),
         new ClusterPacedMeasure(),
         new FailoverMeasure(),

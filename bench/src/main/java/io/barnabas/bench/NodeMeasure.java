@@ -1,6 +1,6 @@
 package io.barnabas.bench;
 
-import io.barnabas.conformance.BrokerProcess;
+import java.util.Map;
 
 /** Something that is measured on one node that started in an empty directory. */
 interface NodeMeasure extends Measure {
@@ -8,18 +8,25 @@ interface NodeMeasure extends Measure {
   /** Whether a flush before the acknowledgement matters, so that both promises take part. */
   boolean dependsOnFlushing();
 
+  /** Whether the contenders with a login or TLS take part. */
+  default boolean takesProtected() {
+    return false;
+  }
+
   /** Does it and notes the figures. */
   void run(Trial trial) throws Exception;
 
   @Override
   default boolean concerns(Contender contender) {
-    return contender.isDefault() || (contender.differsInFlushing() && dependsOnFlushing());
+    return contender.isDefault()
+        || (contender.differsInFlushing() && dependsOnFlushing())
+        || (contender.isProtected() && takesProtected());
   }
 
   @Override
   default void take(Turn turn) throws Exception {
-    try (BrokerProcess broker = turn.startNode()) {
-      run(new Trial(broker, turn));
+    try (Trial trial = Trial.start(turn, "node", Map.of())) {
+      run(trial);
     }
   }
 }

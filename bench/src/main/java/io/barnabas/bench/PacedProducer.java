@@ -1,5 +1,6 @@
 package io.barnabas.bench;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,15 +21,16 @@ final class PacedProducer {
   /**
    * Sends records to the partitions in turn, without a linger, and waits for all acknowledgements.
    *
+   * @param connection the settings with which the producer connects
    * @return the time of each from when it was due
    */
-  static Latencies run(String bootstrapServers, String topic, int partitions, int records)
+  static Latencies run(Map<String, String> connection, String topic, int partitions, int records)
       throws Exception {
     Latencies latencies = new Latencies(records);
     AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     CountDownLatch acknowledged = new CountDownLatch(records);
-    Map<String, Object> config =
-        Map.of("bootstrap.servers", bootstrapServers, "acks", "all", "linger.ms", "0");
+    Map<String, Object> config = new HashMap<>(connection);
+    config.putAll(Map.of("acks", "all", "linger.ms", "0"));
     byte[] value = new byte[RECORD_BYTES];
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {

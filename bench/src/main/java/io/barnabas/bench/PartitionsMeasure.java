@@ -37,7 +37,7 @@ final class PartitionsMeasure implements NodeMeasure {
         () -> {
           RawProducer.Outcome outcome =
               RawProducer.run(
-                  trial.broker().address(),
+                  trial.client(),
                   new RawProducer.Load(topic, partitions, RECORD_BYTES, 1, (short) -1, 5),
                   records,
                   trial.sizes().rawSeconds());

@@ -28,6 +28,11 @@ final class ProduceMeasure implements NodeMeasure {
   }
 
   @Override
+  public boolean takesProtected() {
+    return true;
+  }
+
+  @Override
   public void run(Trial trial) throws Exception {
     trial.createTopic("warm-up", PARTITIONS, Map.of());
     raw(trial, "warm-up", -1, trial.sizes().rawRecords(recordBytes) / 4);
@@ -59,7 +64,7 @@ final class ProduceMeasure implements NodeMeasure {
   private RawProducer.Outcome raw(Trial trial, String topic, int acks, long records)
       throws Exception {
     return RawProducer.run(
-        trial.broker().address(),
+        trial.client(),
         new RawProducer.Load(topic, PARTITIONS, recordBytes, BATCH_BYTES, (short) acks, IN_FLIGHT),
         records,
         trial.sizes().rawSeconds());

@@ -3,9 +3,9 @@ package io.barnabas.bench;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -19,13 +19,22 @@ import org.apache.kafka.common.requests.ResponseHeader;
 final class RawConnection implements Closeable {
   private static final int INITIAL_RECEIVE_BYTES = 1 << 20;
 
-  private final SocketChannel channel;
+  /** The first bytes of a TLS alert look like a greater length. */
+  private static final int MAX_ANSWER_BYTES = 1 << 28;
+
+  private final ByteChannel channel;
   private ByteBuffer received = ByteBuffer.allocateDirect(INITIAL_RECEIVE_BYTES);
 
-  RawConnection(InetSocketAddress broker) throws IOException {
-    channel = SocketChannel.open(broker);
-    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+  RawConnection(Endpoint broker) throws IOException {
+    channel =
+        broker.hasTls()
+            ? new TlsChannel(broker)
+            : SocketChannel.open(broker.address())
+                .setOption(StandardSocketOptions.TCP_NODELAY, true);
     received.limit(0);
+    if (broker.user().isPresent()) {
+      broker.user().get().logIn(this);
+    }
   }
 
   /** One request as it goes over the wire, its length first, in a direct buffer. */
@@ -35,6 +44,13 @@ final class RawConnection implements Closeable {
         RequestUtils.serialize(header.data(), header.headerVersion(), body, version);
     ByteBuffer frame = ByteBuffer.allocateDirect(Integer.BYTES + payload.remaining());
     return frame.putInt(payload.remaining()).put(payload).flip();
+  }
+
+  /** Fails if an answer has a throttle time, because the quota would then be what is measured. */
+  static void requireNoPause(int throttleTimeMs) throws IOException {
+    if (throttleTimeMs > 0) {
+      throw new IOException("A quota has paused the client for " + throttleTimeMs + " ms.");
+    }
   }
 
   /** Sends a frame; the buffer can be sent again. */
@@ -49,6 +65,9 @@ final class RawConnection implements Closeable {
   ByteBuffer receive() throws IOException {
     fill(Integer.BYTES);
     int length = received.getInt();
+    if (length > MAX_ANSWER_BYTES) {
+      throw new IOException("The broker's answer is not in Kafka's protocol.");
+    }
     fill(length);
     ByteBuffer answer = received.slice(received.position(), length);
     received.position(received.position() + length);

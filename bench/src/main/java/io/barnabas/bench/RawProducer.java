@@ -1,7 +1,6 @@
 package io.barnabas.bench;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -53,8 +52,15 @@ final class RawProducer {
   static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final Errors error;
+
     RefusedException(Errors error) {
       super("the broker refused a request: " + error);
+      this.error = error;
+    }
+
+    Errors error() {
+      return error;
     }
   }
 
@@ -77,44 +83,49 @@ final class RawProducer {
    *
    * @param limitSeconds when to stop early
    */
-  static Outcome run(InetSocketAddress broker, Load load, long records, int limitSeconds)
+  static Outcome run(Endpoint broker, Load load, long records, int limitSeconds)
+      throws IOException {
+    try (RawConnection connection = new RawConnection(broker)) {
+      return run(connection, load, records, limitSeconds);
+    }
+  }
+
+  /** The same on a connection that stays open. */
+  static Outcome run(RawConnection connection, Load load, long records, int limitSeconds)
       throws IOException {
     long requests =
         Math.max(1, (records + load.recordsPerRequest() - 1) / load.recordsPerRequest());
     ByteBuffer frame = RawConnection.frame(ApiKeys.PRODUCE, VERSION, request(load));
-    try (RawConnection connection = new RawConnection(broker)) {
-      AtomicLong expected = new AtomicLong(requests);
-      InFlight inFlight =
-          new InFlight(
-              new Semaphore(load.inFlight()),
-              new ConcurrentLinkedQueue<>(),
-              new Latencies((int) Math.min(requests, MAX_LATENCIES)));
-      AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-      long startNanos = System.nanoTime();
-      Thread reader =
-          Thread.ofPlatform().start(() -> readAnswers(connection, expected, inFlight, failure));
-      for (long sent = 0; sent < expected.get() && failure.get() == null; sent++) {
-        inFlight.awaitRoom();
-        if (System.nanoTime() - startNanos > limitSeconds * 1_000_000_000L) {
-          // Said before the last request goes out, so that the reader cannot wait for one more.
-          expected.set(sent + 1);
-        }
-        inFlight.sentNanos.add(System.nanoTime());
-        connection.send(frame);
+    AtomicLong expected = new AtomicLong(requests);
+    InFlight inFlight =
+        new InFlight(
+            new Semaphore(load.inFlight()),
+            new ConcurrentLinkedQueue<>(),
+            new Latencies((int) Math.min(requests, MAX_LATENCIES)));
+    AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    long startNanos = System.nanoTime();
+    Thread reader =
+        Thread.ofPlatform().start(() -> readAnswers(connection, expected, inFlight, failure));
+    for (long sent = 0; sent < expected.get() && failure.get() == null; sent++) {
+      inFlight.awaitRoom();
+      if (System.nanoTime() - startNanos > limitSeconds * 1_000_000_000L) {
+        // Said before the last request goes out, so that the reader cannot wait for one more.
+        expected.set(sent + 1);
       }
-      join(reader);
-      Throwable failed = failure.get();
-      if (failed instanceof RefusedException refused) {
-        throw refused;
-      }
-      if (failed != null) {
-        throw new IOException("the connection failed", failed);
-      }
-      double seconds = (System.nanoTime() - startNanos) / 1e9;
-      long sentRecords = expected.get() * load.recordsPerRequest();
-      return new Outcome(
-          sentRecords, sentRecords * load.recordBytes(), seconds, inFlight.latencies);
+      inFlight.sentNanos.add(System.nanoTime());
+      connection.send(frame);
     }
+    join(reader);
+    Throwable failed = failure.get();
+    if (failed instanceof RefusedException refused) {
+      throw refused;
+    }
+    if (failed != null) {
+      throw new IOException("the connection failed", failed);
+    }
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
+    long sentRecords = expected.get() * load.recordsPerRequest();
+    return new Outcome(sentRecords, sentRecords * load.recordBytes(), seconds, inFlight.latencies);
   }
 
   private static void readAnswers(
@@ -133,9 +144,10 @@ final class RawProducer {
     }
   }
 
-  static void check(ByteBuffer answer) throws RefusedException {
+  static void check(ByteBuffer answer) throws IOException {
     ResponseHeader.parse(answer, ApiKeys.PRODUCE.responseHeaderVersion(VERSION));
     ProduceResponseData data = new ProduceResponseData(new ByteBufferAccessor(answer), VERSION);
+    RawConnection.requireNoPause(data.throttleTimeMs());
     for (var topic : data.responses()) {
       for (var partition : topic.partitionResponses()) {
         if (partition.errorCode() != 0) {
@@ -154,6 +166,16 @@ final class RawProducer {
   }
 
   static ProduceRequestData request(Load load) {
+    var topics = new ProduceRequestData.TopicProduceDataCollection();
+    topics.add(topicData(load));
+    return new ProduceRequestData()
+        .setAcks(load.acks())
+        .setTimeoutMs(TIMEOUT_MS)
+        .setTopicData(topics);
+  }
+
+  /** A batch for each partition. */
+  static ProduceRequestData.TopicProduceData topicData(Load load) {
     byte[] value = new byte[load.recordBytes()];
     for (int i = 0; i < value.length; i++) {
       value[i] = (byte) ('A' + i % 26);
@@ -172,11 +194,6 @@ final class RawProducer {
                   .setIndex(p)
                   .setRecords(MemoryRecords.withRecords(Compression.NONE, records)));
     }
-    var topics = new ProduceRequestData.TopicProduceDataCollection();
-    topics.add(topic);
-    return new ProduceRequestData()
-        .setAcks(load.acks())
-        .setTimeoutMs(TIMEOUT_MS)
-        .setTopicData(topics);
+    return topic;
   }
 }

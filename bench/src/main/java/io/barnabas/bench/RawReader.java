@@ -1,7 +1,6 @@
 package io.barnabas.bench;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +14,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /** Reads all partitions of a topic on one connection and looks at batch headers only. */
 final class RawReader {
   private static final short VERSION = 12;
-  private static final int PARTITION_BYTES = 1 << 20;
+  static final int PARTITION_BYTES = 1 << 20;
   private static final int SIZE_AT = 8;
   private static final int LAST_OFFSET_DELTA_AT = 23;
   private static final int RECORD_COUNT_AT = 57;
@@ -24,10 +23,17 @@ final class RawReader {
   private final RawConnection connection;
   private final String topic;
   private final int first;
+  private final int partitionBytes;
   private final long[] offsets;
   private long records;
 
-  private RawReader(RawConnection connection, String topic, int first, int end) {
+  /**
+   * Begins at offset 0 of the partitions from the first to before the end.
+   *
+   * @param partitionBytes the limit for each partition in an answer; one batch comes in any case
+   */
+  RawReader(RawConnection connection, String topic, int first, int end, int partitionBytes) {
+    this.partitionBytes = partitionBytes;
     this.connection = connection;
     this.topic = topic;
     this.first = first;
@@ -35,10 +41,9 @@ final class RawReader {
   }
 
   /** Reads from the beginning until this many records have come; returns how many did. */
-  static long read(InetSocketAddress broker, String topic, int partitions, long wanted)
-      throws IOException {
+  static long read(Endpoint broker, String topic, int partitions, long wanted) throws IOException {
     try (RawConnection connection = new RawConnection(broker)) {
-      RawReader reader = new RawReader(connection, topic, 0, partitions);
+      RawReader reader = new RawReader(connection, topic, 0, partitions, PARTITION_BYTES);
       while (reader.records < wanted) {
         reader.fetch();
       }
@@ -51,12 +56,13 @@ final class RawReader {
    *
    * @return how many records came
    */
-  static long sweep(InetSocketAddress broker, String topic, int partition, BooleanSupplier goOn)
+  static long sweep(Endpoint broker, String topic, int partition, BooleanSupplier goOn)
       throws IOException {
     long read = 0;
     while (goOn.getAsBoolean()) {
       try (RawConnection connection = new RawConnection(broker)) {
-        RawReader reader = new RawReader(connection, topic, partition, partition + 1);
+        RawReader reader =
+            new RawReader(connection, topic, partition, partition + 1, PARTITION_BYTES);
         long before = -1;
         while (goOn.getAsBoolean() && reader.records > before) {
           before = reader.records;
@@ -68,9 +74,11 @@ final class RawReader {
     return read;
   }
 
-  private void fetch() throws IOException {
+  /** Sends one request and takes its answer. */
+  void fetch() throws IOException {
     FetchResponseData answer =
         new FetchResponseData(connection.call(ApiKeys.FETCH, VERSION, request()), VERSION);
+    RawConnection.requireNoPause(answer.throttleTimeMs());
     for (var partition : answer.responses().getFirst().partitions()) {
       Errors.forCode(partition.errorCode()).maybeThrow();
       walk(partition.partitionIndex(), ((MemoryRecords) partition.records()).buffer());
@@ -98,12 +106,12 @@ final class RawReader {
               .setPartition(partition)
               .setCurrentLeaderEpoch(-1)
               .setFetchOffset(offsets[partition])
-              .setPartitionMaxBytes(PARTITION_BYTES));
+              .setPartitionMaxBytes(partitionBytes));
     }
     return new FetchRequestData()
         .setMaxWaitMs(500)
         .setMinBytes(1)
-        .setMaxBytes(PARTITION_BYTES * offsets.length)
+        .setMaxBytes(partitionBytes * offsets.length)
         .setSessionId(0)
         .setSessionEpoch(-1)
         .setTopics(

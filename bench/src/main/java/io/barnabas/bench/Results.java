@@ -25,6 +25,10 @@ final class Results {
           new Ratio(Contender.BARNABAS_NO_FSYNC, Contender.KAFKA),
           new Ratio(Contender.BARNABAS, Contender.KAFKA_FSYNC),
           new Ratio(Contender.BARNABAS, Contender.BARNABAS_NO_FSYNC),
+          new Ratio(Contender.BARNABAS_SECURED, Contender.BARNABAS),
+          new Ratio(Contender.BARNABAS_TLS, Contender.BARNABAS),
+          new Ratio(Contender.KAFKA_TLS, Contender.KAFKA),
+          new Ratio(Contender.BARNABAS_TLS, Contender.KAFKA_TLS),
           new Ratio(Contender.BARNABAS, Contender.BASELINE));
 
   private final List<Contender> all;
@@ -106,7 +110,7 @@ final class Results {
         Locale.ROOT, value >= 1000 ? "%,.0f" : value >= 10 ? "%.1f" : "%.3f", value);
   }
 
-  private static double median(List<Double> values) {
+  static double median(List<Double> values) {
     List<Double> sorted = values.stream().sorted().toList();
     int middle = sorted.size() / 2;
     return sorted.size() % 2 == 1

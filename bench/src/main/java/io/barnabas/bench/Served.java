@@ -1,7 +1,6 @@
 package io.barnabas.bench;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -19,7 +18,7 @@ final class Served {
   private Served() {}
 
   /** Waits until each partition of a topic tells that it has a record. */
-  static void await(InetSocketAddress broker, String topic, int partitions)
+  static void await(Endpoint broker, String topic, int partitions)
       throws IOException, InterruptedException {
     List<Integer> left = new ArrayList<>();
     for (int partition = 0; partition < partitions; partition++) {

@@ -15,6 +15,7 @@ package io.barnabas.bench;
  * @param coldMiB how much there is to read that is not in memory, MiB
  * @param steadySeconds how long clients are watched before a fault
  * @param faultLimitSeconds how long a fault lasts if nothing moves on in spite of it
+ * @param pairedSeconds how long two nodes get short loads in turn, with their warm-up
  */
 record Sizes(
     int rawMiB,
@@ -28,11 +29,12 @@ record Sizes(
     int forcedSeconds,
     int coldMiB,
     int steadySeconds,
-    int faultLimitSeconds) {
+    int faultLimitSeconds,
+    int pairedSeconds) {
 
   static final Sizes FULL =
-      new Sizes(1024, 512, 20, 15, 5_000, 10, 1_000, 10_000, 5, 20_480, 1, 12);
-  static final Sizes QUICK = new Sizes(128, 64, 4, 3, 500, 2, 1_000, 2_000, 2, 2_048, 1, 12);
+      new Sizes(1024, 512, 20, 15, 5_000, 10, 1_000, 10_000, 5, 20_480, 1, 12, 70);
+  static final Sizes QUICK = new Sizes(128, 64, 4, 3, 500, 2, 1_000, 2_000, 2, 2_048, 1, 12, 6);
 
   long rawRecords(int recordBytes) {
     return (long) rawMiB * (1 << 20) / recordBytes;

@@ -22,24 +22,24 @@ final class StartMeasure implements NodeMeasure {
 
   @Override
   public void run(Trial trial) throws Exception {
-    FirstRecord.createAndAwait(trial.broker().address(), "first");
+    FirstRecord.createAndAwait(trial.client(), "first");
     trial.add("start in an empty directory to first acknowledged record, s", sinceLaunch(trial));
     idle(trial, "after the start");
     trial.createTopic("load", PARTITIONS, Map.of());
     RawProducer.run(
-        trial.broker().address(),
+        trial.client(),
         new RawProducer.Load("load", PARTITIONS, 1_000, 16_384, (short) -1, 5),
         trial.sizes().rawRecords(1_000),
         LOAD_LIMIT_SECONDS);
     idle(trial, "after a load of " + trial.sizes().rawMiB() + " MiB");
     trial.broker().kill();
     trial.broker().restart();
-    FirstRecord.awaitAcknowledged(trial.broker().address(), "load", PARTITIONS);
+    FirstRecord.awaitAcknowledged(trial.client(), "load", PARTITIONS);
     trial.add(
         "restart with data after SIGKILL to first acknowledged record, s", sinceLaunch(trial));
     trial.broker().stop();
     trial.broker().restart();
-    FirstRecord.awaitAcknowledged(trial.broker().address(), "load", PARTITIONS);
+    FirstRecord.awaitAcknowledged(trial.client(), "load", PARTITIONS);
     trial.add(
         "restart with data after SIGTERM to first acknowledged record, s", sinceLaunch(trial));
   }

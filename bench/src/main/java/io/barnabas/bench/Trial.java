@@ -2,6 +2,7 @@ package io.barnabas.bench;
 
 import io.barnabas.conformance.BrokerProcess;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,36 @@ import org.apache.kafka.clients.admin.NewTopic;
  *
  * @param broker the running broker
  * @param turn whose turn it is, and where values go
+ * @param protection what the broker demands of its clients
  */
-record Trial(BrokerProcess broker, Turn turn) implements Figures {
+record Trial(BrokerProcess broker, Turn turn, Protection protection)
+    implements Figures, AutoCloseable {
+
+  /**
+   * Starts a node, which must show that its protection is on.
+   *
+   * @param name of the node's folder in the turn's directory
+   * @param settings on top of the contender's
+   */
+  static Trial start(Turn turn, String name, Map<String, String> settings) throws Exception {
+    Path folder = turn.directory().resolve(name);
+    Protection protection = turn.contender().protection(folder);
+    Map<String, String> all = new HashMap<>(protection.nodeSettings());
+    all.putAll(settings);
+    Trial trial = new Trial(turn.startNode(folder, all), turn, protection);
+    try {
+      protection.establish(trial);
+      return trial;
+    } catch (Exception e) {
+      trial.close();
+      throw e;
+    }
+  }
+
+  /** How the measured clients connect. */
+  Endpoint client() {
+    return protection.client(broker.address());
+  }
 
   Contender contender() {
     return turn.contender();
@@ -37,7 +66,7 @@ record Trial(BrokerProcess broker, Turn turn) implements Figures {
 
   /** Kafka's own programs, pointed at the broker. */
   KafkaTools tools() {
-    return new KafkaTools(broker.bootstrapServers(), turn.classPaths(), turn.scratch());
+    return new KafkaTools(client().settings(), turn.classPaths(), turn.scratch());
   }
 
   /** Creates a topic with the contender's settings and more, and waits until it takes records. */
@@ -51,7 +80,8 @@ record Trial(BrokerProcess broker, Turn turn) implements Figures {
     } catch (ExecutionException e) {
       throw new IOException("no topic " + name, e);
     }
-    FirstRecord.await(broker.address(), name, partitions);
+    protection.allow(this, name);
+    FirstRecord.await(client(), name, partitions);
   }
 
   /** Deletes a topic, so that its data does not pile up. */
@@ -63,7 +93,14 @@ record Trial(BrokerProcess broker, Turn turn) implements Figures {
     }
   }
 
-  private Admin admin() {
-    return Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()));
+  /** A client with all rights, which the caller closes. */
+  Admin admin() {
+    return Admin.create(new HashMap<String, Object>(protection.admin(broker.address()).settings()));
+  }
+
+  /** Stops the broker. */
+  @Override
+  public void close() {
+    broker.close();
   }
 }

@@ -45,12 +45,18 @@ record Turn(
     return scratch.resolve("broker");
   }
 
-  /** Starts the contender on one node in the empty directory. */
-  BrokerProcess startNode() throws IOException, InterruptedException {
+  /** The same turn with another contender, whose node runs beside this one's. */
+  Turn of(Contender other) {
+    return new Turn(other, sizes, faults, results, classPaths, launcher, scratch);
+  }
+
+  /** Starts the contender on one node, in a folder that has no data yet. */
+  BrokerProcess startNode(Path folder, Map<String, String> settings)
+      throws IOException, InterruptedException {
     if (contender.isKafka()) {
-      return BrokerProcess.kafka(classPaths, directory(), Map.of());
+      return BrokerProcess.kafka(classPaths, folder, settings);
     }
-    return BrokerProcess.barnabas(List.of(launcher.toString()), directory(), Map.of());
+    return BrokerProcess.barnabas(List.of(launcher.toString()), folder, settings);
   }
 
   /** Starts the contender on several nodes in the empty directory, with its settings. */
