@@ -28,7 +28,9 @@ final class PacketReader {
   /** Decrypted bytes that no caller has read yet, from the position to the limit. */
   private ByteBuffer opened = NOTHING;
 
+  /** The length of the last read, or of the last packet if that is longer. */
   private int lastBytes;
+
   private boolean untouched = true;
 
   PacketReader(Connection stream, SSLEngine engine) {
@@ -117,6 +119,7 @@ final class PacketReader {
    * has ended TLS.
    */
   private boolean open(int length, ByteBuffer target) throws IOException {
+    lastBytes = Math.max(lastBytes, length);
     boolean fits = target.remaining() >= length;
     ByteBuffer into = fits ? target : ByteBuffer.allocate(length);
     SSLEngineResult result;

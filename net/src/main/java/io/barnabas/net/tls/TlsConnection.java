@@ -125,20 +125,23 @@ public final class TlsConnection implements Connection {
   public void write(DiskFile file, long position, long count) throws IOException {
     settle();
     ByteBuffer piece = packets.take(MAX_PLAIN_BYTES);
+    ByteBuffer packet = packets.take(engine.getSession().getPacketBufferSize());
     writing.lock();
     try {
       for (long done = 0; done < count; ) {
         piece.clear().limit(Math.toIntExact(Math.min(count - done, MAX_PLAIN_BYTES)));
-        int read = file.read(piece, position + done);
-        if (read <= 0) {
+        if (file.read(piece, position + done) <= 0) {
           throw new EOFException("the file ends before position " + (position + count));
         }
-        send(piece.flip());
-        done += read;
+        // With TLS 1.3 the JDK takes 17 bytes less than a packet may carry. The next piece begins
+        // with them, because a packet of their own would double the number of writes.
+        sendSome(new ByteBuffer[] {piece.flip()}, 0, packet.clear());
+        done += piece.position();
       }
     } finally {
       writing.unlock();
       packets.give(piece);
+      packets.give(packet);
     }
   }
 

@@ -235,6 +235,49 @@ class TlsNetworkTest {
         });
   }
 
+  private static TlsConnection over(SimulatedWorld world, Connection stream, SSLEngine engine)
+      throws TlsException {
+    Handshakes handshakes = new Handshakes(world, 1);
+    return new TlsConnection(
+        stream, engine, engines(client).names(), new Packets(), handshakes, SECOND_NANOS);
+  }
+
+  @Test
+  void aFileIsSentInFullPackets() {
+    simulate(
+        1,
+        world -> {
+          Served _ = new Served(world, engines(server), false);
+          DiskFile file = world.disk().openForAppend(Path.of("/file"));
+          file.append(ByteBuffer.wrap(bytes(160_000, 7)));
+          var stream = new WatchedConnection(world.network().connect(THERE, SECOND_NANOS));
+          try (TlsConnection connection = over(world, stream, engines(client).client("n1", PORT))) {
+            connection.settle();
+            stream.writes = 0;
+            connection.write(file, 0, 160_000);
+            assertThat(stream.writes).isEqualTo(10);
+          }
+        });
+  }
+
+  @Test
+  void packetsJustAboveTheSmallBufferKeepTheLargeOne() {
+    simulate(
+        1,
+        world -> {
+          Served _ = new Served(world, engines(server), true);
+          var stream = new WatchedConnection(world.network().connect(THERE, SECOND_NANOS));
+          try (TlsConnection connection = over(world, stream, engines(client).client("n1", PORT))) {
+            for (int i = 0; i < 5; i++) {
+              stream.readCapacities.clear();
+              connection.write(ByteBuffer.wrap(bytes(700, i)));
+              assertThat(read(connection, 700)).isEqualTo(bytes(700, i));
+            }
+            assertThat(stream.readCapacities).isNotEmpty().allMatch(capacity -> capacity > 700);
+          }
+        });
+  }
+
   /** The clients that the server admits, and the servers that the client trusts. */
   @Test
   void strangersAreRefusedByEitherSide() {
@@ -377,13 +420,7 @@ class TlsNetworkTest {
               new Served(world, engines(with(server, "ssl.enabled.protocols", protocol)), true);
           SSLEngine engine = engines(client).client("n1", PORT);
           try (TlsConnection connection =
-              new TlsConnection(
-                  world.network().connect(THERE, SECOND_NANOS),
-                  engine,
-                  engines(client).names(),
-                  new Packets(),
-                  new Handshakes(world, 1),
-                  SECOND_NANOS)) {
+              over(world, world.network().connect(THERE, SECOND_NANOS), engine)) {
             connection.write(ByteBuffer.wrap(new byte[] {1}));
             assertThat(read(connection, 1)).containsExactly(1);
             engine.beginHandshake();
