@@ -11,6 +11,7 @@ import io.barnabas.net.Client;
 import io.barnabas.server.audit.AuditRecord;
 import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.world.Memo;
 import io.barnabas.world.World;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,11 +44,27 @@ final class AclAdmission implements Admission {
   private final RefusalLog refusals;
   private final AuditTrail audit;
 
+  /** Producers and consumers ask the same for each partition of each request. */
+  private final Memo<SecurityImage, Question, Verdict> verdicts;
+
   /** A node that has no metadata yet admits super users only. */
   private volatile Supplier<ClusterImage> image = () -> ClusterImage.empty("");
 
+  /** Everything but the rules that a verdict depends on. */
+  private record Question(
+      KafkaPrincipal principal,
+      String host,
+      AclOperation operation,
+      ResourceType type,
+      String name) {
+    int characters() {
+      return principal.toString().length() + host.length() + name.length();
+    }
+  }
+
   AclAdmission(NodeSettings settings, World world) {
     authorizer = settings.authorizer();
+    verdicts = new Memo<>(this::decide, Question::characters);
     enforces = settings.enforcesAcls();
     refusals = new RefusalLog(world.clock(), enforces);
     audit = new AuditTrail(world, settings.nodeId(), settings.auditTopic().isPresent());
@@ -90,24 +108,34 @@ final class AclAdmission implements Admission {
             client, ApiKeys.SASL_AUTHENTICATE, "LOGIN", listener, AuditRecord.DENIED, reason));
   }
 
+  private Verdict decide(SecurityImage security, Question asked) {
+    Subject subject = new Subject(asked.principal().toString(), asked.host());
+    return authorizer.decide(security, subject, asked.operation(), asked.type(), asked.name());
+  }
+
   private final class Rights implements Access {
     private final SecurityImage security;
     private final Client client;
     private final ApiKeys api;
-    private final Subject subject;
+    private final String host;
 
     Rights(SecurityImage security, Client client, ApiKeys api) {
       this.security = security;
       this.client = client;
       this.api = api;
-      subject = new Subject(client.principal().toString(), client.host());
+      host = client.host();
+    }
+
+    private Subject subject() {
+      return new Subject(client.principal().toString(), host);
     }
 
     @Override
     public boolean allows(AclOperation operation, ResourceType type, String name) {
-      Verdict verdict = authorizer.decide(security, subject, operation, type, name);
+      Verdict verdict =
+          verdicts.get(security, new Question(client.principal(), host, operation, type, name));
       if (!verdict.isAllowed()) {
-        refusals.line(subject, operation, type, name, verdict).ifPresent(LOG::info);
+        refusals.line(subject(), operation, type, name, verdict).ifPresent(LOG::info);
         if (enforces && audit.isOn()) {
           audit.refused(record(operation, type, name, verdict));
         }
@@ -129,12 +157,12 @@ final class AclAdmission implements Admission {
 
     @Override
     public boolean shows(AclOperation operation, ResourceType type, String name) {
-      return !enforces || authorizer.decide(security, subject, operation, type, name).isAllowed();
+      return !enforces || authorizer.decide(security, subject(), operation, type, name).isAllowed();
     }
 
     @Override
     public boolean allowsSome(AclOperation operation, ResourceType type) {
-      return !enforces || authorizer.allowsSome(security, subject, operation, type);
+      return !enforces || authorizer.allowsSome(security, subject(), operation, type);
     }
   }
 }

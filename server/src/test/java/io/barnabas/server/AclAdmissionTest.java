@@ -25,12 +25,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
 
 class AclAdmissionTest {
   private static final InetSocketAddress ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
   private static final Client ANONYMOUS = new Client(1, "PLAINTEXT", ADDRESS, ADDRESS);
+  private static final Map<String, String> ENFORCING =
+      Map.of("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
 
   private final AtomicReference<ClusterImage> image =
       new AtomicReference<>(ClusterImage.empty("cluster"));
@@ -57,11 +60,7 @@ class AclAdmissionTest {
 
   @Test
   void rulesCountFromTheMomentTheyAreInTheImage() throws SettingsException {
-    AclAdmission admission =
-        admission(
-            Map.of(
-                "authorizer.class.name",
-                "org.apache.kafka.metadata.authorizer.StandardAuthorizer"));
+    AclAdmission admission = admission(ENFORCING);
     assertThat(mayRead(admission.access(ANONYMOUS, ApiKeys.FETCH))).isFalse();
     image.updateAndGet(before -> before.apply(List.of(mayReadTopic())));
     assertThat(mayRead(admission.access(ANONYMOUS, ApiKeys.FETCH))).isTrue();
@@ -70,6 +69,25 @@ class AclAdmissionTest {
     assertThat(admission.admit(ANONYMOUS, "x", ApiKeys.DESCRIBE_ACLS))
         .isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);
     assertThat(admission.admit(ANONYMOUS, "x", ApiKeys.FETCH)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void aVerdictHoldsOnlyForTheSameUserHostOperationAndResource() throws SettingsException {
+    image.updateAndGet(before -> before.apply(List.of(mayReadTopic())));
+    AclAdmission admission = admission(ENFORCING);
+    Access access = admission.access(ANONYMOUS, ApiKeys.FETCH);
+    assertThat(mayRead(access)).isTrue();
+    assertThat(access.allows(AclOperation.WRITE, ResourceType.TOPIC, "t")).isFalse();
+    assertThat(access.allows(AclOperation.READ, ResourceType.GROUP, "t")).isFalse();
+    assertThat(access.allows(AclOperation.READ, ResourceType.TOPIC, "u")).isFalse();
+    KafkaPrincipal bob = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "bob");
+    InetSocketAddress far = new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 1);
+    for (Client other :
+        List.of(
+            new Client(1, "PLAINTEXT", ADDRESS, ADDRESS, bob),
+            new Client(1, "PLAINTEXT", ADDRESS, far))) {
+      assertThat(mayRead(admission.access(other, ApiKeys.FETCH))).isFalse();
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.net.Call;
 import io.barnabas.world.Clock;
+import io.barnabas.world.Memo;
 import io.barnabas.world.TokenBuckets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -28,6 +29,8 @@ public final class Quotas {
   private final Clock clock;
   private final Supplier<ClusterImage> images;
   private final TokenBuckets<Holder> buckets;
+  private final Memo<SecurityImage, Question, Optional<Limit>> limits =
+      new Memo<>(Quotas::search, Question::characters);
   private volatile InUse inUse = new InUse(Map.of(), Set.of());
 
   /** The clients that share a bucket. */
@@ -40,6 +43,15 @@ public final class Quotas {
       return name.map(all -> all.substring(0, Math.min(all.length(), MAX_NAME_CHARACTERS)));
     }
   }
+
+  /** Each request asks for its client's quotas, and a search tries up to nine entities. */
+  private record Question(QuotaKind kind, String user, String clientId) {
+    int characters() {
+      return user.length() + clientId.length();
+    }
+  }
+
+  private record Limit(Holder holder, double perSecond) {}
 
   /** The kinds of quotas that an image uses. Requests skip the search for all other kinds. */
   private record InUse(Map<ClientQuotaEntity, ?> quotas, Set<QuotaKind> kinds) {}
@@ -73,9 +85,14 @@ public final class Quotas {
     if (!kindsInUse(security).contains(kind)) {
       return Optional.empty();
     }
-    return AppliedQuota.find(
-            security, kind.key(), call.client().principal().getName(), call.clientId())
-        .map(found -> new Quota(clock, kind, buckets.of(Holder.of(kind, found)), found.value()));
+    return limits
+        .get(security, new Question(kind, call.client().principal().getName(), call.clientId()))
+        .map(limit -> new Quota(clock, kind, buckets.of(limit.holder()), limit.perSecond()));
+  }
+
+  private static Optional<Limit> search(SecurityImage security, Question asked) {
+    return AppliedQuota.find(security, asked.kind().key(), asked.user(), asked.clientId())
+        .map(found -> new Limit(Holder.of(asked.kind(), found), found.value()));
   }
 
   private Set<QuotaKind> kindsInUse(SecurityImage security) {

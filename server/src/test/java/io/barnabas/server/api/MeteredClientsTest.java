@@ -92,6 +92,22 @@ class MeteredClientsTest {
         });
   }
 
+  @Test
+  void aChangedQuotaCountsForTheNextRequest() {
+    run(
+        node -> {
+          Quotas quotas = new Quotas(node.world.clock(), node::image);
+          FakeCall call = new FakeCall(DataNode.PRODUCE);
+          node.apply(List.of(quota("producer_byte_rate")));
+          assertThat(quotas.find(QuotaKind.PRODUCE, call).map(Quota::perSecond)).contains(RATE);
+          ClientQuotaEntity nearer =
+              new ClientQuotaEntity(Map.of("user", "ANONYMOUS", "client-id", call.clientId()));
+          node.apply(
+              List.of(new Fact.QuotaChanged(nearer, "producer_byte_rate", Optional.of(7.0))));
+          assertThat(quotas.find(QuotaKind.PRODUCE, call).map(Quota::perSecond)).contains(7.0);
+        });
+  }
+
   /** A handler that works for a while. */
   private static MeteredRequests<MetadataRequestData> slow(World world, Quotas quotas, int ms) {
     return new MeteredRequests<>(
