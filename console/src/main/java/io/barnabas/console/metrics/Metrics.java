@@ -39,6 +39,11 @@ public final class Metrics {
   private final QuorumMetrics quorum;
 
   /**
+   * Made once for a page, because a node may have thousands of topics with several metrics each.
+   */
+  private record Topic(String name, Labels labels) {}
+
+  /**
    * Reads nothing yet.
    *
    * @param clients what clients have pushed
@@ -70,8 +75,10 @@ public final class Metrics {
   }
 
   private void write(NodeParts parts, MetricText text) throws IOException {
+    Traffic traffic = parts.replicas().traffic();
+    List<Topic> topics = topics(traffic, parts.controller().image());
     for (NodeMetric each : NodeMetrics.of(parts, world.counters())) {
-      write(each, parts, text);
+      write(each, traffic, topics, text);
     }
     connections(parts, text);
     QuotaMetrics.write(world.clock(), parts, text);
@@ -83,17 +90,21 @@ public final class Metrics {
     new PartitionMetrics(settings.nodeId(), parts.replicas().all()).write(text);
   }
 
-  private static void write(NodeMetric metric, NodeParts parts, MetricText text)
+  /** The topics that have had traffic here and still exist. */
+  private static List<Topic> topics(Traffic traffic, ClusterImage image) {
+    return traffic.topics().stream()
+        .filter(image.topicIds()::containsKey)
+        .map(name -> new Topic(name, Labels.of("topic", name)))
+        .toList();
+  }
+
+  private static void write(NodeMetric metric, Traffic traffic, List<Topic> topics, MetricText text)
       throws IOException {
     MetricType type = metric.name().isCounter() ? MetricType.COUNTER : MetricType.GAUGE;
     text.single(metric.name().inPrometheus(), type, metric.meaning(), metric.value().getAsDouble());
     if (metric.byTopic().isPresent()) {
-      Traffic traffic = parts.replicas().traffic();
-      ClusterImage image = parts.controller().image();
-      for (String topic : traffic.topics()) {
-        if (image.topicIds().containsKey(topic)) {
-          text.sample(Labels.of("topic", topic), traffic.of(topic, metric.byTopic().get()));
-        }
+      for (Topic topic : topics) {
+        text.sample(topic.labels(), traffic.of(topic.name(), metric.byTopic().get()));
       }
     }
   }
