@@ -49,7 +49,7 @@ final class ScrapeMeasure implements Measure {
         trial.createTopic(PACED_TOPIC, PACED_PARTITIONS, Map.of());
         // The node forces and closes the files of idle partitions meanwhile.
         Thread.sleep(turn.sizes().idleSeconds() * 1_000L);
-        String shape = "%s topics × %s partitions".formatted(topics.count(), perTopic);
+        String shape = "%s partitions in topics of %s".formatted(topics.partitions(), perTopic);
         scrapes(trial, page, shape);
         requireWhole(page, topics.partitions());
         producer(trial, page, shape);
@@ -63,14 +63,17 @@ final class ScrapeMeasure implements Measure {
     for (String encoding : List.of(GZIP, PLAIN)) {
       List<Double> ms = new ArrayList<>();
       long bytes = 0;
+      long cpuNanos = ProcessClock.cpuNanos(trial.broker().pid());
       for (int i = 0; i < SCRAPES; i++) {
         MetricsPage.Scrape scrape = page.scrape(encoding);
         ms.add(scrape.nanos() / 1e6);
         bytes = scrape.bytes();
       }
+      cpuNanos = ProcessClock.cpuNanos(trial.broker().pid()) - cpuNanos;
       String figure = shape + ", scrape that accepts " + encoding;
       trial.add(figure + ": median, ms", Results.median(ms));
       trial.add(figure + ": longest, ms", Collections.max(ms));
+      trial.add(figure + ": broker CPU, ms", cpuNanos / 1e6 / SCRAPES);
       trial.add(figure + ": MB", bytes / 1e6);
     }
   }
