@@ -66,7 +66,7 @@ final class ClientConnection {
             this::beforeWaiting,
             answers::isEnded);
     if (login != null) {
-      frames.expect(false, login.maxTokenBytes());
+      frames.expect(false, login.maxTokenBytes(), false);
     }
   }
 
@@ -318,7 +318,8 @@ final class ClientConnection {
     changed.principal().ifPresent(principal -> session = session.as(principal));
     frames.expect(
         changed.takesBareToken(),
-        isLoggedIn() ? shared.limits().maxRequestBytes() : changed.maxTokenBytes());
+        isLoggedIn() ? shared.limits().maxRequestBytes() : changed.maxTokenBytes(),
+        isLoggedIn());
   }
 
   private void answerBareToken(Login open, ByteBuffer frame) throws IOException, CloseException {

@@ -36,6 +36,11 @@ final class FrameReader {
   private int maxFrameBytes;
   private ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES).limit(0);
   private @Nullable Slab slab;
+  private boolean isLoggedIn = true;
+
+  /** The share in which the present request has a place. */
+  private @Nullable LoginShare loginShare;
+
   private int frameEnd;
   private int wantedCapacity = FIRST_BYTES;
   private int spareFillings;
@@ -74,8 +79,10 @@ final class FrameReader {
    * Changes the length of the requests from the next one on.
    *
    * @param bare whether they have no header, so that any length down to 0 is right
+   * @param loggedIn whether the client has proved its identity
    */
-  void expect(boolean bare, int maxBytes) {
+  void expect(boolean bare, int maxBytes, boolean loggedIn) {
+    isLoggedIn = loggedIn;
     minFrameBytes = bare ? 0 : MIN_FRAME_BYTES;
     maxFrameBytes = maxBytes;
   }
@@ -119,6 +126,7 @@ final class FrameReader {
   void handled() throws IOException {
     bytes.position(frameEnd);
     leaveBorrowed();
+    leaveLoginShare();
     frameEnd = bytes.position();
   }
 
@@ -137,6 +145,7 @@ final class FrameReader {
     bytes = ByteBuffer.allocate(0);
     frameEnd = 0;
     giveSlab();
+    leaveLoginShare();
   }
 
   /** The number of reads so far that returned bytes. For any thread. */
@@ -247,8 +256,13 @@ final class FrameReader {
       return;
     }
     frameInWant = -1;
+    if (!isLoggedIn && loginShare == null) {
+      LoginShare share = memory.loginShare(count);
+      share.enter(ended);
+      loginShare = share;
+    }
     Slab larger = memory.take(held, count, ended);
-    if (larger.capacity() >= count) {
+    if (isLoggedIn && larger.capacity() >= count) {
       memory.keep(larger);
     }
     use(larger);
@@ -274,6 +288,14 @@ final class FrameReader {
     giveSlab();
     slab = other;
     bytes = other.bytes();
+  }
+
+  private void leaveLoginShare() {
+    LoginShare share = loginShare;
+    loginShare = null;
+    if (share != null) {
+      share.leave();
+    }
   }
 
   private void giveSlab() {

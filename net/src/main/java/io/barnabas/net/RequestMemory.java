@@ -5,6 +5,7 @@ import io.barnabas.world.World;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * of the growing requests can always go on. A request that holds memory of one lane waits only for
  * that lane or a lane of longer requests. Resident buffers (see {@link #keep}) take at most a
  * quarter of a lane. The smallest buffers are not counted; each connection has at most one.
+ *
+ * <p>Clients that have not logged in get at most another quarter of a lane: its {@link LoginShare}.
  */
 final class RequestMemory {
   /** Each connection may have one buffer of this size, which is not counted. */
@@ -35,6 +38,7 @@ final class RequestMemory {
   private final SlabPool pool;
   private final Monitor monitor;
   private final Lane[] lanes;
+  private final List<LoginShare> loginShares;
   private volatile int waiting;
 
   /** The memory for requests up to one length. */
@@ -77,6 +81,11 @@ final class RequestMemory {
       return needed <= limitBytes;
     }
 
+    /** How many of the longest requests fit into a quarter of the lane; at least one. */
+    private long loginPlaces() {
+      return Math.max(1, limitBytes / 4 / steps[steps.length - 1]);
+    }
+
     private boolean isPlentiful(int capacity) {
       return waiters[steps.length - 1].isEmpty() && usedBytes + capacity <= limitBytes / 2;
     }
@@ -99,6 +108,10 @@ final class RequestMemory {
           new Lane(rest / 2, Arrays.copyOf(steps, 4)),
           new Lane(huge, steps)
         };
+    loginShares =
+        Arrays.stream(lanes)
+            .map(lane -> new LoginShare(world.threads().newMonitor(), lane.loginPlaces()))
+            .toList();
   }
 
   /**
@@ -141,12 +154,21 @@ final class RequestMemory {
     return takeReserved(lane, capacity, false);
   }
 
+  /** A request of this length from a client without a login needs a place in this share first. */
+  LoginShare loginShare(int total) {
+    return loginShares.get(indexOfLane(SlabPool.capacityFor(total)));
+  }
+
   private Lane laneOf(int capacity) {
+    return lanes[indexOfLane(capacity)];
+  }
+
+  private int indexOfLane(int capacity) {
     int index = 0;
     while (index < lanes.length - 1 && lanes[index].steps[index] < capacity) {
       index++;
     }
-    return lanes[index];
+    return index;
   }
 
   private static int stepAfter(Lane lane, int filled) {
@@ -273,11 +295,12 @@ final class RequestMemory {
 
   /** Whether a request waits for memory. */
   boolean isScarce() {
-    return waiting > 0;
+    return waiting > 0 || loginShares.stream().anyMatch(LoginShare::isScarce);
   }
 
   /** Wakes the waiting requests, so that each checks whether it has given up. */
   void wakeWaiters() {
+    loginShares.forEach(LoginShare::wakeWaiters);
     if (waiting == 0) {
       return;
     }

@@ -274,7 +274,7 @@ class LoginTest {
             TestClient client = new TestClient(world, SERVER);
             clients.add(client);
             client.send(handshake("SCRAM-SHA-256", 1));
-            client.send(ByteBuffer.allocate(Integer.BYTES + 5_000).putInt(0, 1 << 14));
+            client.send(ByteBuffer.allocate(Integer.BYTES + 5_000).putInt(0, 1 << 13));
           }
           world.threads().sleep(20 * SECOND_NANOS);
           assertThat(server.connectionCount()).isEqualTo(clients.size());
@@ -288,7 +288,6 @@ class LoginTest {
         });
   }
 
-  /** Clients of the time before Kafka 1.0 do that, and some libraries still. */
   @Test
   void strangersDoNotHoldTheMemoryThatOthersNeed() {
     simulate(
@@ -306,12 +305,31 @@ class LoginTest {
             long began = world.clock().nanoTime();
             connection.write(padded.putInt(0, padded.capacity() - Integer.BYTES));
             assertThat(answered(connection)).isEqualTo(1);
-            assertThat(world.clock().nanoTime() - began).isLessThan(5 * SECOND_NANOS);
+            assertThat(world.clock().nanoTime() - began).isLessThan(SECOND_NANOS / 10);
           }
           strangers.forEach(TestClient::close);
         });
   }
 
+  /** More of them than there are places before a login, so each must give its place back. */
+  @Test
+  void longRequestsBeforeALoginAreAnsweredOnConnectionsThatStay() {
+    simulate(
+        server -> {
+          List<TestClient> clients = new ArrayList<>();
+          for (int i = 0; i < 40; i++) {
+            TestClient client = new TestClient(world, SERVER);
+            clients.add(client);
+            ByteBuffer padded = ByteBuffer.allocate(40_000).put(handshake("PLAIN", 1)).clear();
+            client.send(padded.putInt(0, padded.capacity() - Integer.BYTES));
+            client.receive();
+          }
+          assertThat(server.connectionCount()).isEqualTo(clients.size());
+          clients.forEach(TestClient::close);
+        });
+  }
+
+  /** Clients of the time before Kafka 1.0 do that, and some libraries still. */
   @Test
   void tokensMayComeWithoutRequestsAroundThem() {
     simulate(
