@@ -31,11 +31,17 @@ final class QuorumTls {
     try {
       TlsEngines stores = TlsEngines.load(settings);
       X509ExtendedTrustManager trusted = trusted(stores.trusted());
-      return new RatisTls.Managers(
-          keys(stores.keys(), password(settings)),
-          node.cluster().admitsOnlyNodes()
-              ? new NodesOnly(trusted, stores.keys(), node, world.clock())
-              : trusted);
+      RatisTls managers =
+          new RatisTls.Managers(
+              keys(stores.keys(), password(settings)),
+              node.cluster().admitsOnlyNodes()
+                  ? new NodesOnly(trusted, stores.keys(), node, world.clock())
+                  : trusted);
+      return switch (node.cluster().tlsMode()) {
+        case ALLOWED -> new RatisTls.BesidePlainText(managers, false);
+        case PREFERRED -> new RatisTls.BesidePlainText(managers, true);
+        case REQUIRED -> managers;
+      };
     } catch (TlsException e) {
       throw new StartupException(StartupException.sentence(e), e);
     } catch (GeneralSecurityException e) {

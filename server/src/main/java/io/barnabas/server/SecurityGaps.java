@@ -1,6 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.net.tls.TlsSettings;
+import io.barnabas.server.settings.ClusterSettings.TlsMode;
 import io.barnabas.server.settings.ListenerAddress;
 import io.barnabas.server.settings.NodeSettings;
 import java.util.List;
@@ -58,12 +59,12 @@ final class SecurityGaps {
       return Optional.empty();
     }
     Optional<TlsSettings> tls = settings.cluster().tls();
-    if (tls.isEmpty()) {
+    if (tls.isEmpty() || settings.cluster().tlsMode() != TlsMode.REQUIRED) {
       return isOfThisMachine(quorum.get())
           ? Optional.empty()
           : Optional.of(
-              ("The listener %s has no TLS. Each program that can connect to it can change all"
-                      + " access rules. %s")
+              ("The listener %s takes connections without TLS. Each program that can connect to"
+                      + " it can change all access rules. %s")
                   .formatted(quorum.get(), ADVICE));
     }
     return settings.listeners().stream()

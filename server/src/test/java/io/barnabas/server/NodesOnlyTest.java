@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,16 +27,20 @@ class NodesOnlyTest {
     connect("alice", more);
   }
 
-  private void connect(String client, Map<String, String> more) throws Exception {
-    Certificates certificates = new Certificates(directory);
+  private static RatisTls load(Certificates certificates, String client, Map<String, String> more)
+      throws Exception {
     Map<String, String> settings = new TreeMap<>(certificates.showing("node"));
     settings.putAll(certificates.trustingIn("node", client));
     settings.put("listeners", "PLAINTEXT://h:9092,CONTROLLER://h:9093");
     settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
     settings.put("controller.quorum.voters", "1@h:9093");
     settings.putAll(more);
-    RatisTls.Managers tls =
-        (RatisTls.Managers) QuorumTls.load(RealWorld.create(), NodeSettings.parse(settings));
+    return QuorumTls.load(RealWorld.create(), NodeSettings.parse(settings));
+  }
+
+  private void connect(String client, Map<String, String> more) throws Exception {
+    Certificates certificates = new Certificates(directory);
+    RatisTls.Managers tls = (RatisTls.Managers) load(certificates, client, more);
     TlsEngines shown = NodeListenerTest.engines(certificates.showing(client));
     X509Certificate certificate = (X509Certificate) shown.keys().getCertificate("it");
     ((X509TrustManager) tls.trusted())
@@ -79,6 +84,19 @@ class NodesOnlyTest {
     assertThatThrownBy(() -> connect("nameless", strict)).isInstanceOf(CertificateException.class);
     strict.put("controller.quorum.voters", "1@h:9093,2@nameless:9093");
     assertThatCode(() -> connect("nameless", strict)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void plainTextIsTakenOnlyOnTheWayToTls() throws Exception {
+    Certificates certificates = new Certificates(directory);
+    String mode = "controller.quorum.tls.mode";
+    assertThat(load(certificates, "alice", Map.of(mode, "allowed")))
+        .isInstanceOf(RatisTls.BesidePlainText.class)
+        .returns(false, RatisTls::connectsWithTls);
+    assertThat(load(certificates, "alice", Map.of(mode, "preferred")))
+        .isInstanceOf(RatisTls.BesidePlainText.class)
+        .returns(true, RatisTls::connectsWithTls);
+    assertThat(load(certificates, "alice", Map.of())).isInstanceOf(RatisTls.Managers.class);
   }
 
   @Test

@@ -41,6 +41,16 @@ class SecurityGapsTest {
   }
 
   @Test
+  void aQuorumThatStillTakesPlainTextIsOpen() throws SettingsException {
+    for (String mode : List.of("allowed", "preferred")) {
+      assertThat(gaps("", "SSL", "controller.quorum.tls.mode", mode))
+          .singleElement()
+          .asString()
+          .contains("takes connections without TLS");
+    }
+  }
+
+  @Test
   void certificatesOfUsersAreNoneOfNodes() throws SettingsException {
     assertThat(gaps("", "SSL")).isEmpty();
     String[] taken = {"controller.quorum.nodes.only", "false", "node.id", "1"};

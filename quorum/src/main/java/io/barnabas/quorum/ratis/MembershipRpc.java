@@ -385,13 +385,10 @@ final class MembershipRpc implements Closeable {
             .proxyDetector(address -> null)
             .disableRetry()
             .maxInboundMessageSize(MAX_MESSAGE_BYTES);
-    options
-        .tls()
+    RatisSettings.connectingTls(options)
         .ifPresentOrElse(
             tls ->
-                builder
-                    .useTransportSecurity()
-                    .sslContext(GrpcUtil.buildSslContextForClient(RatisSettings.tlsConfig(tls))),
+                builder.useTransportSecurity().sslContext(GrpcUtil.buildSslContextForClient(tls)),
             () -> builder.negotiationType(NegotiationType.PLAINTEXT));
     return builder.build();
   }

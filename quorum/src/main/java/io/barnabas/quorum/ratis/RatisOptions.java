@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * @param port likewise
  * @param voters those that found the cluster, one to five, perhaps without this node; later on only
  *     the addresses to ask
- * @param tls for all traffic in both directions; plain text without it
+ * @param tls protects the traffic in both directions; plain text without it
  * @param tuning bounds and times
  * @param heritage what the node has from before
  */

@@ -3,6 +3,7 @@ package io.barnabas.quorum.ratis;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -175,12 +176,29 @@ final class RatisSettings {
       RatisOptions options, GrpcServices.Customizer services, LeadershipCheck check) {
     Parameters parameters = new Parameters();
     CheckedTransport.tell(parameters, check);
-    GrpcConfigKeys.Server.setServicesCustomizer(parameters, services);
-    options.tls().ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tlsConfig(tls)));
+    GrpcConfigKeys.Server.setServicesCustomizer(parameters, withProtocols(options, services));
+    connectingTls(options).ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
     return parameters;
   }
 
-  static GrpcTlsConfig tlsConfig(RatisTls tls) {
+  /** Ratis gives its port the one protocol with which it connects. The port may need both. */
+  private static GrpcServices.Customizer withProtocols(
+      RatisOptions options, GrpcServices.Customizer services) {
+    if (options.tls().orElse(null) instanceof RatisTls.BesidePlainText both) {
+      return (builder, types) ->
+          services
+              .customize(builder, types)
+              .protocolNegotiator(new TlsOrPlainText(tlsConfig(both)));
+    }
+    return services;
+  }
+
+  /** The TLS of the connections that this node opens; empty for plain text. */
+  static Optional<GrpcTlsConfig> connectingTls(RatisOptions options) {
+    return options.tls().filter(RatisTls::connectsWithTls).map(RatisSettings::tlsConfig);
+  }
+
+  private static GrpcTlsConfig tlsConfig(RatisTls tls) {
     GrpcTlsConfig.Builder builder =
         GrpcTlsConfig.newBuilder().setMutualTls(true).setSslProvider(SslProvider.JDK);
     return switch (tls) {
@@ -192,6 +210,7 @@ final class RatisSettings {
               .build();
       case RatisTls.Managers managers ->
           builder.setKeyManager(managers.keys()).setTrustManager(managers.trusted()).build();
+      case RatisTls.BesidePlainText both -> tlsConfig(both.keys());
     };
   }
 

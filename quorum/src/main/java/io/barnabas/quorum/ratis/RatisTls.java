@@ -6,6 +6,11 @@ import javax.net.ssl.TrustManager;
 
 /** The certificates that the nodes of a quorum show and trust. Both sides are checked. */
 public sealed interface RatisTls {
+  /** Whether the connections that this node opens have TLS. */
+  default boolean connectsWithTls() {
+    return true;
+  }
+
   /**
    * PEM files.
    *
@@ -17,4 +22,11 @@ public sealed interface RatisTls {
 
   /** What was loaded from a key store and a trust store. */
   record Managers(KeyManager keys, TrustManager trusted) implements RatisTls {}
+
+  /**
+   * The node's port also takes plain text, so that a quorum can change to TLS one node at a time.
+   *
+   * @param connectsWithTls whether the connections that this node opens have TLS
+   */
+  record BesidePlainText(RatisTls keys, boolean connectsWithTls) implements RatisTls {}
 }

@@ -48,6 +48,30 @@ class RatisTlsTest {
     }
   }
 
+  @Test
+  void aQuorumChangesToTlsOneNodeAtATime() throws Exception {
+    RatisTls ours = tls("ours.p12");
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
+      nodes.start(1, 2);
+      UUID cluster = nodes.get(1).quorum().clusterId();
+      restartEach(nodes, new RatisTls.BesidePlainText(ours, false), "allowed");
+      restartEach(nodes, new RatisTls.BesidePlainText(ours, true), "preferred");
+      assertThat(ask(nodes, Optional.empty())).isEqualTo(cluster);
+      restartEach(nodes, ours, "required");
+      assertThatThrownBy(() -> ask(nodes, Optional.empty())).hasCauseInstanceOf(IOException.class);
+    }
+  }
+
+  /** A commit needs both voters, so each one shows that they talk to each other. */
+  private static void restartEach(TestNodes nodes, RatisTls tls, String step) throws IOException {
+    nodes.useTls(tls);
+    for (int node = 1; node <= 2; node++) {
+      nodes.stop(node);
+      nodes.start(node);
+      nodes.commit(step + node);
+    }
+  }
+
   /** Node 1's cluster. */
   private static UUID ask(TestNodes nodes, Optional<RatisTls> tls) throws IOException {
     RatisOptions its = nodes.options(1);

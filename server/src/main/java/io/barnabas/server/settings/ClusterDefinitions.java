@@ -25,12 +25,15 @@ final class ClusterDefinitions {
 
   static final String NODES_ONLY = "controller.quorum.nodes.only";
 
+  static final String TLS_MODE = "controller.quorum.tls.mode";
+
   static final String UPGRADE_DELAY = "barnabas.version.raise.delay.ms";
 
   private ClusterDefinitions() {}
 
   static void define(ConfigDef definitions) {
     quorum(definitions);
+    quorumTls(definitions);
     membership(definitions);
     balance(definitions);
     replication(definitions);
@@ -71,15 +74,6 @@ final class ClusterDefinitions {
             + " controller without such a listener takes it at its address in"
             + " controller.quorum.voters.");
     d.define(
-        NODES_ONLY,
-        BOOLEAN,
-        null,
-        MEDIUM,
-        "Whether a listener CONTROLLER with TLS takes only nodes, and refuses other"
-            + " programs with trusted certificates. A node's certificate has the same name as"
-            + " this node's, is for a host in controller.quorum.voters, or names a user in"
-            + " super.users. If it is not given, true where access rules are enforced.");
-    d.define(
         "controller.quorum.election.timeout.ms",
         INT,
         300,
@@ -95,6 +89,28 @@ final class ClusterDefinitions {
         LOW,
         "The nodes of a cluster write a snapshot after this many bytes of metadata"
             + " changes, or after 20,000 entries. They then delete the metadata log before it.");
+  }
+
+  private static void quorumTls(ConfigDef d) {
+    d.define(
+        NODES_ONLY,
+        BOOLEAN,
+        null,
+        MEDIUM,
+        "Whether a listener CONTROLLER with TLS takes only nodes, and refuses other"
+            + " programs with trusted certificates. A node's certificate has the same name as"
+            + " this node's, is for a host in controller.quorum.voters, or names a user in"
+            + " super.users. If it is not given, true where access rules are enforced.");
+    d.define(
+        TLS_MODE,
+        STRING,
+        "required",
+        ConfigDef.ValidString.in("allowed", "preferred", "required"),
+        MEDIUM,
+        "Lets a listener CONTROLLER with the protocol SSL also take plain text, while a cluster"
+            + " changes to TLS one node at a time. With allowed, the node connects to other nodes"
+            + " in plain text. With preferred, it connects with TLS. Only required refuses plain"
+            + " text.");
   }
 
   private static void membership(ConfigDef d) {

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param electionTimeoutMs how long voters hear nothing of a leader before they choose another
  * @param snapshotBytes a new snapshot is due after this many bytes of the metadata log
  * @param tls how the quorum's traffic is protected; empty if it is not
+ * @param tlsMode how far the quorum has come with its change to TLS
  * @param admitsOnlyNodes whether the quorum's listener takes only certificates of nodes
  */
 public record ClusterSettings(
@@ -30,6 +31,7 @@ public record ClusterSettings(
     int sessionTimeoutMs,
     boolean controlledShutdown,
     Optional<TlsSettings> tls,
+    TlsMode tlsMode,
     boolean admitsOnlyNodes) {
 
   /** Copies the list. */
@@ -50,4 +52,14 @@ public record ClusterSettings(
    * @param port 1 to 65535
    */
   public record Voter(int nodeId, String host, int port) {}
+
+  /** The steps from plain text to TLS. Nodes at two steps in a row can talk to each other. */
+  public enum TlsMode {
+    /** The node takes both, and connects in plain text. */
+    ALLOWED,
+    /** The node takes both, and connects with TLS. */
+    PREFERRED,
+    /** The node takes only TLS. */
+    REQUIRED
+  }
 }

@@ -2,8 +2,10 @@ package io.barnabas.server.settings;
 
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.quorum.Quorum;
+import io.barnabas.server.settings.ClusterSettings.TlsMode;
 import io.barnabas.server.settings.ClusterSettings.Voter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -56,6 +58,7 @@ final class ClusterSettingsReader {
         sessionTimeoutMs(),
         values.isOn("controlled.shutdown.enable"),
         voters.isEmpty() ? Optional.empty() : tls(),
+        tlsMode(),
         AccessDefinitions.admitsOnlyNodes(values));
   }
 
@@ -203,6 +206,17 @@ final class ClusterSettingsReader {
               + " broker.heartbeat.interval.ms.");
     }
     return session;
+  }
+
+  private TlsMode tlsMode() throws SettingsException {
+    String given = values.text(ClusterDefinitions.TLS_MODE).orElseThrow();
+    TlsMode mode = TlsMode.valueOf(given.toUpperCase(Locale.ROOT));
+    if (mode != TlsMode.REQUIRED && !listeners.quorumProtocol().equals("SSL")) {
+      throw new SettingsException(
+          "The setting %s=%s needs %s:SSL in listener.security.protocol.map."
+              .formatted(ClusterDefinitions.TLS_MODE, given, listeners.quorumName()));
+    }
+    return mode;
   }
 
   private Optional<TlsSettings> tls() throws SettingsException {

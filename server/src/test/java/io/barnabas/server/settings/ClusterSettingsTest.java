@@ -159,6 +159,8 @@ class ClusterSettingsTest {
         "process.roles=                                          | process.roles",
         "process.roles=broker,king                               | process.roles",
         "controller.listener.names=A,B                           | must be one name",
+        "controller.quorum.tls.mode=allowed                      | needs CONTROLLER:SSL",
+        QUORUM_TLS + ";controller.quorum.tls.mode=perhaps | controller.quorum.tls.mode",
         "listeners=CONTROLLER://one:9093                         | no address but that of CON",
         "inter.broker.listener.name=OTHER                        | listeners does not name",
         "inter.broker.listener.name=CONTROLLER                   | must not both name",
