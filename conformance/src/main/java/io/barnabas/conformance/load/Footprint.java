@@ -43,7 +43,8 @@ record Footprint(long residentBytes, long heapBytes, long snapshotBytes, long me
         resident * KIB, heap * KIB, snapshot(node.dataDirectory()), metadata(node.dataDirectory()));
   }
 
-  private static String jcmd(BrokerProcess node, String command, Path scratch)
+  /** Gives a command to the node's JVM, and returns its answer. */
+  static String jcmd(BrokerProcess node, String command, Path scratch)
       throws IOException, InterruptedException {
     String program = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     return JavaProcess.run(

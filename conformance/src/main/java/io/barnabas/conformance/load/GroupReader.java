@@ -1,5 +1,6 @@
 package io.barnabas.conformance.load;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -34,7 +36,16 @@ final class GroupReader {
 
   private final String group;
   private final String topic;
-  private final Map<String, Object> config;
+  private final GroupProtocol protocol;
+  private final boolean hasStaticMembers;
+
+  /** What each member is to connect with. A member begins anew when its entry changes. */
+  private final AtomicReferenceArray<ClientAccess> accesses;
+
+  /** What each member had connected with when it last got records. */
+  private final Map<Integer, ClientAccess> served = new ConcurrentHashMap<>();
+
+  private final Gaps gaps = new Gaps();
 
   /** What the group has read, by partition; each is also the lock of its bits. */
   private final List<BitSet> read;
@@ -51,22 +62,26 @@ final class GroupReader {
 
   /** Begins to read a topic from its beginning. */
   GroupReader(GroupProtocol protocol, String bootstrapServers, String topic, int partitions) {
+    this(protocol, ClientAccess.open(bootstrapServers), topic, partitions, false);
+  }
+
+  /**
+   * The same with any access.
+   *
+   * @param hasStaticMembers such members keep their partitions when they restart
+   */
+  GroupReader(
+      GroupProtocol protocol,
+      ClientAccess access,
+      String topic,
+      int partitions,
+      boolean hasStaticMembers) {
     this.group = "readers-" + protocol.name().toLowerCase(Locale.ROOT);
     this.topic = topic;
-    config =
-        Map.of(
-            "bootstrap.servers",
-            bootstrapServers,
-            "group.id",
-            group,
-            "group.protocol",
-            protocol.name(),
-            "auto.offset.reset",
-            "earliest",
-            "enable.auto.commit",
-            "false",
-            "reconnect.backoff.max.ms",
-            "100");
+    this.protocol = protocol;
+    this.hasStaticMembers = hasStaticMembers;
+    accesses = new AtomicReferenceArray<>(MEMBERS);
+    IntStream.range(0, MEMBERS).forEach(member -> accesses.set(member, access));
     read = Stream.generate(BitSet::new).limit(partitions).toList();
     threads =
         IntStream.range(0, MEMBERS)
@@ -74,23 +89,57 @@ final class GroupReader {
             .toList();
   }
 
+  private Map<String, Object> config(int member, ClientAccess access) {
+    Map<String, Object> config =
+        access.with(
+            Map.of(
+                "group.id", group,
+                "group.protocol", protocol.name(),
+                "auto.offset.reset", "earliest",
+                "enable.auto.commit", "false",
+                "reconnect.backoff.max.ms", "100"));
+    if (hasStaticMembers) {
+      config.put("group.instance.id", "member-" + member);
+    }
+    return config;
+  }
+
   private void run(int member) {
-    try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-      consumer.subscribe(List.of(topic));
+    try {
       while (!stopped) {
+        read(member, accesses.get(member));
+      }
+    } catch (RuntimeException e) {
+      failure.compareAndSet(null, e);
+    }
+  }
+
+  private void read(int member, ClientAccess access) {
+    try (KafkaConsumer<byte[], byte[]> consumer =
+        new KafkaConsumer<>(
+            config(member, access), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      consumer.subscribe(List.of(topic));
+      while (!stopped && accesses.get(member).equals(access)) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
         for (ConsumerRecord<byte[], byte[]> record : records) {
           take(record);
         }
         if (!records.isEmpty()) {
+          gaps.note();
+          served.put(member, access);
           consumer.commitAsync(this::answered);
         }
         assigned.set(member, consumer.assignment().size());
       }
       consumer.commitSync();
-    } catch (RuntimeException e) {
-      failure.compareAndSet(null, e);
+    }
+  }
+
+  /** Restarts one member after the other with another access; returns when all read again. */
+  void moveTo(ClientAccess access) throws IOException, InterruptedException {
+    for (int member : IntStream.range(0, MEMBERS).toArray()) {
+      accesses.set(member, access);
+      Until.holds(group + " reads again", () -> access.equals(served.get(member)));
     }
   }
 
@@ -154,6 +203,11 @@ final class GroupReader {
    */
   long takeLongestWaitMs() {
     return longestWaitMs.getAndSet(0);
+  }
+
+  /** The longest time between two polls that brought records since the last call. */
+  long takeLongestGapMs() {
+    return gaps.takeLongestMs();
   }
 
   /** Has all members commit and leave. */

@@ -56,9 +56,19 @@ final class Ledger {
       List<NumberedProducer> producers,
       Set<NumberedProducer> excused)
       throws IOException {
+    return check(ClientAccess.open(bootstrapServers), topic, partitions, producers, excused);
+  }
+
+  /** The same where the reader has to log in. */
+  static Verdict check(
+      ClientAccess access,
+      String topic,
+      int partitions,
+      List<NumberedProducer> producers,
+      Set<NumberedProducer> excused)
+      throws IOException {
     Ledger ledger = new Ledger(producers, excused);
-    Map<String, Object> config =
-        Map.of("bootstrap.servers", bootstrapServers, "enable.auto.commit", "false");
+    Map<String, Object> config = access.with(Map.of("enable.auto.commit", "false"));
     try (KafkaConsumer<byte[], byte[]> consumer =
         new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       for (int partition = 0; partition < partitions; partition++) {

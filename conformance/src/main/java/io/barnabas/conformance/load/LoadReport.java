@@ -1,9 +1,12 @@
 package io.barnabas.conformance.load;
 
+import static java.util.stream.Collectors.joining;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** The text that a program prints and leaves in a file, with its complaints. For one thread. */
@@ -33,6 +36,18 @@ final class LoadReport {
   void tell(String more) {
     System.out.print(more);
     text.append(more);
+  }
+
+  /** Tells one row of a table. */
+  void row(Object... cells) {
+    tell(Arrays.stream(cells).map(String::valueOf).collect(joining(" | ", "| ", " |\n")));
+  }
+
+  /** Begins a table. */
+  void table(String... headings) {
+    tell("\n");
+    row((Object[]) headings);
+    tell("|---" + "|---:".repeat(headings.length - 1) + "|\n");
   }
 
   void complain(String sentence) {

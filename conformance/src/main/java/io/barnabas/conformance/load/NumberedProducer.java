@@ -34,6 +34,7 @@ final class NumberedProducer {
   private final AtomicLong acknowledgedCount = new AtomicLong();
   private final AtomicLong longestWaitNanos = new AtomicLong();
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+  private final Gaps gaps = new Gaps();
   private volatile boolean stopped;
 
   /** A record that the broker promised to keep. */
@@ -56,6 +57,10 @@ final class NumberedProducer {
   record Load(String topic, int partitions, String compression, int perSecond, long seed) {}
 
   NumberedProducer(int id, String bootstrapServers, Load load) {
+    this(id, ClientAccess.open(bootstrapServers), load);
+  }
+
+  NumberedProducer(int id, ClientAccess access, Load load) {
     this.id = id;
     this.topic = load.topic();
     this.perSecond = load.perSecond();
@@ -65,15 +70,15 @@ final class NumberedProducer {
       acknowledged.add(new ArrayList<>());
     }
     Map<String, Object> config =
-        Map.of(
-            "bootstrap.servers", bootstrapServers,
-            "acks", "all",
-            "enable.idempotence", "true",
-            "compression.type", load.compression(),
-            "delivery.timeout.ms", "600000",
-            "request.timeout.ms", "5000",
-            "max.block.ms", "600000",
-            "reconnect.backoff.max.ms", "100");
+        access.with(
+            Map.of(
+                "acks", "all",
+                "enable.idempotence", "true",
+                "compression.type", load.compression(),
+                "delivery.timeout.ms", "600000",
+                "request.timeout.ms", "5000",
+                "max.block.ms", "600000",
+                "reconnect.backoff.max.ms", "100"));
     this.producer =
         new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
     this.thread = Thread.ofPlatform().name("producer-" + id).start(this::run);
@@ -110,6 +115,7 @@ final class NumberedProducer {
               } else {
                 acknowledged.get(partition).add(new Acknowledged(number, metadata.offset()));
                 acknowledgedCount.incrementAndGet();
+                gaps.note();
                 longestWaitNanos.accumulateAndGet(System.nanoTime() - sentNanos, Math::max);
               }
             });
@@ -123,6 +129,11 @@ final class NumberedProducer {
   /** The longest time from sending a record to its acknowledgement since the last call. */
   long takeLongestWaitNanos() {
     return longestWaitNanos.getAndSet(0);
+  }
+
+  /** The longest time between two acknowledgements since the last call. */
+  long takeLongestGapMs() {
+    return gaps.takeLongestMs();
   }
 
   /** Stops sending and waits until everything sent is acknowledged. */

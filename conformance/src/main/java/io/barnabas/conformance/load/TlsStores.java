@@ -1,12 +1,19 @@
 package io.barnabas.conformance.load;
 
 import io.barnabas.conformance.JavaProcess;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
 
 /**
  * A key and its certificate in files as operators make them, with the JDK's tool.
@@ -75,24 +82,48 @@ record TlsStores(Path directory) {
     return directory.resolve("trusted.p12").toString();
   }
 
-  /** Settings of a node with this key that trusts those with another one. */
+  /** Settings of a node with this key that trusts nodes with another one, at CONTROLLER. */
   Map<String, String> settings(TlsStores others) {
+    Map<String, String> settings = new HashMap<>(showing());
+    settings.putAll(others.trusting());
+    settings.put("listener.security.protocol.map", "CONTROLLER:SSL,PLAINTEXT:PLAINTEXT");
+    settings.put("ssl.client.auth", "required");
+    return settings;
+  }
+
+  /** Settings of a node that shows this certificate. */
+  Map<String, String> showing() {
     return Map.of(
-        "listener.security.protocol.map",
-        "CONTROLLER:SSL,PLAINTEXT:PLAINTEXT",
-        "ssl.client.auth",
-        "required",
         "ssl.keystore.type",
         "PKCS12",
         "ssl.keystore.location",
         keys(),
         "ssl.keystore.password",
-        PASSWORD,
+        PASSWORD);
+  }
+
+  /** Settings of a node or a client that trusts this certificate. */
+  Map<String, String> trusting() {
+    return Map.of(
         "ssl.truststore.type",
         "PKCS12",
         "ssl.truststore.location",
-        others.trusted(),
+        trusted(),
         "ssl.truststore.password",
         PASSWORD);
+  }
+
+  /** Makes sockets that trust this certificate and show none. */
+  SSLSocketFactory socketsWithoutKey() throws IOException {
+    try {
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(KeyStore.getInstance(new File(trusted()), PASSWORD.toCharArray()));
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context.getSocketFactory();
+    } catch (GeneralSecurityException e) {
+      throw new IOException(trusted(), e);
+    }
   }
 }

@@ -3,20 +3,9 @@ package io.barnabas.conformance.load;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /** What an upgrade showed: a table with a row for each step, and complaints. For one thread. */
 final class UpgradeReport {
-  /** A node's log line of an error, or one of a stack trace. */
-  private static final Pattern ERROR =
-      Pattern.compile("\\S+ ERROR .*|\\s+at \\S+\\(.*|.*OutOfMemory.*");
-
-  /** The first line of an entry of a log. A stack trace may follow. */
-  private static final Pattern ENTRY = Pattern.compile("\\S+ (INFO|WARN|ERROR) .*");
-
-  /** The first release logs this error now and then while it stops. */
-  private static final Pattern KNOWN_ERROR = Pattern.compile("\\S+ ERROR .*Failed appendEntries.*");
-
   private final long longestWaitMs;
   private final LoadReport report;
 
@@ -80,16 +69,7 @@ final class UpgradeReport {
    * @param knownFrom the number of the first line, from 0, that may have the known error
    */
   void checkOutput(String node, List<String> lines, int knownFrom) {
-    boolean isKnown = false;
-    for (int i = 0; i < lines.size(); i++) {
-      String line = lines.get(i);
-      if (ENTRY.matcher(line).matches()) {
-        isKnown = i >= knownFrom && KNOWN_ERROR.matcher(line).matches();
-      }
-      if (!isKnown && ERROR.matcher(line).matches()) {
-        complain(node + ": " + line);
-      }
-    }
+    LoggedErrors.in(lines, knownFrom).forEach(line -> complain(node + ": " + line));
   }
 
   /** Ends the report; returns the program's exit code. */

@@ -1,0 +1,87 @@
+package io.barnabas.conformance.load;
+
+import io.barnabas.conformance.RawClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** Sends each version of each of Kafka's requests before a login, on a connection of its own. */
+final class EarlyRequests {
+  private static final Set<ApiKeys> OF_LOGIN =
+      Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
+
+  /** A header of version 1 without a client id. */
+  private static final int HEADER_BYTES = 10;
+
+  private record Request(ApiKeys api, ByteBuffer frame) {}
+
+  private final InetSocketAddress node;
+  private final List<Request> requests =
+      Arrays.stream(ApiKeys.values()).flatMap(EarlyRequests::versionsOf).toList();
+
+  EarlyRequests(InetSocketAddress node) {
+    this.node = node;
+  }
+
+  private static Stream<Request> versionsOf(ApiKeys api) {
+    if (!api.hasValidVersion()) {
+      // Kafka has removed this request, so only its key is left.
+      ByteBuffer header = ByteBuffer.allocate(Integer.BYTES + HEADER_BYTES).putInt(HEADER_BYTES);
+      header.putShort(api.id).putShort((short) 0).putInt(1).putShort((short) -1);
+      return Stream.of(new Request(api, header.flip()));
+    }
+    ApiMessage empty =
+        api == ApiKeys.PRODUCE
+            ? new ProduceRequestData().setAcks((short) 1)
+            : api.messageType.newRequest();
+    return api.allVersions().stream()
+        .map(version -> new Request(api, RawClient.frame(api, version, 1, empty)));
+  }
+
+  void check(LoadReport report) throws IOException {
+    report.table(
+        "%s versions of %s APIs".formatted(requests.size(), ApiKeys.values().length),
+        "answered APIs");
+    checkBeforeLogin("as the first request", _ -> {}, report);
+    checkBeforeLogin(
+        "after SaslHandshake", client -> RawLogin.handshake(client, ClientAccess.SCRAM), report);
+    checkBeforeLogin(
+        "in the middle of SCRAM", client -> RawLogin.beginScram(client, LoginsRun.GOOD), report);
+    // A node also ends a connection for a malformed request. This round shows that these are none.
+    Set<ApiKeys> later = answered(client -> RawLogin.plain(client, LoginsRun.WITHOUT_RIGHTS));
+    report.row("after a login", later.size());
+    if (!later.containsAll(Set.of(ApiKeys.METADATA, ApiKeys.PRODUCE, ApiKeys.CREATE_TOPICS))) {
+      report.complain("after a login the node answered only " + later);
+    }
+  }
+
+  private void checkBeforeLogin(String when, Strangers.Behaviour begin, LoadReport report)
+      throws IOException {
+    Set<ApiKeys> answered = answered(begin);
+    report.row(when, answered.stream().map(api -> api.name).collect(Collectors.joining(", ")));
+    if (!answered.equals(OF_LOGIN)) {
+      report.complain(when + " the node answered " + answered);
+    }
+  }
+
+  private Set<ApiKeys> answered(Strangers.Behaviour begin) throws IOException {
+    Set<ApiKeys> answered = EnumSet.noneOf(ApiKeys.class);
+    for (Request request : requests) {
+      try (RawClient client = RawClient.connect(node)) {
+        begin.show(client);
+        client.sendBytes(request.frame());
+        client.receiveFrame().ifPresent(_ -> answered.add(request.api()));
+      }
+    }
+    return answered;
+  }
+}

@@ -1,0 +1,111 @@
+package io.barnabas.conformance.load;
+
+import io.barnabas.conformance.RawClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.PasswordCallback;
+import javax.security.sasl.SaslClient;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
+
+/** The requests of a login, on a raw connection. */
+final class RawLogin {
+  static final short HANDSHAKE_VERSION = 1;
+  static final short AUTHENTICATE_VERSION = 2;
+
+  private RawLogin() {}
+
+  /** Logs in with PLAIN. */
+  static void plain(RawClient client, String user) throws IOException {
+    handshake(client, ClientAccess.PLAIN);
+    var _ = taken(client, bytes("\0" + user + "\0" + ClientAccess.passwordOf(user)));
+  }
+
+  /** Logs in with SCRAM, as Kafka's Java client does. */
+  static void scram(RawClient client, String user) throws IOException {
+    SaslClient scram;
+    try {
+      scram = new ScramSaslClient(ScramMechanism.SCRAM_SHA_512, asked -> tell(asked, user));
+    } catch (GeneralSecurityException e) {
+      throw new IOException("this JVM has no SCRAM", e);
+    }
+    handshake(client, ClientAccess.SCRAM);
+    byte[] token = scram.evaluateChallenge(new byte[0]);
+    while (!scram.isComplete()) {
+      token = scram.evaluateChallenge(taken(client, token));
+    }
+  }
+
+  private static void tell(Callback[] asked, String user) {
+    for (Callback each : asked) {
+      if (each instanceof NameCallback name) {
+        name.setName(user);
+      } else if (each instanceof PasswordCallback password) {
+        password.setPassword(ClientAccess.passwordOf(user).toCharArray());
+      }
+    }
+  }
+
+  /** Begins a login with SCRAM; returns the nonce that the client has to repeat. */
+  static String beginScram(RawClient client, String user) throws IOException {
+    handshake(client, ClientAccess.SCRAM);
+    byte[] answer = taken(client, bytes("n,,n=" + user + ",r=nonce"));
+    String text = new String(answer, StandardCharsets.UTF_8);
+    return text.substring("r=".length(), text.indexOf(','));
+  }
+
+  /** Names a mechanism, which the node must take. */
+  static void handshake(RawClient client, String mechanism) throws IOException {
+    handshake(client, mechanism, HANDSHAKE_VERSION);
+  }
+
+  /** The same in any version. After version 0, tokens have no requests around them. */
+  static void handshake(RawClient client, String mechanism, int version) throws IOException {
+    SaslHandshakeRequestData request = new SaslHandshakeRequestData().setMechanism(mechanism);
+    short error =
+        client
+            .call(ApiKeys.SASL_HANDSHAKE, version, request, SaslHandshakeResponseData.class)
+            .errorCode();
+    if (error != Errors.NONE.code()) {
+      throw new IOException(mechanism + ": " + Errors.forCode(error));
+    }
+  }
+
+  /** Sends a token that the node must refuse. */
+  static void refused(RawClient client, byte[] token) throws IOException {
+    short error = send(client, token).errorCode();
+    if (error != Errors.SASL_AUTHENTICATION_FAILED.code()) {
+      throw new IOException("a wrong login got the answer " + Errors.forCode(error));
+    }
+  }
+
+  private static byte[] taken(RawClient client, byte[] token) throws IOException {
+    SaslAuthenticateResponseData answer = send(client, token);
+    if (answer.errorCode() != Errors.NONE.code()) {
+      throw new IOException("a login was refused: " + answer.errorMessage());
+    }
+    return answer.authBytes();
+  }
+
+  private static SaslAuthenticateResponseData send(RawClient client, byte[] token)
+      throws IOException {
+    return client.call(
+        ApiKeys.SASL_AUTHENTICATE,
+        AUTHENTICATE_VERSION,
+        new SaslAuthenticateRequestData().setAuthBytes(token),
+        SaslAuthenticateResponseData.class);
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}
