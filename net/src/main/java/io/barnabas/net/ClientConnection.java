@@ -146,7 +146,7 @@ final class ClientConnection {
     }
     connection.close();
     holds.endPauses();
-    shared.memory().wakeWaiters();
+    frames.wake();
     tell(actions);
   }
 

@@ -47,6 +47,7 @@ final class FrameReader {
   private long reads;
   private long frames;
 
+  private volatile @Nullable LoginShare awaitedShare;
   private volatile long readsSeen;
   private volatile long frameInWant = -1;
 
@@ -146,6 +147,18 @@ final class FrameReader {
     frameEnd = 0;
     giveSlab();
     leaveLoginShare();
+  }
+
+  /**
+   * Ends a wait for memory, after the connection has ended. Hundreds of requests may wait in a
+   * share, so only the end of one of their own connections wakes them. For any thread.
+   */
+  void wake() {
+    LoginShare share = awaitedShare;
+    if (share != null) {
+      share.wakeWaiters();
+    }
+    memory.wakeWaiters();
   }
 
   /** The number of reads so far that returned bytes. For any thread. */
@@ -258,7 +271,9 @@ final class FrameReader {
     frameInWant = -1;
     if (!isLoggedIn && loginShare == null) {
       LoginShare share = memory.loginShare(count);
+      awaitedShare = share;
       share.enter(ended);
+      awaitedShare = null;
       loginShare = share;
     }
     Slab larger = memory.take(held, count, ended);

@@ -77,9 +77,6 @@ final class LoginShare {
 
   /** Wakes the waiting requests, so that each checks whether it has given up. */
   void wakeWaiters() {
-    if (!isScarce) {
-      return;
-    }
     monitor.lock();
     try {
       monitor.signalAll();

@@ -300,7 +300,6 @@ final class RequestMemory {
 
   /** Wakes the waiting requests, so that each checks whether it has given up. */
   void wakeWaiters() {
-    loginShares.forEach(LoginShare::wakeWaiters);
     if (waiting == 0) {
       return;
     }
