@@ -36,12 +36,18 @@ final class FrameReader {
   private int maxFrameBytes;
   private ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES).limit(0);
   private @Nullable Slab slab;
+  private boolean isLoggedIn = true;
+
+  /** The share in which the present request has a place. */
+  private @Nullable LoginShare loginShare;
+
   private int frameEnd;
   private int wantedCapacity = FIRST_BYTES;
   private int spareFillings;
   private long reads;
   private long frames;
 
+  private volatile @Nullable LoginShare awaitedShare;
   private volatile long readsSeen;
   private volatile long frameInWant = -1;
 
@@ -74,8 +80,10 @@ final class FrameReader {
    * Changes the length of the requests from the next one on.
    *
    * @param bare whether they have no header, so that any length down to 0 is right
+   * @param loggedIn whether the client has proved its identity
    */
-  void expect(boolean bare, int maxBytes) {
+  void expect(boolean bare, int maxBytes, boolean loggedIn) {
+    isLoggedIn = loggedIn;
     minFrameBytes = bare ? 0 : MIN_FRAME_BYTES;
     maxFrameBytes = maxBytes;
   }
@@ -119,6 +127,7 @@ final class FrameReader {
   void handled() throws IOException {
     bytes.position(frameEnd);
     leaveBorrowed();
+    leaveLoginShare();
     frameEnd = bytes.position();
   }
 
@@ -137,6 +146,19 @@ final class FrameReader {
     bytes = ByteBuffer.allocate(0);
     frameEnd = 0;
     giveSlab();
+    leaveLoginShare();
+  }
+
+  /**
+   * Ends a wait for memory, after the connection has ended. Hundreds of requests may wait in a
+   * share, so only the end of one of their own connections wakes them. For any thread.
+   */
+  void wake() {
+    LoginShare share = awaitedShare;
+    if (share != null) {
+      share.wakeWaiters();
+    }
+    memory.wakeWaiters();
   }
 
   /** The number of reads so far that returned bytes. For any thread. */
@@ -247,8 +269,15 @@ final class FrameReader {
       return;
     }
     frameInWant = -1;
+    if (!isLoggedIn && loginShare == null) {
+      LoginShare share = memory.loginShare(count);
+      awaitedShare = share;
+      share.enter(ended);
+      awaitedShare = null;
+      loginShare = share;
+    }
     Slab larger = memory.take(held, count, ended);
-    if (larger.capacity() >= count) {
+    if (isLoggedIn && larger.capacity() >= count) {
       memory.keep(larger);
     }
     use(larger);
@@ -274,6 +303,14 @@ final class FrameReader {
     giveSlab();
     slab = other;
     bytes = other.bytes();
+  }
+
+  private void leaveLoginShare() {
+    LoginShare share = loginShare;
+    loginShare = null;
+    if (share != null) {
+      share.leave();
+    }
   }
 
   private void giveSlab() {

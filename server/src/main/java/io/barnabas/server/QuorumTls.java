@@ -48,8 +48,13 @@ final class QuorumTls {
 
   /** The form that Ratis takes. Each handshake gets the newest keys and certificates. */
   RatisTls forRatis() {
-    return new RatisTls.Managers(
+    RatisTls.Managers managers = new RatisTls.Managers(
         new CurrentKeys(() -> newest.keys()), new CurrentTrust(() -> newest.trusted()));
+    return switch (node.cluster().tlsMode()) {
+      case ALLOWED -> new RatisTls.BesidePlainText(managers, false);
+      case PREFERRED -> new RatisTls.BesidePlainText(managers, true);
+      case REQUIRED -> managers;
+    };
   }
 
   /** Reads the files again if they have changed. For one thread at a time; waits for the disk. */
