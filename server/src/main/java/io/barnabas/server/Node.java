@@ -1,9 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.control.Controller;
-import io.barnabas.control.ExpiredTokens;
 import io.barnabas.control.NewIds;
-import io.barnabas.control.PreferredLeaders;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.coordinator.Coordinator;
@@ -34,7 +32,6 @@ import io.barnabas.server.api.TransactionUpkeep;
 import io.barnabas.server.forwarding.Forwarder;
 import io.barnabas.server.quotas.Quotas;
 import io.barnabas.server.replication.PeerLinks;
-import io.barnabas.server.settings.DelegationTokenSettings;
 import io.barnabas.server.settings.LiveSettings;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.server.settings.SettingsException;

@@ -48,8 +48,9 @@ final class QuorumTls {
 
   /** The form that Ratis takes. Each handshake gets the newest keys and certificates. */
   RatisTls forRatis() {
-    RatisTls.Managers managers = new RatisTls.Managers(
-        new CurrentKeys(() -> newest.keys()), new CurrentTrust(() -> newest.trusted()));
+    RatisTls.Managers managers =
+        new RatisTls.Managers(
+            new CurrentKeys(() -> newest.keys()), new CurrentTrust(() -> newest.trusted()));
     return switch (node.cluster().tlsMode()) {
       case ALLOWED -> new RatisTls.BesidePlainText(managers, false);
       case PREFERRED -> new RatisTls.BesidePlainText(managers, true);
