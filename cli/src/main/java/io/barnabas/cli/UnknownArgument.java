@@ -24,7 +24,8 @@ final class UnknownArgument {
     if (wrong.isUnknownOption()) {
       addParameter(command, name, meant);
     }
-    addCommands(command, name, meant);
+    // Other programs call it a doctor: the command that tries each node's advertised address.
+    addCommands(command, name.equals("doctor") ? "status" : name, meant);
     if (meant.isEmpty()) {
       SimilarName.of(name, command.getSubcommands().keySet(), MAX_EDITS)
           .ifPresent(similar -> meant.add(path(command) + similar));

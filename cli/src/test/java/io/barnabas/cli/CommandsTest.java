@@ -75,6 +75,7 @@ class CommandsTest {
       quoteCharacter = '"',
       value = {
         "status, 'barnabas cluster status'",
+        "doctor, 'barnabas cluster status'",
         "reset, 'barnabas groups reset'",
         "delete, 'barnabas topics delete' or 'barnabas groups delete'"
             + " or 'barnabas users delete' or 'barnabas acls delete'",

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -190,6 +193,30 @@ class SecuredNodeTest {
     all.addAll(List.of("--command-config", node.loginFile(user).toString()));
     all.addAll(List.of(arguments));
     return Tools.run(name, all);
+  }
+
+  @Test
+  void aNewUserIsToldWhereNoPasswordIsAskedFor() throws Exception {
+    assertThat(createUser("PLAIN", "carol").errors()).isEmpty();
+    assertThat(createUser("TLS", "dave").errors()).startsWith("This listener asks for no password");
+  }
+
+  private static CommandLine.Result createUser(String mechanism, String user) throws Exception {
+    Properties login = new Properties();
+    login.putAll(new LoggingIn(arguments()).settings(mechanism, true));
+    Path file = secrets.resolve("creates-" + user + ".properties");
+    try (Writer text = Files.newBufferedWriter(file)) {
+      login.store(text, null);
+    }
+    List<String> command = new ArrayList<>(List.of("users", "create", user));
+    command.addAll(List.of("--bootstrap", login.getProperty("bootstrap.servers")));
+    command.addAll(List.of("--client-config", file.toString()));
+    CommandLine.Result result =
+        CommandLine.run(secrets, "secret\n".getBytes(StandardCharsets.UTF_8), command);
+    assertThat(result.output())
+        .as(result.errors())
+        .isEqualTo(user + " can log in with the new password.\n");
+    return result;
   }
 
   @Test

@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "grant",
     description = {
-      "Allow a user what Connect, Streams, Schema Registry or a console needs.",
-      "Connectors and applications also need rules for their topics: see 'acls" + " create'."
+      "Allow a user what Connect, Streams, MirrorMaker, Schema Registry or a console needs.",
+      "Connectors and applications also need rules for their topics: see 'acls create'."
     })
 final class AclsGrant extends ClusterCommand {
   @Option(
@@ -34,14 +34,16 @@ final class AclsGrant extends ClusterCommand {
   @Parameters(
       index = "0",
       paramLabel = "PROGRAM",
-      description = "connect, streams, schema-registry or console.")
+      description = "connect, streams, mirror-source, mirror-target, schema-registry or console.")
   private String program = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "NAME",
-      description = "The application.id of streams, or the group of connect or schema-registry.")
+      description =
+          "The application.id of streams, the group of connect or schema-registry, or"
+              + " MirrorMaker's alias of the other cluster.")
   private @Nullable String name;
 
   @Override

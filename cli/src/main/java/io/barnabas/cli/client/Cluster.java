@@ -110,8 +110,17 @@ final class Cluster {
     return config;
   }
 
+  /** Whether the clients log in with a password or a token. */
+  boolean usesSasl() {
+    return protocol(unchecked()).startsWith("SASL");
+  }
+
   private static boolean speaksTls(Properties config) {
-    return config.getProperty("security.protocol", "").toUpperCase(Locale.ROOT).endsWith("SSL");
+    return protocol(config).endsWith("SSL");
+  }
+
+  private static String protocol(Properties config) {
+    return config.getProperty("security.protocol", "").toUpperCase(Locale.ROOT);
   }
 
   private Properties unchecked() {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "Create a user, or give one a new password.",
       "The user can log in with SCRAM-SHA-256 and SCRAM-SHA-512."
     })
-final class UsersCreate extends ClusterCommand.WithAdmin {
+final class UsersCreate extends ClusterCommand {
   private static final int ITERATIONS = 4096;
 
   @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
@@ -43,8 +43,22 @@ final class UsersCreate extends ClusterCommand.WithAdmin {
   private @Nullable Path passwordFile;
 
   @Override
-  void run(Admin admin, Output out) {
-    String password = password();
+  void run(Cluster cluster, Output out) {
+    try (Admin admin = cluster.admin()) {
+      store(admin, password());
+    }
+    if (out.isJson()) {
+      out.json(Map.of("user", user));
+    } else {
+      out.line("%s can log in with the new password.".formatted(user));
+    }
+    if (!cluster.usesSasl()) {
+      System.err.println(
+          "This listener asks for no password. Only listeners with SASL_SSL or SASL_PLAINTEXT do.");
+    }
+  }
+
+  private void store(Admin admin, String password) {
     // One request may change only one credential of a user.
     for (ScramMechanism mechanism :
         List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
@@ -54,11 +68,6 @@ final class UsersCreate extends ClusterCommand.WithAdmin {
               .alterUserScramCredentials(
                   List.of(new UserScramCredentialUpsertion(user, info, password)))
               .all());
-    }
-    if (out.isJson()) {
-      out.json(Map.of("user", user));
-    } else {
-      out.line("%s can log in with the new password.".formatted(user));
     }
   }
 
