@@ -180,7 +180,7 @@ class ImageScriptsTest {
   @Test
   void aNodeThatNobodyCanJoinNeedsNoQuorum() throws Exception {
     String data = root.resolve("data").toString();
-    assertThat(voters("1@localhost:9094", data)).isEmpty();
+    assertThat(voters("1@localhost:9094", data)).isEqualTo("no line");
     assertThat(voters("1@kafka1:9094", data)).isEqualTo("1@kafka1:9094");
     write("data/raft/file", "");
     assertThat(voters("1@localhost:9094", data)).isEqualTo("1@localhost:9094");
@@ -188,7 +188,7 @@ class ImageScriptsTest {
 
   private String voters(String variable, String data) throws Exception {
     return configure(Map.of("KAFKA_CONTROLLER_QUORUM_VOTERS", variable, "KAFKA_LOG_DIRS", data))
-        .getProperty("controller.quorum.voters");
+        .getProperty("controller.quorum.voters", "no line");
   }
 
   @Test
