@@ -9,24 +9,43 @@ import io.barnabas.metadata.TopicDefaults;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
+import io.barnabas.replica.Traffic;
 import io.barnabas.server.Node;
+import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.server.QuorumFactory;
 import io.barnabas.server.StartupException;
 import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.world.Connection;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.Test;
 
 /** The console of a whole node in the simulated world. */
@@ -34,6 +53,7 @@ class ConsoleTest {
   private static final String CLUSTER_ID = "iyTk3ZqORyeKZjkWMZsPDg";
   private static final QuorumMember SELF = new QuorumMember(1, new UUID(1, 1), "n1", 9093);
   private static final InetSocketAddress HTTP = InetSocketAddress.createUnresolved("n1", 9404);
+  private static final InetSocketAddress CLIENTS = InetSocketAddress.createUnresolved("n1", 9092);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Longer than a disk may take before it counts as hung. */
@@ -50,6 +70,32 @@ class ConsoleTest {
       CompletableFuture<Node> node) {
     Page get(String path) throws Exception {
       return Page.get(world, HTTP, path);
+    }
+
+    /** The values of the metrics, by name and labels. Fails if the page has one twice. */
+    Map<String, String> samples() throws Exception {
+      return get("/metrics")
+          .body()
+          .lines()
+          .filter(line -> !line.startsWith("#"))
+          .collect(
+              Collectors.toMap(
+                  line -> line.substring(0, line.lastIndexOf(' ')),
+                  line -> line.substring(line.lastIndexOf(' ') + 1)));
+    }
+
+    /** Sends a request in its newest version as the client "c", and waits for the answer. */
+    void send(ApiMessage request) throws Exception {
+      ApiKeys api = ApiKeys.forId(request.apiKey());
+      RequestHeader header = new RequestHeader(api, api.latestVersion(false), "c", 1);
+      ByteBuffer bytes =
+          RequestUtils.serialize(
+              header.data(), header.headerVersion(), request, header.apiVersion());
+      try (Connection connection = world.network().connect(CLIENTS, SECOND_NANOS)) {
+        connection.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes.remaining()));
+        connection.write(bytes);
+        assertThat(connection.read(ByteBuffer.allocate(Integer.BYTES))).isPositive();
+      }
     }
 
     /** Waits until the node is ready. */
@@ -160,6 +206,94 @@ class ConsoleTest {
               .contains("\nbarnabas_log_directory_unanswered_seconds{directory=\"/data\"} ");
           assertThat(node.world().clock().nanoTime() - began).isLessThan(SECOND_NANOS);
           node.machine().disk().heal();
+        });
+  }
+
+  @Test
+  void servesTheNamesOfMonitoringStacksWithTheSameValues() {
+    run(
+        4,
+        node -> {
+          node.complete();
+          NodeParts parts = node.watch().parts().orElseThrow();
+          var _ = parts.controller().submit(newTopic()).join();
+          parts.replicas().traffic().add("t", Traffic.Kind.BYTES_IN, 7);
+          node.send(new MetadataRequestData());
+          node.send(new FetchRequestData());
+          node.world().threads().sleep(60 * SECOND_NANOS);
+          String requests = "kafka_network_requestmetrics_requestspersec";
+          Map<String, String> page = node.samples();
+          assertThat(page)
+              .containsEntry("kafka_server_brokertopicmetrics_bytesinpersec{topic=\"t\"}", "7")
+              .containsEntry("kafka_server_brokertopicmetrics_bytesin_total{topic=\"t\"}", "7")
+              .containsEntry(requests + "{request=\"FetchConsumer\"}", "1")
+              .containsEntry(requests + "{request=\"FetchFollower\"}", "0")
+              .containsEntry("kafka_server_raft_metrics_current_leader", "1")
+              .containsEntry("kafka_broker_info{address=\"n1:9092\",id=\"1\"}", "1")
+              .containsEntry(requests + "{request=\"Metadata\",version=\"13\"}", "1");
+          String listener = "{listener=\"PLAINTEXT\"}";
+          String handlers = "kafka_server_kafkarequesthandlerpool_requesthandleravgidle";
+          Map.of(
+                  handlers + "percent_oneminuterate",
+                  handlers + "_percent",
+                  "kafka_network_socketserver_networkprocessoravgidlepercent",
+                  "kafka_network_socketserver_networkprocessoravgidle_percent",
+                  "kafka_server_socketservermetrics_connection_count" + listener,
+                  "kafka_server_socket_server_metrics_connection_count" + listener,
+                  "kafka_server_socketservermetrics_connection_creation_rate" + listener,
+                  "kafka_server_socket_server_metrics_connection_accept_rate" + listener)
+              .forEach(
+                  (second, first) ->
+                      assertThat(page.get(second))
+                          .as(second)
+                          .isNotNull()
+                          .isEqualTo(page.get(first)));
+        });
+  }
+
+  @Test
+  void countsClassicGroupsByState() {
+    run(
+        5,
+        node -> {
+          node.complete();
+          String groups = "kafka_coordinator_group_groupmetadatamanager_numgroups";
+          assertThat(node.samples()).containsEntry(groups, "0");
+          var _ = node.watch().parts().orElseThrow().controller().submit(newTopic()).join();
+          node.send(new FindCoordinatorRequestData().setCoordinatorKeys(List.of("g")));
+          node.world().threads().sleep(5 * SECOND_NANOS);
+          OffsetCommitRequestTopic topic =
+              new OffsetCommitRequestTopic()
+                  .setTopicId(new Uuid(1, 7))
+                  .setPartitions(List.of(new OffsetCommitRequestPartition()));
+          node.send(new OffsetCommitRequestData().setGroupId("g").setTopics(List.of(topic)));
+          assertThat(node.samples())
+              .containsEntry(groups, "1")
+              .containsEntry(groups + "empty", "1")
+              .containsEntry(groups + "stable", "0");
+        });
+  }
+
+  @Test
+  void servesTheUseOfAQuotaUnderTheNameOfItsResource() {
+    run(
+        6,
+        node -> {
+          node.complete();
+          EntryData quota =
+              new EntryData()
+                  .setEntity(
+                      List.of(new EntityData().setEntityType("client-id").setEntityName("c")))
+                  .setOps(List.of(new OpData().setKey("request_percentage").setValue(50)));
+          node.send(new AlterClientQuotasRequestData().setEntries(List.of(quota)));
+          // Only a request that waits for the disk takes time in the simulated world.
+          quota.ops().getFirst().setValue(60);
+          node.send(new AlterClientQuotasRequestData().setEntries(List.of(quota)));
+          String client = "{user=\"\",client_id=\"c\"}";
+          assertThat(node.samples())
+              .containsKey("kafka_server_request_request_time" + client)
+              .containsEntry("kafka_server_request_throttle_time" + client, "0")
+              .doesNotContainKey("kafka_server_produce_byte_rate" + client);
         });
   }
 

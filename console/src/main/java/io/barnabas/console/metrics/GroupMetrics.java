@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -29,11 +31,19 @@ final class GroupMetrics {
 
   private record Members(Labels labels, int count) {}
 
+  /** Kafka counts only groups of the classic protocol under this name. */
+  private static final String CLASSIC_GROUPS =
+      "kafka_coordinator_group_groupmetadatamanager_numgroups";
+
+  private static final List<String> CLASSIC_STATES =
+      List.of("Stable", "PreparingRebalance", "CompletingRebalance", "Empty", "Dead");
+
   private final NodeParts parts;
   private final ClusterImage image;
   private final List<Members> groups = new ArrayList<>();
   private final List<Committed> offsets = new ArrayList<>();
   private final Map<TopicIdPartition, Long> ends = new HashMap<>();
+  private final Map<String, Integer> classicByState = new HashMap<>();
 
   private GroupMetrics(NodeParts parts) {
     this.parts = parts;
@@ -45,6 +55,7 @@ final class GroupMetrics {
     metrics.read();
     metrics.findEnds();
     metrics.write(text);
+    metrics.writeStates(text);
   }
 
   private void read() {
@@ -58,6 +69,9 @@ final class GroupMetrics {
     for (GroupsState state : states) {
       for (ListedGroup group : GroupReads.list(state, List.of(), List.of())) {
         String id = group.groupId();
+        if (GroupType.parse(group.groupType()) == GroupType.CLASSIC) {
+          classicByState.merge(group.groupState(), 1, Integer::sum);
+        }
         groups.add(new Members(Labels.of("consumergroup", id), GroupReads.memberCount(state, id)));
         GroupReads.offsets(state, id, image).forEach((topic, numbers) -> add(id, topic, numbers));
       }
@@ -102,6 +116,21 @@ final class GroupMetrics {
                 // Groups have no lag while the leader does not answer.
                 parts.replicas().highWatermarks(leader, ids).exceptionally(_ -> Map.of())));
     answers.forEach(answer -> ends.putAll(answer.join()));
+  }
+
+  private void writeStates(MetricText text) throws IOException {
+    text.single(
+        CLASSIC_GROUPS,
+        MetricType.GAUGE,
+        "Groups of the classic protocol that this node coordinates.",
+        classicByState.values().stream().mapToInt(Integer::intValue).sum());
+    for (String state : CLASSIC_STATES) {
+      text.single(
+          CLASSIC_GROUPS + state.toLowerCase(Locale.ROOT),
+          MetricType.GAUGE,
+          "Groups of the classic protocol in the state " + state + ".",
+          classicByState.getOrDefault(state, 0));
+    }
   }
 
   private void write(MetricText text) throws IOException {

@@ -22,7 +22,16 @@ public record KafkaName(String domain, String type, String name) {
   String inPrometheus() {
     String ending = isCounter() ? "_total" : name.endsWith(SHARE) ? "_percent" : "";
     String stem = name.replace(COUNTER, "").replace(SHARE, "");
-    return ("kafka_" + domain + "_" + type + "_" + stem + ending)
+    return inPrometheus(stem + ending);
+  }
+
+  /** The name that the rules of jmx-monitoring-stacks make of it. They keep the ending. */
+  String inMonitoringStacks() {
+    return inPrometheus(name);
+  }
+
+  private String inPrometheus(String lastPart) {
+    return ("kafka_" + domain + "_" + type + "_" + lastPart)
         .toLowerCase(Locale.ROOT)
         .replaceAll("[^a-z0-9_]", "_");
   }

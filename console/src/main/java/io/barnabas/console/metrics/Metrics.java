@@ -3,6 +3,7 @@ package io.barnabas.console.metrics;
 import io.barnabas.console.http.Reply;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Fact.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.replica.Traffic;
@@ -14,6 +15,7 @@ import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -86,14 +88,22 @@ public final class Metrics {
   private static void write(NodeMetric metric, NodeParts parts, MetricText text)
       throws IOException {
     MetricType type = metric.name().isCounter() ? MetricType.COUNTER : MetricType.GAUGE;
-    text.single(metric.name().inPrometheus(), type, metric.meaning(), metric.value().getAsDouble());
-    if (metric.byTopic().isPresent()) {
-      Traffic traffic = parts.replicas().traffic();
-      ClusterImage image = parts.controller().image();
-      for (String topic : traffic.topics()) {
-        if (image.topicIds().containsKey(topic)) {
-          text.sample(Labels.of("topic", topic), traffic.of(topic, metric.byTopic().get()));
-        }
+    double value = metric.value().getAsDouble();
+    for (String name : metric.namesInPrometheus()) {
+      text.single(name, type, metric.meaning(), value);
+      if (metric.byTopic().isPresent()) {
+        byTopic(metric.byTopic().get(), parts, text);
+      }
+    }
+  }
+
+  private static void byTopic(Traffic.Kind kind, NodeParts parts, MetricText text)
+      throws IOException {
+    Traffic traffic = parts.replicas().traffic();
+    ClusterImage image = parts.controller().image();
+    for (String topic : traffic.topics()) {
+      if (image.topicIds().containsKey(topic)) {
+        text.sample(Labels.of("topic", topic), traffic.of(topic, kind));
       }
     }
   }
@@ -101,8 +111,10 @@ public final class Metrics {
   /** The state and the load of the node. Both exist from the first moment of its start. */
   private void node(MetricText text) throws IOException {
     for (NodeMetric each : early) {
-      text.single(
-          each.name().inPrometheus(), MetricType.GAUGE, each.meaning(), each.value().getAsDouble());
+      double value = each.value().getAsDouble();
+      for (String name : each.namesInPrometheus()) {
+        text.single(name, MetricType.GAUGE, each.meaning(), value);
+      }
     }
     lock.lock();
     try {
@@ -130,12 +142,12 @@ public final class Metrics {
   }
 
   private static void connections(NodeParts parts, MetricText text) throws IOException {
-    text.begin(
-        "kafka_server_socket_server_metrics_connection_count",
-        MetricType.GAUGE,
-        "Open connections of a listener.");
-    for (var each : parts.clients().connectionsByListener().entrySet()) {
-      text.sample(Labels.of("listener", each.getKey()), each.getValue().longValue());
+    Map<String, Integer> counts = parts.clients().connectionsByListener();
+    for (String prefix : List.of(QuotaMetrics.SOCKETS, QuotaMetrics.SOCKETS_IN_STACKS)) {
+      text.begin(prefix + "connection_count", MetricType.GAUGE, "Open connections of a listener.");
+      for (var each : counts.entrySet()) {
+        text.sample(Labels.of("listener", each.getKey()), each.getValue().longValue());
+      }
     }
     text.single(
         "barnabas_network_buffer_bytes",
@@ -194,6 +206,12 @@ public final class Metrics {
   private static void cluster(ClusterImage image, MetricText text) throws IOException {
     text.single(
         "kafka_brokers", MetricType.GAUGE, "Brokers of the cluster.", image.brokers().size());
+    text.begin("kafka_broker_info", MetricType.GAUGE, "1 for each broker, with its first address.");
+    for (BrokerImage broker : image.brokers().values()) {
+      String address =
+          broker.endpoints().stream().findFirst().map(e -> e.host() + ":" + e.port()).orElse("");
+      text.sample(Labels.of("address", address, "id", String.valueOf(broker.id())), 1);
+    }
     text.begin("kafka_topic_partitions", MetricType.GAUGE, "Partitions of a topic.");
     for (TopicImage topic : image.topics().values()) {
       text.sample(Labels.of("topic", topic.name()), topic.partitions().size());

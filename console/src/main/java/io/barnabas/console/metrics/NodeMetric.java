@@ -1,9 +1,11 @@
 package io.barnabas.console.metrics;
 
 import io.barnabas.replica.Traffic;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 
 /**
  * A metric with one value for the whole node.
@@ -27,6 +29,14 @@ public record NodeMetric(
       KafkaName name, String eventType, String meaning, DoubleSupplier value) {
     return new NodeMetric(
         name, new BeanKind.Meter(eventType, TimeUnit.SECONDS, value), meaning, value);
+  }
+
+  /** The names on the page: the customary one, and that of jmx-monitoring-stacks if it differs. */
+  List<String> namesInPrometheus() {
+    // Without the attribute, that name would stand for the meter's count.
+    boolean isRate = kind instanceof BeanKind.Meter && !name.isCounter();
+    String second = name.inMonitoringStacks() + (isRate ? "_oneminuterate" : "");
+    return Stream.of(name.inPrometheus(), second).distinct().toList();
   }
 
   /** The same metric, which Kafka also reports by topic. */

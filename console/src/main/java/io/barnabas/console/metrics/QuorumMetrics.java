@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 /** The state of the metadata quorum, as this node sees it. For one thread at a time. */
 final class QuorumMetrics {
   private static final String PREFIX = "kafka_server_raftmetrics_";
+  private static final String PREFIX_IN_STACKS = "kafka_server_raft_metrics_";
   private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final double MILLISECOND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -39,32 +40,34 @@ final class QuorumMetrics {
     boolean leads = leader.isPresent() && leader.getAsInt() == nodeId;
     text.begin(PREFIX + "current_state", MetricType.UNTYPED, "Part of this node in the quorum.");
     text.sample(Labels.of("current_state", state(status, leads)), 1);
-    text.single(
-        PREFIX + "current_leader",
-        MetricType.GAUGE,
+    gauge(
+        text,
+        "current_leader",
         "Node that leads the quorum; -1 if it is not known.",
         leader.orElse(-1));
-    text.single(
-        PREFIX + "current_epoch",
-        MetricType.GAUGE,
+    gauge(
+        text,
+        "current_epoch",
         "Epoch of the quorum, which grows with each election.",
         status.leadership().epoch());
-    text.single(
-        PREFIX + "high_watermark",
-        MetricType.GAUGE,
+    gauge(
+        text,
+        "high_watermark",
         "Last committed change of the metadata that this node knows.",
         (double) status.committedIndex());
-    text.single(
-        PREFIX + "log_end_offset",
-        MetricType.GAUGE,
+    gauge(
+        text,
+        "log_end_offset",
         "Last change of the metadata that this node has.",
         (double) ownIndex(status));
-    text.single(
-        PREFIX + "number_of_voters",
-        MetricType.GAUGE,
-        "Voters of the quorum.",
-        status.voters().size());
+    gauge(text, "number_of_voters", "Voters of the quorum.", status.voters().size());
     rates(status.committedIndex(), leads, text);
+  }
+
+  private static void gauge(MetricText text, String name, String meaning, double value)
+      throws IOException {
+    text.single(PREFIX + name, MetricType.GAUGE, meaning, value);
+    text.single(PREFIX_IN_STACKS + name, MetricType.GAUGE, meaning, value);
   }
 
   private long ownIndex(QuorumStatus status) {
@@ -89,22 +92,22 @@ final class QuorumMetrics {
     Recent.Reading<Long> before = recentIndex.since(index);
     double seconds = (clock.getAsLong() - before.atNanos()) / SECOND_NANOS;
     double rate = seconds > 0 ? (index - before.value()) / seconds : 0;
-    text.single(
-        PREFIX + "append_records_rate",
-        MetricType.GAUGE,
+    gauge(
+        text,
+        "append_records_rate",
         "Changes of the metadata per second that this node leads, within the last two minutes.",
         leads ? rate : 0);
-    text.single(
-        PREFIX + "fetch_records_rate",
-        MetricType.GAUGE,
+    gauge(
+        text,
+        "fetch_records_rate",
         "Changes of the metadata per second that this node follows, within the last two minutes.",
         leads ? 0 : rate);
     Commits now = new Commits(commits.count(), commits.totalNanos());
     Commits then = recentCommits.since(now).value();
     long count = now.count() - then.count();
-    text.single(
-        PREFIX + "commit_latency_avg",
-        MetricType.GAUGE,
+    gauge(
+        text,
+        "commit_latency_avg",
         "Milliseconds from a decision of the active controller to its commit, within the last two"
             + " minutes.",
         count > 0 ? (now.totalNanos() - then.totalNanos()) / MILLISECOND_NANOS / count : 0);

@@ -8,18 +8,23 @@ import io.barnabas.world.Clock;
 import io.barnabas.world.TokenBucket;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * The clients' use of their quotas, and how fast they open connections. Quotas have the names that
- * the usual rules of jmx_exporter make of Kafka's MBeans.
+ * the usual rules of jmx_exporter make of Kafka's MBeans, and those of jmx-monitoring-stacks.
  */
 final class QuotaMetrics {
+  static final String SOCKETS = "kafka_server_socket_server_metrics_";
+  static final String SOCKETS_IN_STACKS = "kafka_server_socketservermetrics_";
+
   private static final String QUOTA = "kafka_server_quota_";
-  private static final String SOCKETS = "kafka_server_socket_server_metrics_";
   private static final String ACCEPTED = "connection_accept_rate";
   private static final String PAUSED = "connection_accept_throttle_time";
+  private static final String PAUSE_OF_CLIENTS = "Average pause of clients, in milliseconds.";
 
   private QuotaMetrics() {}
 
@@ -36,12 +41,29 @@ final class QuotaMetrics {
         "Partitions that clients create and delete in a second.",
         usages,
         text);
-    text.begin(
-        QUOTA + "throttle_time", MetricType.GAUGE, "Average pause of clients, in milliseconds.");
+    text.begin(QUOTA + "throttle_time", MetricType.GAUGE, PAUSE_OF_CLIENTS);
     for (Usage each : usages) {
       text.sample(labels(each), each.averagePauseMs());
     }
+    for (QuotaKind kind : List.of(QuotaKind.PRODUCE, QuotaKind.FETCH, QuotaKind.REQUEST)) {
+      inMonitoringStacks(kind, usages.stream().filter(each -> each.kind() == kind).toList(), text);
+    }
     connections(clock.nanoTime(), parts.clients(), text);
+  }
+
+  /** These names have the resource in them. */
+  private static void inMonitoringStacks(QuotaKind kind, List<Usage> usages, MetricText text)
+      throws IOException {
+    String prefix = "kafka_server_" + kind.resource().toLowerCase(Locale.ROOT) + "_";
+    text.begin(prefix + kind.rateName(), MetricType.GAUGE, "Use of a quota, in its unit.");
+    for (Usage each : usages) {
+      text.sample(Labels.of("user", each.user(), "client_id", each.clientId()), each.perSecond());
+    }
+    text.begin(prefix + "throttle_time", MetricType.GAUGE, PAUSE_OF_CLIENTS);
+    for (Usage each : usages) {
+      text.sample(
+          Labels.of("user", each.user(), "client_id", each.clientId()), each.averagePauseMs());
+    }
   }
 
   private static void rate(QuotaKind kind, String meaning, List<Usage> usages, MetricText text)
@@ -64,10 +86,18 @@ final class QuotaMetrics {
     Map<String, TokenBucket> ofListeners = new TreeMap<>(clients.arrivalsOfListeners());
     ofListeners.remove("");
     Map<String, TokenBucket> ofHosts = new TreeMap<>(clients.arrivalsOfHosts());
-    text.begin(SOCKETS + ACCEPTED, MetricType.GAUGE, "New connections in a second.");
-    for (var each : ofListeners.entrySet()) {
-      text.sample(Labels.of("listener", each.getKey()), each.getValue().perSecond(nowNanos));
+    Set<String> listeners = clients.connectionsByListener().keySet();
+    for (String name :
+        List.of(SOCKETS_IN_STACKS + "connection_creation_rate", SOCKETS + ACCEPTED)) {
+      text.begin(name, MetricType.GAUGE, "New connections in a second.");
+      for (String listener : listeners) {
+        // A listener without recent connections has no bucket.
+        TokenBucket bucket = ofListeners.get(listener);
+        text.sample(
+            Labels.of("listener", listener), bucket == null ? 0 : bucket.perSecond(nowNanos));
+      }
     }
+    // Only the last of these names is also reported by address.
     for (var each : ofHosts.entrySet()) {
       text.sample(Labels.of("ip", each.getKey()), each.getValue().perSecond(nowNanos));
     }

@@ -32,14 +32,11 @@ final class RequestMetrics {
   }
 
   void write(MetricText text) throws IOException {
-    text.begin(PREFIX + "requests_total", MetricType.COUNTER, "Requests by API and version.");
-    for (Map.Entry<Counters.Name, Long> each : counters.counts().entrySet()) {
-      if (each.getKey().kind().equals("requests") && each.getValue() > 0) {
-        var labels = each.getKey().labels();
-        text.sample(
-            Labels.of("request", labels.get(0), "version", labels.get(1)),
-            each.getValue().longValue());
-      }
+    counts(text, "requests_total");
+    // The name in jmx-monitoring-stacks, whose dashboards also read the fetches by their senders.
+    counts(text, "requestspersec");
+    for (String kind : List.of("FetchConsumer", "FetchFollower")) {
+      text.sample(Labels.of("request", kind), counters.durations("request-time", kind).count());
     }
     times(
         text,
@@ -58,6 +55,18 @@ final class RequestMetrics {
         "request-remote-time",
         "Milliseconds that a request waited for disks, other nodes, records and earlier"
             + " answers.");
+  }
+
+  private void counts(MetricText text, String metric) throws IOException {
+    text.begin(PREFIX + metric, MetricType.COUNTER, "Requests by API and version.");
+    for (Map.Entry<Counters.Name, Long> each : counters.counts().entrySet()) {
+      if (each.getKey().kind().equals("requests") && each.getValue() > 0) {
+        var labels = each.getKey().labels();
+        text.sample(
+            Labels.of("request", labels.get(0), "version", labels.get(1)),
+            each.getValue().longValue());
+      }
+    }
   }
 
   private void times(MetricText text, String metric, String counter, String meaning)
