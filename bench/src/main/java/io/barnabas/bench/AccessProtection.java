@@ -93,7 +93,8 @@ record AccessProtection(MetricsPage page) implements Protection {
     rules.add(rule(USER.name(), AclOperation.READ, prefix(ResourceType.GROUP, GROUP_PREFIX)));
     quotas.add(quotasOf(USER.name()));
     for (int i = 0; i < OTHER_USERS; i++) {
-      // The prefixes have ten lengths, because each length is one more look-up for a decision.
+      // The prefixes have ten lengths, and each length is one more look-up for a verdict. A node
+      // remembers its verdicts, so only a client's first request to a topic pays for that.
       String other = "x".repeat(1 + i % 10) + i / 10;
       rules.addAll(rulesOf(other));
       quotas.add(quotasOf(other));

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
  * What a protection costs Barnabas, to a few percent. A virtual machine changes its speed by far
  * more from one minute to the next. So the contender and an open node run side by side, and get the
  * same short loads in turn. Each load of the contender is compared with the open node's load just
- * before it. With the contender BARNABAS both nodes are open, which shows the error of the method.
+ * before it. The figure to judge compares the whole processes over all rounds that count. With the
+ * contender BARNABAS both nodes are open, which shows the error of the method.
  */
 final class SecurityMeasure implements Measure {
   private static final double NORMAL_95_PERCENT = 1.96;
@@ -31,8 +32,22 @@ final class SecurityMeasure implements Measure {
     }
   }
 
+  /** The processor time of both processes since their starts. */
+  private record Totals(long openNanos, long contenderNanos) {
+    static Totals now(Trial open, Trial contender) throws IOException {
+      return new Totals(
+          ProcessClock.cpuNanos(open.broker().pid()),
+          ProcessClock.cpuNanos(contender.broker().pid()));
+    }
+
+    /** Includes collections of garbage, and the work of one node while the other has the load. */
+    double ratioSince(Totals before) {
+      return (double) (contenderNanos - before.contenderNanos) / (openNanos - before.openNanos);
+    }
+  }
+
   /** All loads on the open node, and then on the contender. */
-  private record Round(Map<ShortLoad, Long> open, Map<ShortLoad, Long> contender) {
+  private record Round(Totals before, Map<ShortLoad, Long> open, Map<ShortLoad, Long> contender) {
     double openNanos(ShortLoad load) {
       return Objects.requireNonNull(open.get(load)).doubleValue();
     }
@@ -72,9 +87,13 @@ final class SecurityMeasure implements Measure {
               new Side(open, toOpen),
               new Side(contender, toContender),
               turn.sizes().pairedSeconds());
+      Totals end = Totals.now(open, contender);
       // During the first rounds both JVMs still compile.
       List<Round> counted = rounds.subList(rounds.size() / 3, rounds.size());
       turn.add("paired loads: rounds that count", counted.size());
+      turn.add(
+          "all loads, whole process: CPU / open node's CPU",
+          end.ratioSince(counted.getFirst().before()));
       for (ShortLoad load : ShortLoad.values()) {
         report(turn, load, counted);
       }
@@ -85,7 +104,8 @@ final class SecurityMeasure implements Measure {
     List<Round> rounds = new ArrayList<>();
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     do {
-      rounds.add(new Round(open.runLoads(), contender.runLoads()));
+      Totals before = Totals.now(open.trial(), contender.trial());
+      rounds.add(new Round(before, open.runLoads(), contender.runLoads()));
     } while (System.nanoTime() - endNanos < 0);
     return rounds;
   }
