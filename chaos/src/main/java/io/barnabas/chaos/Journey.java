@@ -119,6 +119,7 @@ final class Journey {
       tell("final reading");
       Map<TopicPartition, Long> ends = ends(admin);
       readAll(ends);
+      secured.ifPresent(SecuredRun::checkRelogins);
       cluster.close();
       tell("comparing replicas");
       checkParts(ends);

@@ -123,6 +123,13 @@ public final class SecuredRun {
     }
   }
 
+  /** A run without a re-login has not tested re-logins. All clients must be closed. */
+  public void checkRelogins() {
+    if (logins.again().sum() == 0) {
+      findings.add(AnomalyKind.NOT_WELL, "no client logged in again on an open connection");
+    }
+  }
+
   /** The numbers for the report, by name. Complete once all clients are closed. */
   public Map<String, Long> figures() {
     Map<String, Long> figures = new LinkedHashMap<>();
