@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
@@ -115,12 +117,29 @@ record TlsStores(Path directory) {
 
   /** Makes sockets that trust this certificate and show none. */
   SSLSocketFactory socketsWithoutKey() throws IOException {
+    return sockets(new KeyManager[0]);
+  }
+
+  /** Makes sockets that trust this certificate and show it. */
+  SSLSocketFactory socketsWithKey() throws IOException {
+    try {
+      char[] password = PASSWORD.toCharArray();
+      KeyManagerFactory shown =
+          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+      shown.init(KeyStore.getInstance(new File(keys()), password), password);
+      return sockets(shown.getKeyManagers());
+    } catch (GeneralSecurityException e) {
+      throw new IOException(keys(), e);
+    }
+  }
+
+  private SSLSocketFactory sockets(KeyManager[] shown) throws IOException {
     try {
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(KeyStore.getInstance(new File(trusted()), PASSWORD.toCharArray()));
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
+      context.init(shown, trust.getTrustManagers(), null);
       return context.getSocketFactory();
     } catch (GeneralSecurityException e) {
       throw new IOException(trusted(), e);

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -56,7 +57,10 @@ final class WaysIn {
         List.of(
             new Way("the old port", true, this::connectsToOldPort),
             new Way("CONTROLLER in plain text", true, this::reachesQuorumInPlainText),
-            new Way("CONTROLLER without a certificate", false, this::reachesQuorumWithoutKey),
+            new Way(
+                "CONTROLLER without a certificate",
+                false,
+                id -> reachesQuorumWithTls(id, cluster.keys().socketsWithoutKey())),
             new Way("CLIENTS without a login", false, this::getsMetadataWithoutLogin),
             new Way(
                 "CLIENTS with a wrong password",
@@ -74,7 +78,7 @@ final class WaysIn {
   void tryOldWays() throws IOException, InterruptedException, ExecutionException {
     for (Way way : ways) {
       if (way.isOld()) {
-        openBefore.put(way, openNodes(way));
+        openBefore.put(way, openNodes(way.attempt()));
       }
     }
   }
@@ -83,7 +87,7 @@ final class WaysIn {
   void conclude(LoadReport report) throws IOException, InterruptedException, ExecutionException {
     report.table("way in", "nodes that let a client in after step 1", "at the end");
     for (Way way : ways) {
-      int open = openNodes(way);
+      int open = openNodes(way.attempt());
       report.row(way.name(), way.isOld() ? openBefore.getOrDefault(way, 0) : "", open);
       if (open > 0) {
         report.complain("still open: " + way.name());
@@ -92,12 +96,19 @@ final class WaysIn {
         report.complain("closed too early: " + way.name());
       }
     }
+    // The try without a certificate proves something only if the same try succeeds with one.
+    int openWithKey = openNodes(id -> reachesQuorumWithTls(id, cluster.keys().socketsWithKey()));
+    report.row("CONTROLLER with the nodes' certificate (must be open)", "", openWithKey);
+    if (openWithKey < SecuringCluster.NODES) {
+      report.complain("the nodes' certificate did not open CONTROLLER at each node");
+    }
   }
 
-  private int openNodes(Way way) throws IOException, InterruptedException, ExecutionException {
+  private int openNodes(Attempt attempt)
+      throws IOException, InterruptedException, ExecutionException {
     int open = 0;
     for (int id : cluster.nodes().ids()) {
-      open += way.attempt().getsIn(id) ? 1 : 0;
+      open += attempt.getsIn(id) ? 1 : 0;
     }
     return open;
   }
@@ -117,8 +128,8 @@ final class WaysIn {
     }
   }
 
-  private boolean reachesQuorumWithoutKey(int id) throws IOException {
-    try (SSLSocket socket = withTls(cluster.nodes().quorumPort(id))) {
+  private boolean reachesQuorumWithTls(int id, SSLSocketFactory sockets) throws IOException {
+    try (SSLSocket socket = withTls(sockets, cluster.nodes().quorumPort(id))) {
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setApplicationProtocols(new String[] {"h2"});
       socket.setSSLParameters(parameters);
@@ -132,7 +143,7 @@ final class WaysIn {
   }
 
   private boolean getsMetadataWithoutLogin(int id) throws IOException {
-    try (SSLSocket socket = withTls(cluster.securedPort(id))) {
+    try (SSLSocket socket = withTls(cluster.keys().socketsWithoutKey(), cluster.securedPort(id))) {
       socket.startHandshake();
       ByteBuffer request =
           RawClient.frame(ApiKeys.METADATA, METADATA_VERSION, 1, new MetadataRequestData());
@@ -142,8 +153,8 @@ final class WaysIn {
     }
   }
 
-  private SSLSocket withTls(int port) throws IOException {
-    return (SSLSocket) cluster.keys().socketsWithoutKey().createSocket("127.0.0.1", port);
+  private static SSLSocket withTls(SSLSocketFactory sockets, int port) throws IOException {
+    return (SSLSocket) sockets.createSocket("127.0.0.1", port);
   }
 
   /** The first bytes of the answer; none if the node ends the connection instead. */
