@@ -4,12 +4,16 @@ import io.barnabas.conformance.RawClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -22,7 +26,12 @@ final class EarlyRequests {
   /** A header of version 1 without a client id. */
   private static final int HEADER_BYTES = 10;
 
-  private record Request(ApiKeys api, ByteBuffer frame) {}
+  private record Request(ApiKeys api, short version, ByteBuffer frame) {
+    boolean isAdvertised(ApiVersionsResponseData advertised) {
+      ApiVersion range = advertised.apiKeys().find(api.id);
+      return range != null && range.minVersion() <= version && version <= range.maxVersion();
+    }
+  }
 
   private final InetSocketAddress node;
   private final List<Request> requests =
@@ -37,14 +46,14 @@ final class EarlyRequests {
       // Kafka has removed this request, so only its key is left.
       ByteBuffer header = ByteBuffer.allocate(Integer.BYTES + HEADER_BYTES).putInt(HEADER_BYTES);
       header.putShort(api.id).putShort((short) 0).putInt(1).putShort((short) -1);
-      return Stream.of(new Request(api, header.flip()));
+      return Stream.of(new Request(api, (short) 0, header.flip()));
     }
     ApiMessage empty =
         api == ApiKeys.PRODUCE
             ? new ProduceRequestData().setAcks((short) 1)
             : api.messageType.newRequest();
     return api.allVersions().stream()
-        .map(version -> new Request(api, RawClient.frame(api, version, 1, empty)));
+        .map(version -> new Request(api, version, RawClient.frame(api, version, 1, empty)));
   }
 
   void check(LoadReport report) throws IOException {
@@ -56,30 +65,62 @@ final class EarlyRequests {
         "after SaslHandshake", client -> RawLogin.handshake(client, ClientAccess.SCRAM), report);
     checkBeforeLogin(
         "in the middle of SCRAM", client -> RawLogin.beginScram(client, LoginsRun.GOOD), report);
-    // A node also ends a connection for a malformed request. This round shows that these are none.
-    Set<ApiKeys> later = answered(client -> RawLogin.plain(client, LoginsRun.WITHOUT_RIGHTS));
-    report.row("after a login", later.size());
-    if (!later.containsAll(Set.of(ApiKeys.METADATA, ApiKeys.PRODUCE, ApiKeys.CREATE_TOPICS))) {
-      report.complain("after a login the node answered only " + later);
+    checkAfterLogin(report);
+  }
+
+  /**
+   * A node also ends a connection for a request that it does not know or cannot read. An answer
+   * after a login shows that only the login was missing before. For the other requests the earlier
+   * rounds prove less, so the table names those that the node advertises.
+   */
+  private void checkAfterLogin(LoadReport report) throws IOException {
+    Strangers.Behaviour logIn = client -> RawLogin.plain(client, LoginsRun.WITHOUT_RIGHTS);
+    List<Request> answered = answered(logIn);
+    Set<ApiKeys> apis = apisOf(answered);
+    report.row("after a login", "%s versions of %s APIs".formatted(answered.size(), apis.size()));
+    ApiVersionsResponseData advertised = advertised(logIn);
+    String silent =
+        requests.stream()
+            .filter(request -> request.isAdvertised(advertised) && !answered.contains(request))
+            .map(request -> request.api().name + " v" + request.version())
+            .collect(Collectors.joining(", "));
+    report.row(
+        "advertised, but without an answer after a login", silent.isEmpty() ? "none" : silent);
+    if (!apis.containsAll(Set.of(ApiKeys.METADATA, ApiKeys.PRODUCE, ApiKeys.CREATE_TOPICS))) {
+      report.complain("after a login the node answered only " + apis);
+    }
+  }
+
+  private ApiVersionsResponseData advertised(Strangers.Behaviour begin) throws IOException {
+    try (RawClient client = RawClient.connect(node)) {
+      begin.show(client);
+      return client.call(
+          ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData(), ApiVersionsResponseData.class);
     }
   }
 
   private void checkBeforeLogin(String when, Strangers.Behaviour begin, LoadReport report)
       throws IOException {
-    Set<ApiKeys> answered = answered(begin);
+    Set<ApiKeys> answered = apisOf(answered(begin));
     report.row(when, answered.stream().map(api -> api.name).collect(Collectors.joining(", ")));
     if (!answered.equals(OF_LOGIN)) {
       report.complain(when + " the node answered " + answered);
     }
   }
 
-  private Set<ApiKeys> answered(Strangers.Behaviour begin) throws IOException {
-    Set<ApiKeys> answered = EnumSet.noneOf(ApiKeys.class);
+  private static Set<ApiKeys> apisOf(List<Request> requests) {
+    Set<ApiKeys> apis = EnumSet.noneOf(ApiKeys.class);
+    requests.forEach(request -> apis.add(request.api()));
+    return apis;
+  }
+
+  private List<Request> answered(Strangers.Behaviour begin) throws IOException {
+    List<Request> answered = new ArrayList<>();
     for (Request request : requests) {
       try (RawClient client = RawClient.connect(node)) {
         begin.show(client);
         client.sendBytes(request.frame());
-        client.receiveFrame().ifPresent(_ -> answered.add(request.api()));
+        client.receiveFrame().ifPresent(_ -> answered.add(request));
       }
     }
     return answered;
