@@ -24,16 +24,10 @@ public final class PasswordHandler implements AuthenticateCallbackHandler {
   @Override
   public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
     Password known = Objects.requireNonNull(password);
-    answer(callbacks, known.user(), known.value());
-  }
-
-  /** Answers the questions of a login with SCRAM. */
-  static void answer(Callback[] callbacks, User user, String password)
-      throws UnsupportedCallbackException {
     for (Callback callback : callbacks) {
       switch (callback) {
-        case NameCallback name -> name.setName(user.label());
-        case PasswordCallback secret -> secret.setPassword(password.toCharArray());
+        case NameCallback name -> name.setName(known.user().label());
+        case PasswordCallback secret -> secret.setPassword(known.value().toCharArray());
         default -> throw new UnsupportedCallbackException(callback);
       }
     }

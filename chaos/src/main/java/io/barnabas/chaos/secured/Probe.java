@@ -1,10 +1,10 @@
 package io.barnabas.chaos.secured;
 
 import io.barnabas.conformance.RawClient;
+import io.barnabas.conformance.load.RawLogin;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,16 +13,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
-import javax.security.sasl.SaslClient;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.message.SaslAuthenticateRequestData;
-import org.apache.kafka.common.message.SaslAuthenticateResponseData;
-import org.apache.kafka.common.message.SaslHandshakeRequestData;
-import org.apache.kafka.common.message.SaslHandshakeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.security.scram.internals.ScramMechanism;
-import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /** Asks one listener for its certificate, or tries a password there. Any thread. */
@@ -68,41 +59,7 @@ final class Probe {
   boolean accepts(InetSocketAddress listener, User user, String password) throws IOException {
     try (SSLSocket socket = socket()) {
       shakeHands(socket, listener);
-      RawClient client = RawClient.over(socket);
-      var handshake = new SaslHandshakeRequestData().setMechanism(SecuredSetup.MECHANISM);
-      check(
-          client
-              .call(ApiKeys.SASL_HANDSHAKE, 1, handshake, SaslHandshakeResponseData.class)
-              .errorCode());
-      SaslClient login = login(user, password);
-      byte[] token = login.evaluateChallenge(new byte[0]);
-      while (!login.isComplete()) {
-        var request = new SaslAuthenticateRequestData().setAuthBytes(token);
-        SaslAuthenticateResponseData answer =
-            client.call(ApiKeys.SASL_AUTHENTICATE, 1, request, SaslAuthenticateResponseData.class);
-        if (answer.errorCode() == Errors.SASL_AUTHENTICATION_FAILED.code()) {
-          return false;
-        }
-        check(answer.errorCode());
-        token = login.evaluateChallenge(answer.authBytes());
-      }
-      return true;
-    }
-  }
-
-  private static void check(short errorCode) throws IOException {
-    if (errorCode != Errors.NONE.code()) {
-      throw new IOException("The node answers " + Errors.forCode(errorCode));
-    }
-  }
-
-  private static SaslClient login(User user, String password) {
-    try {
-      return new ScramSaslClient(
-          ScramMechanism.forMechanismName(SecuredSetup.MECHANISM),
-          callbacks -> PasswordHandler.answer(callbacks, user, password));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Each JDK has the digests of SCRAM", e);
+      return RawLogin.acceptsScram(RawClient.over(socket), user.label(), password);
     }
   }
 

@@ -2,15 +2,19 @@ package io.barnabas.conformance.load;
 
 import java.util.concurrent.TimeUnit;
 
-/** Measures the times between events. Thread-safe. */
+/** Measures the times between events. The time before the first one is no gap. Thread-safe. */
 final class Gaps {
-  private long lastNanos = System.nanoTime();
+  private boolean hasBegun;
+  private long lastNanos;
   private long longestNanos;
 
   /** An event has happened. */
   synchronized void note() {
     long nowNanos = System.nanoTime();
-    longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
+    if (hasBegun) {
+      longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
+    }
+    hasBegun = true;
     lastNanos = nowNanos;
   }
 

@@ -5,6 +5,7 @@ import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
 /** What the programs that load a broker have in common. */
@@ -30,6 +31,12 @@ final class LoadOptions {
 
   LoadedBroker broker() {
     return broker;
+  }
+
+  /** Says that the program cannot run the chosen broker; returns the program's exit code. */
+  static int refuseBroker() {
+    System.err.println("This program works with Barnabas only. Leave out --broker.");
+    return ExitCode.USAGE;
   }
 
   /** Starts the nodes of a cluster in a directory, which is emptied first. */

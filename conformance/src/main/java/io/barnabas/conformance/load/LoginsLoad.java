@@ -50,7 +50,7 @@ public final class LoginsLoad implements Callable<Integer> {
       defaultValue = "5",
       description =
           "How much the good client's median times may grow. Their 99th percentiles may grow ten"
-              + " times as much (default: ${DEFAULT-VALUE}).")
+              + " times as much, the longest a hundred times (default: ${DEFAULT-VALUE}).")
   private double slowerMs;
 
   /** See {@code --help}. */
@@ -60,6 +60,9 @@ public final class LoginsLoad implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (common.broker() != LoadedBroker.BARNABAS) {
+      return LoadOptions.refuseBroker();
+    }
     LoadReport report = new LoadReport(common.target(), "logins");
     LoadedBroker.delete(report.directory());
     LoginsRun.Plan plan =
@@ -79,6 +82,9 @@ public final class LoginsLoad implements Callable<Integer> {
     }
     return report.conclude(
         "Before a login the node answered only ApiVersions and SASL. Its memory and the time of"
-            + " each connection stayed bounded, and the good client was not slower.");
+            + " each connection stayed bounded. The good client's logins and writes were slower"
+            + " than alone by at most "
+            + Latencies.tolerance(slowerMs)
+            + ".");
   }
 }

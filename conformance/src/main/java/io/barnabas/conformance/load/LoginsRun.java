@@ -41,8 +41,8 @@ final class LoginsRun {
 
   private static final long BYTES_PER_CONNECTION = 32 << 10;
 
-  /** The default of queued.max.request.bytes. */
-  private static final long REQUEST_MEMORY_BYTES = 256L * NodeMemory.MIB;
+  /** By default a node has 64 MiB for requests of 500 kB. Clients without a login get a quarter. */
+  private static final long LOGIN_SHARE_BYTES = 64L * NodeMemory.MIB / 4;
 
   /**
    * What to measure.
@@ -131,7 +131,7 @@ final class LoginsRun {
     load("clients that stop", StrangerKinds.stopping(plan.clients()), 0, alone, producer);
     // By default the unfinished messages are more than the node's memory for all requests.
     List<Strangers.Kind> longMessages = StrangerKinds.longMessages(plan.clients() / 3);
-    load("long messages", longMessages, REQUEST_MEMORY_BYTES, alone, producer);
+    load("long messages", longMessages, LOGIN_SHARE_BYTES, alone, producer);
     loggingIn.finish();
     producer.finish();
     report.table("client", "connections", "kept for ms, shortest", "longest");
@@ -139,9 +139,11 @@ final class LoginsRun {
   }
 
   private void logIn() throws IOException {
-    long beganNanos = System.nanoTime();
+    long beganNanos = logins.asked();
     try (RawClient client = RawClient.connect(node.address())) {
-      RawLogin.scram(client, GOOD);
+      if (!RawLogin.acceptsScram(client, GOOD, ClientAccess.passwordOf(GOOD))) {
+        throw new IOException("the node refused the right password");
+      }
       logins.answered(beganNanos);
     }
   }

@@ -37,6 +37,9 @@ final class NumberedProducer {
   private final Gaps gaps = new Gaps();
   private volatile boolean stopped;
 
+  /** For the producer's sender thread. */
+  private long firstAcknowledgedNanos;
+
   /** A record that the broker promised to keep. */
   record Acknowledged(long number, long offset) {}
 
@@ -114,11 +117,19 @@ final class NumberedProducer {
                 failure.compareAndSet(null, exception);
               } else {
                 acknowledged.get(partition).add(new Acknowledged(number, metadata.offset()));
-                acknowledgedCount.incrementAndGet();
-                gaps.note();
-                longestWaitNanos.accumulateAndGet(System.nanoTime() - sentNanos, Math::max);
+                noteAcknowledgement(sentNanos);
               }
             });
+  }
+
+  private void noteAcknowledgement(long sentNanos) {
+    long nowNanos = System.nanoTime();
+    if (acknowledgedCount.incrementAndGet() == 1) {
+      firstAcknowledgedNanos = nowNanos;
+    }
+    gaps.note();
+    long waitedNanos = Math.min(nowNanos - sentNanos, nowNanos - firstAcknowledgedNanos);
+    longestWaitNanos.accumulateAndGet(waitedNanos, Math::max);
   }
 
   /** How many records have been acknowledged so far; any thread. */
@@ -126,7 +137,10 @@ final class NumberedProducer {
     return acknowledgedCount.get();
   }
 
-  /** The longest time from sending a record to its acknowledgement since the last call. */
+  /**
+   * The longest time from sending a record to its acknowledgement since the last call. The time
+   * before the producer's first acknowledgement does not count.
+   */
   long takeLongestWaitNanos() {
     return longestWaitNanos.getAndSet(0);
   }

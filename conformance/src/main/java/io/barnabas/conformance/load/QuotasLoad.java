@@ -46,7 +46,8 @@ public final class QuotasLoad implements Callable<Integer> {
       defaultValue = "5",
       description =
           "How much the median latency of the producer without a quota may grow. Its 99th"
-              + " percentile may grow ten times as much (default: ${DEFAULT-VALUE}).")
+              + " percentile may grow ten times as much, its longest wait a hundred times (default:"
+              + " ${DEFAULT-VALUE}).")
   private double slowerMs;
 
   /** See {@code --help}. */
@@ -56,6 +57,9 @@ public final class QuotasLoad implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (common.broker() != LoadedBroker.BARNABAS) {
+      return LoadOptions.refuseBroker();
+    }
     LoadReport report = new LoadReport(common.target(), "quotas");
     LoadedBroker.delete(report.directory());
     QuotasRun.Plan plan =
@@ -71,8 +75,10 @@ public final class QuotasLoad implements Callable<Integer> {
       throw new IOException("see " + report.directory(), e);
     }
     return report.conclude(
-        "Each quota held within %s %% over %s s, the nodes' memory stayed bounded, and the"
+        "Each quota held within %s %% over %s s, and the nodes' memory stayed bounded. The"
                 .formatted(tolerancePercent, seconds)
-            + " producer without a quota did not notice.");
+            + " producer without a quota was slower than alone by at most "
+            + Latencies.tolerance(slowerMs)
+            + ".");
   }
 }

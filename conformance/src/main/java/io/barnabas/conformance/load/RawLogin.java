@@ -18,7 +18,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 
 /** The requests of a login, on a raw connection. */
-final class RawLogin {
+public final class RawLogin {
   static final short HANDSHAKE_VERSION = 1;
   static final short AUTHENTICATE_VERSION = 2;
 
@@ -30,27 +30,39 @@ final class RawLogin {
     var _ = taken(client, bytes("\0" + user + "\0" + ClientAccess.passwordOf(user)));
   }
 
-  /** Logs in with SCRAM, as Kafka's Java client does. */
-  static void scram(RawClient client, String user) throws IOException {
+  /**
+   * Logs in with SCRAM-SHA-512, as Kafka's Java client does.
+   *
+   * @return whether the node accepts the password
+   * @throws IOException if the node neither accepts nor refuses it
+   */
+  public static boolean acceptsScram(RawClient client, String user, String password)
+      throws IOException {
     SaslClient scram;
     try {
-      scram = new ScramSaslClient(ScramMechanism.SCRAM_SHA_512, asked -> tell(asked, user));
+      scram =
+          new ScramSaslClient(ScramMechanism.SCRAM_SHA_512, asked -> tell(asked, user, password));
     } catch (GeneralSecurityException e) {
       throw new IOException("this JVM has no SCRAM", e);
     }
     handshake(client, ClientAccess.SCRAM);
     byte[] token = scram.evaluateChallenge(new byte[0]);
     while (!scram.isComplete()) {
-      token = scram.evaluateChallenge(taken(client, token));
+      SaslAuthenticateResponseData answer = send(client, token);
+      if (answer.errorCode() == Errors.SASL_AUTHENTICATION_FAILED.code()) {
+        return false;
+      }
+      token = scram.evaluateChallenge(tokenOf(answer));
     }
+    return true;
   }
 
-  private static void tell(Callback[] asked, String user) {
+  private static void tell(Callback[] asked, String user, String password) {
     for (Callback each : asked) {
       if (each instanceof NameCallback name) {
         name.setName(user);
-      } else if (each instanceof PasswordCallback password) {
-        password.setPassword(ClientAccess.passwordOf(user).toCharArray());
+      } else if (each instanceof PasswordCallback secret) {
+        secret.setPassword(password.toCharArray());
       }
     }
   }
@@ -89,9 +101,12 @@ final class RawLogin {
   }
 
   private static byte[] taken(RawClient client, byte[] token) throws IOException {
-    SaslAuthenticateResponseData answer = send(client, token);
+    return tokenOf(send(client, token));
+  }
+
+  private static byte[] tokenOf(SaslAuthenticateResponseData answer) throws IOException {
     if (answer.errorCode() != Errors.NONE.code()) {
-      throw new IOException("a login was refused: " + answer.errorMessage());
+      throw new IOException(Errors.forCode(answer.errorCode()) + ": " + answer.errorMessage());
     }
     return answer.authBytes();
   }

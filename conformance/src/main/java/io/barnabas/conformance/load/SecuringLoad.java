@@ -48,6 +48,9 @@ public final class SecuringLoad implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (common.broker() != LoadedBroker.BARNABAS) {
+      return LoadOptions.refuseBroker();
+    }
     LoadReport report = new LoadReport(common.target(), "securing");
     LoadedBroker.delete(report.directory());
     try (SecuringCluster cluster = SecuringCluster.start(common.launcher(), report)) {
@@ -57,8 +60,9 @@ public final class SecuringLoad implements Callable<Integer> {
       throw new IOException("see " + report.directory(), e);
     }
     return report.conclude(
-        "Every acknowledged record and commit is there, no client waited for more than %s ms,"
-                .formatted(longestWaitMs)
-            + " no node logged an error, and no way in is open.");
+        "Every acknowledged record and commit is there, no node logged an error, and no way in is"
+            + " open. No client waited for more than %s ms.".formatted(longestWaitMs)
+            + " Two waits have no limit: that of a new producer for its first acknowledgement, and"
+            + " that of the consumers while they restart to move.");
   }
 }

@@ -106,7 +106,10 @@ final class SecuringRun {
     }
   }
 
-  /** New producers log in, and the old ones end once the new ones write. */
+  /**
+   * New producers log in, and the old ones end once the new ones write. So a new producer's wait
+   * for its first acknowledgement is no pause.
+   */
   private void moveProducers() throws IOException, InterruptedException {
     cluster.moveOperator();
     cluster.createUser(USER);
@@ -116,9 +119,6 @@ final class SecuringRun {
     List<NumberedProducer> old = atWork();
     startProducers(cluster.secured(USER));
     awaitProgress();
-    // The old producers have written while the new ones started, so that time was no pause.
-    var _ = longest(atWork(), NumberedProducer::takeLongestWaitNanos);
-    var _ = longest(atWork(), NumberedProducer::takeLongestGapMs);
     for (NumberedProducer producer : old) {
       producer.finish();
     }

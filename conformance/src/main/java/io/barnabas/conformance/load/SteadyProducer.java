@@ -40,11 +40,9 @@ final class SteadyProducer {
   }
 
   private void send() throws IOException {
-    if (refusal.get() != null) {
-      throw new IOException("a record was refused", refusal.get());
-    }
+    requireNone(refusal.get());
     int partition = load.partitions().get(sent++ % load.partitions().size());
-    long sentNanos = System.nanoTime();
+    long sentNanos = latencies.asked();
     var _ =
         producer.send(
             new ProducerRecord<>(load.topic(), partition, null, value),
@@ -56,6 +54,12 @@ final class SteadyProducer {
                 refusal.compareAndSet(null, exception);
               }
             });
+  }
+
+  private static void requireNone(@Nullable Exception refusal) throws IOException {
+    if (refusal != null) {
+      throw new IOException("a record was refused", refusal);
+    }
   }
 
   long acknowledgedBytes() {
@@ -76,10 +80,13 @@ final class SteadyProducer {
         .orElseThrow();
   }
 
-  /** Stops, and drops the records that still wait. */
+  /** Stops, and drops the records that still wait. Fails if a record was refused before. */
   void finish() throws IOException, InterruptedException {
     sending.stop();
+    // The dropped records fail, too, so the refusal is read first.
+    Exception refused = refusal.get();
     producer.close(Duration.ZERO);
     sending.finish();
+    requireNone(refused);
   }
 }

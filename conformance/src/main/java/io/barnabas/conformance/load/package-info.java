@@ -1,7 +1,8 @@
 /**
  * Programs that load brokers for minutes: real text in and out through three clients, SIGKILL in
  * the middle of a load, SIGKILL of the active controller while topics change, and very many
- * partitions. Others secure an open cluster, measure quotas, and load a node before logins.
+ * partitions. Others, for Barnabas only, secure an open cluster, measure quotas, and load a node
+ * before logins.
  *
  * <p>Start reading at the mains: {@link io.barnabas.conformance.load.TextLoad}, {@link
  * io.barnabas.conformance.load.KillLoad}, {@link io.barnabas.conformance.load.ControllerKillLoad},
