@@ -36,7 +36,7 @@ final class RehearseCommand implements Callable<Integer> {
     /** Every command, and the node that they use. */
     COMMANDS,
     /** Both of these, and a cluster of two nodes. */
-    CLUSTER
+    SEVERAL
   }
 
   @Parameters(index = "0", paramLabel = "KIND", description = "${COMPLETION-CANDIDATES}")
@@ -55,7 +55,7 @@ final class RehearseCommand implements Callable<Integer> {
         switch (kind) {
           case NODE -> rehearseAlone() && rehearseRestarts();
           case COMMANDS -> rehearseAlone();
-          case CLUSTER -> rehearseAlone() && rehearseRestarts() && rehearseCluster();
+          case SEVERAL -> rehearseAlone() && rehearseRestarts() && rehearseCluster();
         };
     return isWell ? 0 : 1;
   }

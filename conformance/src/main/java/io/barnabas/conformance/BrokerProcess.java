@@ -23,7 +23,7 @@ import org.apache.kafka.common.Uuid;
  *
  * <p>Its output goes to {@code output.log} in its working directory, that of earlier starts is in
  * {@code output-1.log} and so on, its data in {@code data}. It is killed at the latest when this
- * JVM ends. One thread starts and ends it; any thread may ask about its process.
+ * JVM ends. Not for use by several threads.
  */
 public final class BrokerProcess implements Closeable {
 
@@ -49,8 +49,8 @@ public final class BrokerProcess implements Closeable {
   private List<String> command;
   private final String readyMark;
   private final Thread atExit;
-  private volatile Process process;
-  private volatile long launchedNanos;
+  private Process process;
+  private long launchedNanos;
   private int launches;
 
   /** Whether this JVM ends, so that nothing may be started any more. */

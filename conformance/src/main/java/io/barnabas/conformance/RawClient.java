@@ -41,11 +41,6 @@ public final class RawClient implements Closeable {
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(READ_LIMIT_MS);
     socket.connect(address, READ_LIMIT_MS);
-    return over(socket);
-  }
-
-  /** Takes a connected socket, such as one with TLS, and keeps its time limit. */
-  public static RawClient over(Socket socket) throws IOException {
     return new RawClient(socket, new DataInputStream(socket.getInputStream()));
   }
 

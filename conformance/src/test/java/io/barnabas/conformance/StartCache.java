@@ -74,7 +74,7 @@ final class StartCache {
     Path made = work.resolve("aot");
     List<String> options = new ArrayList<>(OPTIONS);
     options.add("-XX:AOTCacheOutput=" + made);
-    List<String> rehearsal = List.of("rehearse", "cluster", work.resolve("data").toString());
+    List<String> rehearsal = List.of("rehearse", "several", work.resolve("data").toString());
     Path output = work.resolve("output");
     try {
       JavaProcess.Result result =

@@ -321,8 +321,9 @@ public final class ClientServer implements Closeable {
     long periodNanos = Math.clamp(idleNanos / 4, MILLISECOND_NANOS, MAX_SWEEP_NANOS);
     while (awaitNextSweep(world.clock().nanoTime() + periodNanos)) {
       boolean memoryScarce = shared.memory().isScarce();
+      boolean placesScarce = shared.memory().isScarceForLogins();
       for (Watch watch : watches()) {
-        watch.look(world.clock().nanoTime(), memoryScarce);
+        watch.look(world.clock().nanoTime(), memoryScarce, placesScarce);
       }
     }
   }

@@ -224,7 +224,9 @@ final class FrameReader {
       return false;
     }
     if (end == bytes.capacity() && count <= end) {
-      wantedCapacity = Math.max(wantedCapacity, Math.min(end * GROWTH, MAX_READ_AHEAD_BYTES));
+      // Before the login, each larger buffer needs a place in a share.
+      int mostBytes = isLoggedIn ? MAX_READ_AHEAD_BYTES : RequestMemory.SMALL_BYTES;
+      wantedCapacity = Math.max(wantedCapacity, Math.min(end * GROWTH, mostBytes));
     }
     reads++;
     readsSeen = reads;

@@ -295,7 +295,14 @@ final class RequestMemory {
 
   /** Whether a request waits for memory. */
   boolean isScarce() {
-    return waiting > 0 || loginShares.stream().anyMatch(LoginShare::isScarce);
+    return waiting > 0;
+  }
+
+  /**
+   * Whether a request waits for a place in a login share. Only clients without a login have one.
+   */
+  boolean isScarceForLogins() {
+    return loginShares.stream().anyMatch(LoginShare::isScarce);
   }
 
   /** Wakes the waiting requests, so that each checks whether it has given up. */

@@ -31,8 +31,9 @@ final class Watch {
    * Checks the connection, and ends it if a limit has passed.
    *
    * @param memoryScarce whether a request waits for memory
+   * @param placesScarce whether a client without a login waits for a place in a {@link LoginShare}
    */
-  void look(long nowNanos, boolean memoryScarce) {
+  void look(long nowNanos, boolean memoryScarce, boolean placesScarce) {
     if (!connection.isLoggedIn() && nowNanos - beganNanos >= LOGIN_NANOS) {
       connection.end("it has not logged in for too long");
     }
@@ -44,7 +45,8 @@ final class Watch {
       connection.endIdle();
     }
     long frameNow = connection.frameInWant();
-    if (frameNow != frameInWant || !memoryScarce) {
+    boolean isInTheWay = memoryScarce || (placesScarce && !connection.isLoggedIn());
+    if (frameNow != frameInWant || !isInTheWay) {
       frameInWant = frameNow;
       frameNanos = nowNanos;
     } else if (frameNow >= 0 && nowNanos - frameNanos >= patienceNanos()) {

@@ -311,6 +311,27 @@ class LoginTest {
         });
   }
 
+  @Test
+  void strangersThatWaitForPlacesDoNotEndTheSlowRequestOfAUser() {
+    simulate(
+        server -> {
+          List<TestClient> strangers = new ArrayList<>();
+          try (Connection connection = logIn("PLAIN", "alice", PASSWORD.value())) {
+            ByteBuffer padded = ByteBuffer.allocate(40_000).put(listGroups(1)).clear();
+            connection.write(padded.putInt(0, padded.capacity() - Integer.BYTES).limit(30_000));
+            for (int i = 0; i < 600; i++) {
+              TestClient stranger = new TestClient(world, SERVER);
+              strangers.add(stranger);
+              stranger.send(ByteBuffer.allocate(Integer.BYTES + 5_000).putInt(0, 60_000));
+            }
+            world.threads().sleep(15 * SECOND_NANOS);
+            connection.write(padded.limit(padded.capacity()));
+            assertThat(answered(connection)).isEqualTo(1);
+          }
+          strangers.forEach(TestClient::close);
+        });
+  }
+
   /** More of them than there are places before a login, so each must give its place back. */
   @Test
   void longRequestsBeforeALoginAreAnsweredOnConnectionsThatStay() {

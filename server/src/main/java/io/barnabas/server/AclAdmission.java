@@ -52,11 +52,14 @@ final class AclAdmission implements Admission {
 
   /** Everything but the rules that a verdict depends on. */
   private record Question(
-      KafkaPrincipal principal,
-      String host,
-      AclOperation operation,
-      ResourceType type,
-      String name) {
+      KafkaPrincipal principal, String host, AclOperation operation, ResourceType type, String name)
+      implements Comparable<Question> {
+    /** Clients choose the names. A map stays quick with equal hash codes if it can sort them. */
+    @Override
+    public int compareTo(Question other) {
+      return name.compareTo(other.name);
+    }
+
     int characters() {
       return principal.toString().length() + host.length() + name.length();
     }

@@ -37,7 +37,14 @@ final class RefusalLog {
   /** The times of the last refusals that were looked at. */
   private final Map<Refusal, Long> known = new ConcurrentHashMap<>();
 
-  private record Refusal(Subject subject, AclOperation operation, ResourceType type, String name) {}
+  private record Refusal(Subject subject, AclOperation operation, ResourceType type, String name)
+      implements Comparable<Refusal> {
+    /** Clients choose the names. A map stays quick with equal hash codes if it can sort them. */
+    @Override
+    public int compareTo(Refusal other) {
+      return name.compareTo(other.name);
+    }
+  }
 
   /**
    * Has seen no refusals yet.

@@ -6,6 +6,8 @@ import io.barnabas.conformance.BrokerProcess;
 import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -96,15 +98,18 @@ final class PasswordChanges {
    * none: it must catch up before it judges a login.
    */
   private void awaitArrival(Password password) throws InterruptedException, TimeoutException {
-    long storedNanos = System.nanoTime();
+    Map<Integer, ProcessHandle> running = new TreeMap<>();
     for (int id : cluster.ids()) {
+      RunningNode.of(cluster.node(id)).ifPresent(process -> running.put(id, process));
+    }
+    for (Map.Entry<Integer, ProcessHandle> each : running.entrySet()) {
+      int id = each.getKey();
       BrokerProcess node = cluster.node(id);
       Patience.until(
           "node %s accepts the new password of %s".formatted(id, password.user().label()),
           PAUSE_MS,
           () ->
-              !node.isAlive()
-                  || node.launchedNanos() - storedNanos > 0
+              !each.getValue().isAlive()
                   || probe.accepts(node.address(), password.user(), password.value()));
     }
   }

@@ -1,6 +1,5 @@
 package io.barnabas.chaos.secured;
 
-import io.barnabas.conformance.RawClient;
 import io.barnabas.conformance.load.RawLogin;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,7 +58,7 @@ final class Probe {
   boolean accepts(InetSocketAddress listener, User user, String password) throws IOException {
     try (SSLSocket socket = socket()) {
       shakeHands(socket, listener);
-      return RawLogin.acceptsScram(RawClient.over(socket), user.label(), password);
+      return RawLogin.acceptsScram(new TlsCalls(socket), user.label(), password);
     }
   }
 

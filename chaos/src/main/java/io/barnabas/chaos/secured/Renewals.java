@@ -6,6 +6,7 @@ import io.barnabas.conformance.BrokerProcess;
 import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -61,11 +62,11 @@ final class Renewals {
   }
 
   private void ask(InetSocketAddress listener, CertificateWatch watch) throws IOException {
-    long process = node.pid();
+    Optional<ProcessHandle> process = RunningNode.of(node);
     long askedNanos = System.nanoTime();
     long serial = probe.serial(listener);
-    if (node.pid() == process) {
-      watch.shown(serial, process, askedNanos);
+    if (process.isPresent() && process.get().isAlive()) {
+      watch.shown(serial, process.get().pid(), askedNanos);
     }
   }
 

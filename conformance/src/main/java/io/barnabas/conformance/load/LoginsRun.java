@@ -141,7 +141,7 @@ final class LoginsRun {
   private void logIn() throws IOException {
     long beganNanos = logins.asked();
     try (RawClient client = RawClient.connect(node.address())) {
-      if (!RawLogin.acceptsScram(client, GOOD, ClientAccess.passwordOf(GOOD))) {
+      if (!RawLogin.acceptsScram(client::call, GOOD, ClientAccess.passwordOf(GOOD))) {
         throw new IOException("the node refused the right password");
       }
       logins.answered(beganNanos);

@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
@@ -21,6 +22,12 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 public final class RawLogin {
   static final short HANDSHAKE_VERSION = 1;
   static final short AUTHENTICATE_VERSION = 2;
+
+  /** A connection that sends a request and reads its answer, as {@link RawClient#call} does. */
+  public interface Calls {
+    <T extends ApiMessage> T call(ApiKeys api, int version, ApiMessage request, Class<T> type)
+        throws IOException;
+  }
 
   private RawLogin() {}
 
@@ -36,7 +43,7 @@ public final class RawLogin {
    * @return whether the node accepts the password
    * @throws IOException if the node neither accepts nor refuses it
    */
-  public static boolean acceptsScram(RawClient client, String user, String password)
+  public static boolean acceptsScram(Calls client, String user, String password)
       throws IOException {
     SaslClient scram;
     try {
@@ -45,7 +52,7 @@ public final class RawLogin {
     } catch (GeneralSecurityException e) {
       throw new IOException("this JVM has no SCRAM", e);
     }
-    handshake(client, ClientAccess.SCRAM);
+    name(client, ClientAccess.SCRAM, HANDSHAKE_VERSION);
     byte[] token = scram.evaluateChallenge(new byte[0]);
     while (!scram.isComplete()) {
       SaslAuthenticateResponseData answer = send(client, token);
@@ -82,6 +89,10 @@ public final class RawLogin {
 
   /** The same in any version. After version 0, tokens have no requests around them. */
   static void handshake(RawClient client, String mechanism, int version) throws IOException {
+    name(client::call, mechanism, version);
+  }
+
+  private static void name(Calls client, String mechanism, int version) throws IOException {
     SaslHandshakeRequestData request = new SaslHandshakeRequestData().setMechanism(mechanism);
     short error =
         client
@@ -94,14 +105,14 @@ public final class RawLogin {
 
   /** Sends a token that the node must refuse. */
   static void refused(RawClient client, byte[] token) throws IOException {
-    short error = send(client, token).errorCode();
+    short error = send(client::call, token).errorCode();
     if (error != Errors.SASL_AUTHENTICATION_FAILED.code()) {
       throw new IOException("a wrong login got the answer " + Errors.forCode(error));
     }
   }
 
   private static byte[] taken(RawClient client, byte[] token) throws IOException {
-    return tokenOf(send(client, token));
+    return tokenOf(send(client::call, token));
   }
 
   private static byte[] tokenOf(SaslAuthenticateResponseData answer) throws IOException {
@@ -111,7 +122,7 @@ public final class RawLogin {
     return answer.authBytes();
   }
 
-  private static SaslAuthenticateResponseData send(RawClient client, byte[] token)
+  private static SaslAuthenticateResponseData send(Calls client, byte[] token)
       throws IOException {
     return client.call(
         ApiKeys.SASL_AUTHENTICATE,

@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -110,7 +111,12 @@ final class Forwarding {
   }
 
   private void refuse(Errors error) {
-    answer.complete(Answers.refusal(request, error));
+    try {
+      answer.complete(Answers.refusal(request, error));
+    } catch (IllegalArgumentException | KafkaException e) {
+      // Kafka's library has no refusal for a request with invalid values. The connection is closed.
+      answer.completeExceptionally(e);
+    }
   }
 
   private void here() {

@@ -45,7 +45,14 @@ public final class Quotas {
   }
 
   /** Each request asks for its client's quotas, and a search tries up to nine entities. */
-  private record Question(QuotaKind kind, String user, String clientId) {
+  private record Question(QuotaKind kind, String user, String clientId)
+      implements Comparable<Question> {
+    /** Clients choose their ids. A map stays quick with equal hash codes if it can sort them. */
+    @Override
+    public int compareTo(Question other) {
+      return clientId.compareTo(other.clientId);
+    }
+
     int characters() {
       return user.length() + clientId.length();
     }
