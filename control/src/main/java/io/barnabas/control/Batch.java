@@ -6,6 +6,7 @@ import io.barnabas.metadata.FactCodec;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.UncleanElections;
 import io.barnabas.world.Counters;
+import io.barnabas.world.Durations;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,9 +29,9 @@ final class Batch {
   private final World world;
   private final List<Fact> facts = new ArrayList<>();
   private final List<Runnable> answers = new ArrayList<>();
+  private final List<Request<?>> requests = new ArrayList<>();
   private ClusterImage image;
   private int bytes;
-  private int requests;
   private int uncleanElections;
 
   private Batch(World world, ClusterImage image, int maxBytes) {
@@ -52,7 +53,7 @@ final class Batch {
       if (!batch.take(request)) {
         break;
       }
-      batch.requests++;
+      batch.requests.add(request);
     }
     return batch;
   }
@@ -85,6 +86,7 @@ final class Batch {
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       // A decision has no side effects, so the other requests are not affected.
       LOG.error("A defect: {} could not be decided", request, e);
+      world.counters().count("metadata-errors").increment();
       answers.add(
           () -> request.fail(new UnknownServerException("The controller could not decide this.")));
     }
@@ -102,14 +104,21 @@ final class Batch {
 
   /** The number of decided requests. */
   int requests() {
-    return requests;
+    return requests.size();
   }
 
   /** Completes the answers, in order. Must be called only if the facts were committed. */
   void answer() {
     Counters counters = world.counters();
+    long nanos = world.clock().nanoTime() - beganNanos;
     if (!facts.isEmpty()) {
-      counters.durations("metadata-commit").add(world.clock().nanoTime() - beganNanos);
+      counters.durations("metadata-commit").add(nanos);
+    }
+    Durations queued = counters.durations("controller-queue-time");
+    Durations processed = counters.durations("controller-processing-time");
+    for (Request<?> request : requests) {
+      queued.add(beganNanos - request.queuedNanos());
+      processed.add(nanos);
     }
     if (uncleanElections > 0) {
       counters.count("unclean-leader-elections").add(uncleanElections);

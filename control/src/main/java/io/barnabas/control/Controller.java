@@ -55,6 +55,7 @@ public final class Controller implements AutoCloseable {
     this.quorum = quorum;
     this.state = state;
     listeners = new ImageListeners(monitor, state.image());
+    listeners.onLeadership(new ElectionTimes(world));
     loop = new ControlLoop(world, quorum, monitor, state, activation, listeners, onFailure);
     upgrade = new UpgradeClock(world, this);
     thread = world.threads().startPlatform("barnabas-controller", loop::run);
@@ -150,7 +151,8 @@ public final class Controller implements AutoCloseable {
    */
   public <A> CompletableFuture<A> submit(Command<A> command, int timeoutMs) {
     long waitNanos = Math.max(LEAST_WAIT_MS, timeoutMs) * MILLISECOND_NANOS;
-    Request<A> request = new Request<>(command, world.clock().nanoTime() + waitNanos);
+    long now = world.clock().nanoTime();
+    Request<A> request = new Request<>(command, now, now + waitNanos);
     loop.add(request);
     return request.answer();
   }

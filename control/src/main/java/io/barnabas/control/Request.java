@@ -19,16 +19,19 @@ final class Request<A> {
   }
 
   private final Command<A> command;
+  private final long queuedNanos;
   private final long deadlineNanos;
   private final CompletableFuture<A> answer = new CompletableFuture<>();
 
   /**
    * Waits for an answer.
    *
+   * @param queuedNanos the present time
    * @param deadlineNanos the end of the requester's time limit
    */
-  Request(Command<A> command, long deadlineNanos) {
+  Request(Command<A> command, long queuedNanos, long deadlineNanos) {
     this.command = command;
+    this.queuedNanos = queuedNanos;
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -42,6 +45,10 @@ final class Request<A> {
    */
   boolean isOfLeader() {
     return command instanceof AlterPartition;
+  }
+
+  long queuedNanos() {
+    return queuedNanos;
   }
 
   long deadlineNanos() {

@@ -20,7 +20,7 @@ class WaitingTest {
   }
 
   private Request<?> add(boolean member) {
-    Request<?> request = new Request<>(new Asking(member), 0);
+    Request<?> request = new Request<>(new Asking(member), 0, 0);
     waiting.add(request);
     return request;
   }
@@ -80,9 +80,9 @@ class WaitingTest {
 
   @Test
   void thoseWhoseTimeIsUpAreTaken() {
-    Request<?> late = new Request<>(new Asking(false), 5);
+    Request<?> late = new Request<>(new Asking(false), 0, 5);
     waiting.add(late);
-    Request<?> other = new Request<>(new Asking(true), 7);
+    Request<?> other = new Request<>(new Asking(true), 0, 7);
     waiting.add(other);
     assertThat(waiting.take(request -> request.isOverdue(6))).containsExactly(late);
     assertThat(waiting.next()).containsExactly(other);

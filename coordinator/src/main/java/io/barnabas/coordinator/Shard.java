@@ -192,6 +192,8 @@ final class Shard<S, C> {
     long began = world.clock().nanoTime();
     LoadedState<S> loaded =
         LoadedState.load(logic.machine(), replica, leaderEpoch(), options.loadBufferBytes());
+    long nanos = world.clock().nanoTime() - began;
+    world.counters().durations("coordinator-load", partition.topic()).add(nanos);
     // Most partitions are empty, and there are many.
     LOG.atLevel(loaded.records() > 0 ? Level.INFO : Level.DEBUG)
         .log(
@@ -199,7 +201,7 @@ final class Shard<S, C> {
             partition,
             leaderEpoch(),
             loaded.records(),
-            TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - began));
+            TimeUnit.NANOSECONDS.toMillis(nanos));
     TaskRunner<S, C, ?> tasks =
         new TaskRunner<>(world, logic.tasks(), leaderEpoch(), this::submitOutcome);
     Runner<S, C, ?> runner =

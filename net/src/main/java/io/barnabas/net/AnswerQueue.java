@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -93,11 +94,8 @@ final class AnswerQueue {
         throw new IllegalStateException("a second answer to " + call);
       }
       if (!ended && call.state == PendingCall.State.OPEN) {
-        call.state = PendingCall.State.DONE;
-        call.response = response;
+        call.ready(PendingCall.State.DONE, response);
         call.closeReason = closeReason;
-        call.onDisconnect = null;
-        call.onDrain = null;
         if (waited && queue.peek() == call) {
           monitor.signalAll();
         }
@@ -118,10 +116,7 @@ final class AnswerQueue {
       // The writing thread sleeps, and cannot wake before this call, the oldest, is done.
       here = waited && !ended && call.state == PendingCall.State.OPEN && queue.peek() == call;
       if (here) {
-        call.state = PendingCall.State.TAKEN;
-        call.response = response;
-        call.onDisconnect = null;
-        call.onDrain = null;
+        call.ready(PendingCall.State.TAKEN, response);
         owner.guestComes();
       }
     } finally {
@@ -198,9 +193,14 @@ final class AnswerQueue {
 
   /** The number of calls in the queue, including those that the writing thread is sending. */
   int size() {
+    return count(_ -> true);
+  }
+
+  /** The number of calls in the queue that are in one of some states. */
+  int count(Predicate<PendingCall.State> which) {
     monitor.lock();
     try {
-      return queue.size();
+      return (int) queue.stream().filter(call -> which.test(call.state)).count();
     } finally {
       monitor.unlock();
     }

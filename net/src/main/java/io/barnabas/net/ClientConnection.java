@@ -192,6 +192,11 @@ final class ClientConnection {
     return session.client();
   }
 
+  /** The number of answers that are ready and wait for their turn. */
+  int waitingAnswers() {
+    return answers.count(state -> state == PendingCall.State.DONE);
+  }
+
   /** Whether the client waits for this node's answer. */
   boolean isOwing() {
     return answers.isOwing();

@@ -2,6 +2,7 @@ package io.barnabas.net;
 
 import io.barnabas.world.Connection;
 import io.barnabas.world.Monitor;
+import io.barnabas.world.RecentValues;
 import io.barnabas.world.TokenBucket;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
@@ -53,6 +54,9 @@ public final class ClientServer implements Closeable {
   private final SlabPool pool = new SlabPool();
   private final List<WorldThread> threads = new ArrayList<>();
   private final Map<ClientConnection, Watch> connections = new LinkedHashMap<>();
+
+  /** The connections that have ended, by the name of their listener. Under the monitor. */
+  private final Map<String, RecentValues> ends = new HashMap<>();
 
   /** The requests whose handlers were running at the last call of {@link #endStuck}. */
   private Map<ClientConnection, PendingCall> underWay = Map.of();
@@ -209,6 +213,27 @@ public final class ClientServer implements Closeable {
     return counts;
   }
 
+  /** The clients of the open connections. */
+  public List<Client> clients() {
+    return open().stream().map(ClientConnection::client).toList();
+  }
+
+  /** The connections of a listener that end in a second, averaged over the last ten seconds. */
+  public double endsPerSecond(String listenerName) {
+    monitor.lock();
+    try {
+      RecentValues recent = ends.get(listenerName);
+      return recent == null ? 0 : recent.perSecond(world.clock().nanoTime());
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** The number of answers that are ready and wait for their turn, in all connections. */
+  public int waitingAnswers() {
+    return open().stream().mapToInt(ClientConnection::waitingAnswers).sum();
+  }
+
   /** The memory in use for requests and answers, in bytes. */
   public long usedBufferBytes() {
     return pool.usedBytes();
@@ -301,6 +326,9 @@ public final class ClientServer implements Closeable {
       watch = connections.remove(connection);
       if (watch != null) {
         places.leave(connection);
+        long now = world.clock().nanoTime();
+        ends.computeIfAbsent(connection.client().listenerName(), _ -> new RecentValues(now))
+            .add(now, 1);
       }
       if (closed && connections.isEmpty()) {
         monitor.signalAll();

@@ -36,6 +36,9 @@ final class PendingCall implements Call {
   @Nullable Runnable onDisconnect;
   @Nullable Runnable onDrain;
 
+  /** The time at which the call got its answer. */
+  private long readyNanos;
+
   /**
    * The length of an answer that was ready when the call was queued, without records; 0 for others.
    */
@@ -68,9 +71,23 @@ final class PendingCall implements Call {
     handledNanos = session.counters().nanoTime();
   }
 
-  /** Counts the request's time; called right before the answer is written. */
+  /** Takes the handler's answer, or none. Called under the queue's monitor. */
+  void ready(State next, @Nullable ApiMessage answer) {
+    state = next;
+    response = answer;
+    onDisconnect = null;
+    onDrain = null;
+    readyNanos = session.counters().nanoTime();
+  }
+
+  /**
+   * Counts the request's time and the answer's errors; called right before the answer is written.
+   */
   void answered() {
-    session.counters().answered(api, isOfFollower, receivedNanos, handledNanos);
+    session.counters().answered(api, isOfFollower, receivedNanos, handledNanos, readyNanos);
+    if (response != null) {
+      session.counters().countErrors(api, response);
+    }
   }
 
   ApiKeys api() {

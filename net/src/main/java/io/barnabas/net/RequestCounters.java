@@ -6,14 +6,15 @@ import io.barnabas.world.World;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Counts the requests of all clients: {@code requests[API, version]}, {@code refused-requests[API]}
  * for those that were not admitted, and {@code request-time[API]} from a request's last byte to its
  * answer's first byte. Within that, {@code request-local-time[API]} ends with the handler, and
- * {@code request-remote-time[API]} is the rest: the wait for disks, other nodes, records and
- * earlier answers. Fetch also has the times of {@code FetchConsumer} and {@code FetchFollower}, as
- * in Kafka. Thread-safe.
+ * {@code answer-queue-time[API]} begins when the answer is ready. {@code request-remote-time[API]}
+ * is the rest: the wait for disks, other nodes and records. Fetch also has the times of {@code
+ * FetchConsumer} and {@code FetchFollower}, as in Kafka. Thread-safe.
  */
 final class RequestCounters {
   private final World world;
@@ -43,17 +44,20 @@ final class RequestCounters {
     private final Durations all;
     private final Durations local;
     private final Durations remote;
+    private final Durations queued;
 
     Times(Counters counters, String kind) {
       all = counters.durations("request-time", kind);
       local = counters.durations("request-local-time", kind);
       remote = counters.durations("request-remote-time", kind);
+      queued = counters.durations("answer-queue-time", kind);
     }
 
-    void add(long nanos, long localNanos) {
+    void add(long nanos, long localNanos, long queuedNanos) {
       all.add(nanos);
       local.add(localNanos);
-      remote.add(nanos - localNanos);
+      remote.add(nanos - localNanos - queuedNanos);
+      queued.add(queuedNanos);
     }
   }
 
@@ -62,6 +66,7 @@ final class RequestCounters {
     private final LongAdder[] byVersion;
     private final LongAdder refused;
     private final Times times;
+    private final AnswerErrors errors;
 
     OfApi(Counters counters, ApiKeys api) {
       byVersion = new LongAdder[api.latestVersion(true) + 1];
@@ -70,6 +75,7 @@ final class RequestCounters {
       }
       refused = counters.count("refused-requests", api.name);
       times = new Times(counters, api.name);
+      errors = new AnswerErrors(counters, api);
     }
   }
 
@@ -91,6 +97,10 @@ final class RequestCounters {
     of(api).refused.increment();
   }
 
+  void countErrors(ApiKeys api, ApiMessage answer) {
+    of(api).errors.count(answer);
+  }
+
   long nanoTime() {
     return world.clock().nanoTime();
   }
@@ -99,13 +109,18 @@ final class RequestCounters {
    * Counts the time of a request whose answer is about to be sent.
    *
    * @param handledNanos when the handler returned; {@code receivedNanos} if it has not yet
+   * @param readyNanos when the handler gave the answer
    */
-  void answered(ApiKeys api, boolean isOfFollower, long receivedNanos, long handledNanos) {
-    long nanos = nanoTime() - receivedNanos;
-    long localNanos = handledNanos == receivedNanos ? nanos : handledNanos - receivedNanos;
-    of(api).times.add(nanos, localNanos);
+  void answered(
+      ApiKeys api, boolean isOfFollower, long receivedNanos, long handledNanos, long readyNanos) {
+    long now = nanoTime();
+    long nanos = now - receivedNanos;
+    long queuedNanos = Math.min(now - readyNanos, now - handledNanos);
+    long localNanos =
+        handledNanos == receivedNanos ? nanos - queuedNanos : handledNanos - receivedNanos;
+    of(api).times.add(nanos, localNanos, queuedNanos);
     if (api == ApiKeys.FETCH) {
-      (isOfFollower ? ofFollowers : ofConsumers).add(nanos, localNanos);
+      (isOfFollower ? ofFollowers : ofConsumers).add(nanos, localNanos, queuedNanos);
     }
   }
 }

@@ -74,6 +74,10 @@ final class FetchPlan {
     }
   }
 
+  long maxLagRecords() {
+    return followed.values().stream().mapToLong(FollowedPartition::lagRecords).max().orElse(0);
+  }
+
   boolean followsNothing() {
     return followed.isEmpty();
   }

@@ -53,14 +53,23 @@ final class Fetchers {
 
   /** Starts fetching newly followed partitions without waiting for the present fetches to end. */
   void hurry() {
-    List<LeaderFetcher> all;
+    running().forEach(LeaderFetcher::hurry);
+  }
+
+  Following following() {
+    return running().stream()
+        .map(LeaderFetcher::following)
+        .reduce(Following::worst)
+        .orElse(Following.NOTHING);
+  }
+
+  private List<LeaderFetcher> running() {
     lock.lock();
     try {
-      all = List.copyOf(byLeader.values());
+      return List.copyOf(byLeader.values());
     } finally {
       lock.unlock();
     }
-    all.forEach(LeaderFetcher::hurry);
   }
 
   private LeaderFetcher start(int leader) {

@@ -31,6 +31,7 @@ final class FollowedPartition {
   private final int leaderEpoch;
   private long leaderStart;
   private boolean caughtUp;
+  private volatile long lagRecords;
   private int failures;
   private long notBeforeNanos;
 
@@ -142,6 +143,11 @@ final class FollowedPartition {
     }
   }
 
+  /** The records up to the leader's high watermark that the last fetch left. For any thread. */
+  long lagRecords() {
+    return lagRecords;
+  }
+
   /** Takes the leader's answer. */
   void take(Fetched fetched, long nowNanos) {
     try {
@@ -179,7 +185,8 @@ final class FollowedPartition {
     replica.fetching().record(fetched.records().remaining());
     append(wholeBatches(fetched.records()), leadersStart);
     if (fetched.highWatermark() >= 0) {
-      caughtUp = log.view().logEndOffset() >= fetched.highWatermark();
+      lagRecords = Math.max(0, fetched.highWatermark() - log.view().logEndOffset());
+      caughtUp = lagRecords == 0;
       replica.replication().followed(leaderEpoch, fetched.highWatermark());
     }
     leaderStart = Math.max(leaderStart, leadersStart);

@@ -5,6 +5,7 @@ import io.barnabas.log.PartitionLog;
 import io.barnabas.replica.LeaderFetch.FetchOrder;
 import io.barnabas.replica.LeaderFetch.Fetched;
 import io.barnabas.world.Monitor;
+import io.barnabas.world.RecentValues;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import java.io.IOException;
@@ -40,6 +41,7 @@ final class LeaderFetcher {
 
   // Under the monitor.
   private final FetchPlan plan;
+  private final RecentValues answeredFetches;
   private int flushing;
   private boolean fetching;
   private boolean interrupted;
@@ -69,6 +71,7 @@ final class LeaderFetcher {
     this.brokerEpoch = brokerEpoch;
     this.starts = starts;
     plan = new FetchPlan(links.fetchWaitMaxMs(), now());
+    answeredFetches = new RecentValues(now());
     troubles = new Troubles(leader);
     line = links.leaders().line(leader);
     monitor = world.threads().newMonitor();
@@ -156,6 +159,15 @@ final class LeaderFetcher {
     }
   }
 
+  Following following() {
+    monitor.lock();
+    try {
+      return new Following(plan.maxLagRecords(), answeredFetches.perSecond(now()));
+    } finally {
+      monitor.unlock();
+    }
+  }
+
   private void flushed() {
     monitor.lock();
     try {
@@ -206,6 +218,7 @@ final class LeaderFetcher {
     monitor.lock();
     try {
       fetching = false;
+      answeredFetches.add(now(), failed ? 0 : 1);
       boolean expected = interrupted || stopped;
       interrupted &= !failed;
       return expected;

@@ -232,6 +232,11 @@ public final class Replicas implements AutoCloseable {
     return others.highWatermarks(leader, ids);
   }
 
+  /** How well this node follows its leaders. */
+  public Following following() {
+    return fetchers.following();
+  }
+
   /** What clients write and read here. */
   public Traffic traffic() {
     return traffic;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /** Sums up the values of the last ten seconds, for metrics. For one thread at a time. */
-final class RecentValues {
+public final class RecentValues {
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The present second and the ten before it, as many as Kafka looks at by default. */
@@ -14,18 +14,21 @@ final class RecentValues {
   private final int[] counts = new int[WINDOWS];
   private long newest;
 
-  RecentValues(long nowNanos) {
+  /** Begins without values. */
+  public RecentValues(long nowNanos) {
     newest = Math.floorDiv(nowNanos, WINDOW_NANOS);
   }
 
-  void add(long nowNanos, double value) {
+  /** Adds a value to the present second. */
+  public void add(long nowNanos, double value) {
     forgetOld(nowNanos);
     int place = Math.floorMod(newest, WINDOWS);
     sums[place] += value;
     counts[place]++;
   }
 
-  double perSecond(long nowNanos) {
+  /** The sum of the values, divided by the seconds that they cover. */
+  public double perSecond(long nowNanos) {
     forgetOld(nowNanos);
     double seconds =
         WINDOWS - 1 + (double) Math.floorMod(nowNanos, WINDOW_NANOS) / (double) WINDOW_NANOS;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
@@ -39,11 +40,15 @@ final class FetchSessions {
   /** The sessions of followers, by broker. */
   private final Map<Integer, FetchSession> ofBrokers = new HashMap<>();
 
+  private final LongAdder openSessions;
+  private final LongAdder evictions;
   private long partitionCount;
 
   FetchSessions(World world, int slots) {
     this.world = world;
     this.slots = slots;
+    openSessions = world.counters().count("open-fetch-sessions");
+    evictions = world.counters().count("fetch-session-evictions");
   }
 
   /** Finds a request's session, and applies the request's changes to it. */
@@ -96,8 +101,9 @@ final class FetchSessions {
       if (broker.isPresent() && !fetched.isEmpty()) {
         FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
         FetchSession before = ofBrokers.put(broker.getAsInt(), session);
+        openSessions.increment();
         if (before != null) {
-          before.close();
+          close(before);
         }
         return Optional.of(session);
       }
@@ -108,6 +114,7 @@ final class FetchSessions {
       }
       FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
       sessions.put(session.id(), session);
+      openSessions.increment();
       partitionCount += session.size();
       return Optional.of(session);
     } finally {
@@ -129,6 +136,7 @@ final class FetchSessions {
     }
     if (victim != null) {
       forget(victim);
+      evictions.increment();
     }
     return victim != null;
   }
@@ -181,6 +189,7 @@ final class FetchSessions {
         session.countedAs(size);
         if (partitionCount > MAX_PARTITIONS) {
           forget(session);
+          evictions.increment();
         }
       }
     } finally {
@@ -198,7 +207,7 @@ final class FetchSessions {
       FetchSession ofBroker = ofBroker(id);
       if (ofBroker != null) {
         ofBrokers.values().remove(ofBroker);
-        ofBroker.close();
+        close(ofBroker);
       }
     } finally {
       lock.unlock();
@@ -208,7 +217,12 @@ final class FetchSessions {
   private void forget(FetchSession session) {
     sessions.remove(session.id());
     partitionCount -= session.size();
+    close(session);
+  }
+
+  private void close(FetchSession session) {
     session.close();
+    openSessions.decrement();
   }
 
   /** The time on the monotonic clock. */
