@@ -1,36 +1,23 @@
 package io.barnabas.console;
 
+import static io.barnabas.console.StartedNode.newTopic;
+import static io.barnabas.console.StartedNode.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.console.http.Page;
-import io.barnabas.metadata.CreateTopics;
-import io.barnabas.metadata.TopicDefaults;
-import io.barnabas.quorum.QuorumMember;
-import io.barnabas.quorum.simulated.SimulatedQuorum;
-import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
 import io.barnabas.replica.Traffic;
-import io.barnabas.server.Node;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
-import io.barnabas.server.QuorumFactory;
 import io.barnabas.server.StartupException;
 import io.barnabas.server.settings.NodeSettings;
-import io.barnabas.world.Connection;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
-import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
@@ -42,126 +29,16 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.requests.RequestUtils;
 import org.junit.jupiter.api.Test;
 
 /** The console of a whole node in the simulated world. */
 class ConsoleTest {
-  private static final String CLUSTER_ID = "iyTk3ZqORyeKZjkWMZsPDg";
-  private static final QuorumMember SELF = new QuorumMember(1, new UUID(1, 1), "n1", 9093);
-  private static final InetSocketAddress HTTP = InetSocketAddress.createUnresolved("n1", 9404);
-  private static final InetSocketAddress CLIENTS = InetSocketAddress.createUnresolved("n1", 9092);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Longer than a disk may take before it counts as hung. */
   private static final long NOTICED_NANOS = 2 * SECOND_NANOS;
 
   private static final int HANGS_MICROS = 20_000_000;
-
-  /** A node whose quorum opens only when the test says so. */
-  private record Started(
-      SimulatedWorld world,
-      SimulatedMachine machine,
-      NodeWatch watch,
-      CompletableFuture<Void> quorum,
-      CompletableFuture<Node> node) {
-    Page get(String path) throws Exception {
-      return Page.get(world, HTTP, path);
-    }
-
-    /** The values of the metrics, by name and labels. Fails if the page has one twice. */
-    Map<String, String> samples() throws Exception {
-      return get("/metrics")
-          .body()
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .collect(
-              Collectors.toMap(
-                  line -> line.substring(0, line.lastIndexOf(' ')),
-                  line -> line.substring(line.lastIndexOf(' ') + 1)));
-    }
-
-    /** Sends a request in its newest version as the client "c", and waits for the answer. */
-    void send(ApiMessage request) throws Exception {
-      ApiKeys api = ApiKeys.forId(request.apiKey());
-      RequestHeader header = new RequestHeader(api, api.latestVersion(false), "c", 1);
-      ByteBuffer bytes =
-          RequestUtils.serialize(
-              header.data(), header.headerVersion(), request, header.apiVersion());
-      try (Connection connection = world.network().connect(CLIENTS, SECOND_NANOS)) {
-        connection.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes.remaining()));
-        connection.write(bytes);
-        assertThat(connection.read(ByteBuffer.allocate(Integer.BYTES))).isPositive();
-      }
-    }
-
-    /** Waits until the node is ready. */
-    void complete() throws Exception {
-      quorum.complete(null);
-      assertThat(node.join().awaitReady()).isTrue();
-    }
-  }
-
-  private interface Body {
-    void run(Started node) throws Exception;
-  }
-
-  private static void run(long seed, Body body) {
-    SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
-    assertThat(world.run(() -> run(world, body))).isEqualTo(RunEnd.FINISHED);
-  }
-
-  private static void run(SimulatedWorld world, Body body) throws Exception {
-    SimulatedMachine machine = world.machine("n1");
-    NodeSettings settings = settings(Map.of());
-    SimulatedQuorum all =
-        new SimulatedQuorum(world, SimulatedQuorumOptions.defaults(), List.of(SELF));
-    Started started =
-        new Started(
-            world, machine, new NodeWatch(), new CompletableFuture<>(), new CompletableFuture<>());
-    try (Console _ = Console.start(machine, settings, started.watch())) {
-      machine
-          .threads()
-          .startPlatform(
-              "start",
-              () -> {
-                try {
-                  started
-                      .node()
-                      .complete(
-                          Node.start(
-                              machine,
-                              settings,
-                              (w, s, identity) -> {
-                                started.quorum().join();
-                                return new QuorumFactory.Opened(
-                                    all.open(machine, SELF), CLUSTER_ID);
-                              },
-                              started.watch()));
-                } catch (StartupException e) {
-                  started.node().completeExceptionally(e);
-                }
-              });
-      body.run(started);
-      started.quorum().complete(null);
-      started.node().join().close();
-    }
-  }
-
-  private static NodeSettings settings(Map<String, String> more) throws Exception {
-    Map<String, String> all = new TreeMap<>();
-    all.put("node.id", "1");
-    all.put("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093");
-    all.put("advertised.listeners", "PLAINTEXT://n1:9092");
-    all.put("controller.quorum.voters", "1@n1:9093");
-    all.put("log.dirs", "/data");
-    all.put("http.listener", "http://:9404");
-    all.putAll(more);
-    return NodeSettings.parse(all);
-  }
 
   @Test
   void answersWithoutAQuorum() {
@@ -295,14 +172,6 @@ class ConsoleTest {
               .containsEntry("kafka_server_request_throttle_time" + client, "0")
               .doesNotContainKey("kafka_server_produce_byte_rate" + client);
         });
-  }
-
-  private static CreateTopics newTopic() {
-    return new CreateTopics(
-        List.of(new CreateTopics.NewTopic("t", 1, 1, List.of(), Map.of())),
-        false,
-        new TopicDefaults(1, 1, Map.of()),
-        () -> new Uuid(1, 7));
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.replica.Following;
 import io.barnabas.replica.Traffic;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
@@ -15,7 +16,6 @@ import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +38,7 @@ public final class Metrics {
 
   // Under the lock.
   private final RequestMetrics requests;
+  private final WorkTimes work;
   private final QuorumMetrics quorum;
 
   /**
@@ -59,7 +60,9 @@ public final class Metrics {
     early = EarlyMetrics.of(world, watch);
     LongSupplier clock = world.clock()::nanoTime;
     Counters counters = world.counters();
-    requests = new RequestMetrics(counters, clock);
+    RecentTimes recent = new RecentTimes(counters, clock);
+    requests = new RequestMetrics(counters, recent);
+    work = new WorkTimes(counters, recent);
     quorum = new QuorumMetrics(settings.nodeId(), counters, clock);
   }
 
@@ -82,7 +85,11 @@ public final class Metrics {
     for (NodeMetric each : NodeMetrics.of(parts, world.counters())) {
       write(each, traffic, topics, text);
     }
-    connections(parts, text);
+    for (NodeMetric each : NodeMetrics.withoutBeans(parts, world.counters())) {
+      write(each, traffic, topics, text);
+    }
+    following(parts.replicas().following(), text);
+    ConnectionMetrics.write(parts.clients(), text);
     QuotaMetrics.write(world.clock(), parts, text);
     disks(parts, text);
     if (parts.controller().isActive()) {
@@ -125,6 +132,7 @@ public final class Metrics {
     lock.lock();
     try {
       requests.write(text);
+      work.write(text);
       Optional<NodeParts> parts = watch.parts();
       if (parts.isPresent()) {
         quorum.write(parts.get(), text);
@@ -147,19 +155,24 @@ public final class Metrics {
     }
   }
 
-  private static void connections(NodeParts parts, MetricText text) throws IOException {
-    Map<String, Integer> counts = parts.clients().connectionsByListener();
-    for (String prefix : List.of(QuotaMetrics.SOCKETS, QuotaMetrics.SOCKETS_IN_STACKS)) {
-      text.begin(prefix + "connection_count", MetricType.GAUGE, "Open connections of a listener.");
-      for (var each : counts.entrySet()) {
-        text.sample(Labels.of("listener", each.getKey()), each.getValue().longValue());
-      }
-    }
-    text.single(
-        "barnabas_network_buffer_bytes",
-        MetricType.GAUGE,
-        "Memory outside the heap that connections use for requests and answers.",
-        (double) parts.clients().usedBufferBytes());
+  private static void following(Following following, MetricText text) throws IOException {
+    ofFetchers(
+        "maxlag",
+        "Most records that a follower here lacked after its last fetch.",
+        (double) following.maxLagRecords(),
+        text);
+    ofFetchers(
+        "minfetchrate",
+        "Fetches in a second from the leader that answers least often.",
+        following.minFetchesPerSecond(),
+        text);
+  }
+
+  /** Only the dashboards of jmx-monitoring-stacks read these, so the label has their spelling. */
+  private static void ofFetchers(String name, String meaning, double value, MetricText text)
+      throws IOException {
+    text.begin("kafka_server_replicafetchermanager_" + name, MetricType.GAUGE, meaning);
+    text.sample(Labels.of("clientid", "Replica"), value);
   }
 
   private void disks(NodeParts parts, MetricText text) throws IOException {

@@ -39,6 +39,15 @@ public final class NodeMetrics {
     return List.copyOf(metrics.all);
   }
 
+  /** More metrics for the page. A node makes no MBeans of them. */
+  static List<NodeMetric> withoutBeans(NodeParts parts, Counters counters) {
+    NodeMetrics metrics = new NodeMetrics(parts, counters);
+    metrics.conversions();
+    metrics.fetchSessions();
+    metrics.defects();
+    return List.copyOf(metrics.all);
+  }
+
   private void add(String domain, String type, String name, String meaning, DoubleSupplier value) {
     all.add(
         new NodeMetric(new KafkaName(domain, type, name), BeanKind.Gauge.INTEGER, meaning, value));
@@ -79,6 +88,34 @@ public final class NodeMetrics {
                 meaning,
                 () -> traffic.total(kind))
             .byTopic(kind));
+  }
+
+  /** Records have one format, so a node converts none. The same holds for Kafka 4. */
+  private void conversions() {
+    for (String name :
+        List.of("ProduceMessageConversionsPerSec", "FetchMessageConversionsPerSec")) {
+      all.add(
+          NodeMetric.counter(
+              new KafkaName("server", "BrokerTopicMetrics", name),
+              "requests",
+              "Always 0, because records have one format.",
+              () -> 0));
+    }
+  }
+
+  private void fetchSessions() {
+    String type = "FetchSessionCache";
+    add(
+        "server",
+        type,
+        "NumIncrementalFetchSessions",
+        "Fetch sessions of consumers and followers.",
+        () -> counters.count("open-fetch-sessions").sum());
+    addCounter(
+        new KafkaName("server", type, "IncrementalFetchSessionEvictionsPerSec"),
+        "evictions",
+        "Fetch sessions that were ended for lack of room.",
+        "fetch-session-evictions");
   }
 
   // --- the replicas here
@@ -195,6 +232,15 @@ public final class NodeMetrics {
         "elections",
         "Elections of leaders that may lack acknowledged records.",
         "unclean-leader-elections");
+  }
+
+  private void defects() {
+    add(
+        "controller",
+        "KafkaController",
+        "MetadataErrorCount",
+        "Commands that the controller here could not decide because of a defect.",
+        () -> counters.count("metadata-errors").sum());
   }
 
   private DoubleSupplier asController(ToLongFunction<ClusterImage> value) {

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 
 /** The state of the metadata quorum, as this node sees it. For one thread at a time. */
 final class QuorumMetrics {
-  private static final String PREFIX = "kafka_server_raftmetrics_";
-  private static final String PREFIX_IN_STACKS = "kafka_server_raft_metrics_";
+  static final String PREFIX = "kafka_server_raftmetrics_";
+  static final String PREFIX_IN_STACKS = "kafka_server_raft_metrics_";
   private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final double MILLISECOND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 

@@ -1,0 +1,94 @@
+package io.barnabas.console.metrics;
+
+import io.barnabas.world.Counters;
+import io.barnabas.world.Durations;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
+
+/**
+ * The durations of a node's counters, in milliseconds. The first scrape has those since the node's
+ * start. Later scrapes have those of the last minutes. For one thread at a time.
+ */
+final class RecentTimes {
+  private static final double MILLISECOND_NANOS = 1e6;
+
+  /** As jmx_exporter writes them. */
+  private static final List<String> SHARES =
+      List.of("0.50", "0.75", "0.95", "0.98", "0.99", "0.999");
+
+  private final Counters counters;
+  private final LongSupplier clock;
+  private final Map<Durations, Recent<Period>> recent = new HashMap<>();
+
+  /** The durations of some period. */
+  static final class Period {
+    private final long[] buckets;
+    private final long totalNanos;
+
+    private Period(long[] buckets, long totalNanos) {
+      this.buckets = buckets;
+      this.totalNanos = totalNanos;
+    }
+
+    private Period without(Period earlier) {
+      long[] rest = new long[buckets.length];
+      Arrays.setAll(rest, i -> buckets[i] - earlier.buckets[i]);
+      return new Period(rest, totalNanos - earlier.totalNanos);
+    }
+
+    private long count() {
+      return LongStream.of(buckets).sum();
+    }
+
+    private double quantileMs(double share) {
+      return Durations.quantileNanos(share, buckets) / MILLISECOND_NANOS;
+    }
+
+    /** NaN without durations, as in Kafka. */
+    double averageMs() {
+      return count() == 0 ? Double.NaN : totalNanos / MILLISECOND_NANOS / count();
+    }
+
+    /** NaN without durations, as in Kafka. */
+    double maxMs() {
+      return count() == 0 ? Double.NaN : quantileMs(1);
+    }
+  }
+
+  RecentTimes(Counters counters, LongSupplier clock) {
+    this.counters = counters;
+    this.clock = clock;
+  }
+
+  /** The recent durations of a counter. */
+  Period of(String kind, String... labels) {
+    return of(counters.durations(kind, labels));
+  }
+
+  private Period of(Durations durations) {
+    Period present = new Period(durations.buckets(), durations.totalNanos());
+    Period before =
+        recent.computeIfAbsent(durations, _ -> new Recent<>(clock)).since(present).value();
+    return before.equals(present) ? present : present.without(before);
+  }
+
+  /** Writes the samples of a summary: the recent quantiles, and the sum and count of all time. */
+  void summary(Durations durations, Map<String, String> labels, MetricText text)
+      throws IOException {
+    Period period = of(durations);
+    Map<String, String> withShare = new LinkedHashMap<>(labels);
+    for (String share : SHARES) {
+      withShare.put("quantile", share);
+      text.sample(Labels.of(withShare), period.quantileMs(Double.parseDouble(share)));
+    }
+    Labels plain = labels.isEmpty() ? Labels.NONE : Labels.of(labels);
+    text.part("_sum", plain, durations.totalNanos() / MILLISECOND_NANOS);
+    text.part("_count", plain, (double) durations.count());
+  }
+}
