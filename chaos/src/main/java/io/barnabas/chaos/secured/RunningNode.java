@@ -13,7 +13,11 @@ final class RunningNode {
     String settings = node.dataDirectory().resolveSibling("node.properties").toString();
     return ProcessHandle.current()
         .children()
-        .filter(child -> child.info().arguments().stream().flatMap(Arrays::stream).anyMatch(settings::equals))
+        .filter(
+            child ->
+                child.info().arguments().stream()
+                    .flatMap(Arrays::stream)
+                    .anyMatch(settings::equals))
         .findFirst();
   }
 }

@@ -122,8 +122,7 @@ public final class RawLogin {
     return answer.authBytes();
   }
 
-  private static SaslAuthenticateResponseData send(Calls client, byte[] token)
-      throws IOException {
+  private static SaslAuthenticateResponseData send(Calls client, byte[] token) throws IOException {
     return client.call(
         ApiKeys.SASL_AUTHENTICATE,
         AUTHENTICATE_VERSION,
