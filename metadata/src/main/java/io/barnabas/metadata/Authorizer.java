@@ -19,7 +19,8 @@ import org.apache.kafka.common.resource.ResourceType;
  * rule. A pure function of the access rules.
  *
  * @param superUsers principals such as User:admin
- * @param allowsWithoutRules whether resources that no rule names are open to all
+ * @param allowsWithoutRules whether resources that no rule names are open to all. Unlike in Kafka,
+ *     users and delegation tokens never are
  */
 public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
   private static final String EVERYBODY = "User:*";
@@ -106,7 +107,12 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
         () ->
             hadRules
                 ? new Verdict(false, Reason.NO_RULE_FITS)
-                : new Verdict(allowsWithoutRules, Reason.NO_RULES));
+                : new Verdict(isOpen(type), Reason.NO_RULES));
+  }
+
+  /** A right on a user or on a delegation token lets a client log in as another user. */
+  private boolean isOpen(ResourceType type) {
+    return allowsWithoutRules && type != ResourceType.USER && type != ResourceType.DELEGATION_TOKEN;
   }
 
   private static boolean fits(AccessControlEntry entry, String host, AclOperation operation) {

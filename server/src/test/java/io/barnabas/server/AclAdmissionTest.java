@@ -12,6 +12,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -104,5 +105,18 @@ class AclAdmissionTest {
         .isEqualTo(Errors.SECURITY_DISABLED);
     assertThat(admission.admit(ANONYMOUS, "barnabas-acls", ApiKeys.DESCRIBE_ACLS))
         .isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void usersAndDelegationTokensAreNeverOpenToAll() throws SettingsException {
+    Map<String, String> open = new HashMap<>(ENFORCING);
+    open.put("allow.everyone.if.no.acl.found", "true");
+    Access access = admission(open).access(ANONYMOUS, ApiKeys.CREATE_DELEGATION_TOKEN);
+    assertThat(mayRead(access)).isTrue();
+    assertThat(access.allows(AclOperation.CREATE_TOKENS, ResourceType.USER, "User:admin"))
+        .isFalse();
+    assertThat(access.shows(AclOperation.DESCRIBE_TOKENS, ResourceType.USER, "User:admin"))
+        .isFalse();
+    assertThat(access.shows(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, "id")).isFalse();
   }
 }
