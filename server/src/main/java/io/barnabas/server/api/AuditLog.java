@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AuditLog {
   static final int MAX_LINES = 1_000;
+  static final int MAX_LINES_OF_TOKENS = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
   private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -34,12 +35,9 @@ final class AuditLog {
 
   private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
 
-  private final Clock clock;
   private final AuditTrail trail;
-  private final ReentrantLock lock = new ReentrantLock();
-  private long beganNanos;
-  private int lines;
-  private long unsaid;
+  private final Budget ofTokens;
+  private final Budget ofOthers;
 
   /**
    * Has logged nothing yet.
@@ -47,17 +45,23 @@ final class AuditLog {
    * @param trail gets the same changes, and those that were refused
    */
   AuditLog(Clock clock, AuditTrail trail) {
-    this.clock = clock;
     this.trail = trail;
-    beganNanos = clock.nanoTime();
+    ofTokens = new Budget(clock, MAX_LINES_OF_TOKENS);
+    ofOthers = new Budget(clock, MAX_LINES);
   }
 
   /** Logs the outcome of a client's request, unless all of its changes were refused. */
   void answered(Client client, ApiKeys api, List<Change> changes) {
-    line(client, changes).ifPresent(LOG::info);
+    line(client, api, changes).ifPresent(LOG::info);
     if (trail.isOn()) {
       changes.forEach(each -> record(client, api, each));
     }
+  }
+
+  /** Records a request for delegation tokens that was refused before any token was looked at. */
+  void refusedTokenRequest(Client client, ApiKeys api, Errors error) {
+    String operation = api.name().replace("_DELEGATION_TOKEN", "");
+    trail.refused(new AuditRecord(client, api, operation, "delegation token", error.name(), ""));
   }
 
   private void record(Client client, ApiKeys api, Change change) {
@@ -79,11 +83,11 @@ final class AuditLog {
   }
 
   /** The line for a request; empty if it changed nothing, or if this minute has enough lines. */
-  Optional<String> line(Client client, List<Change> changes) {
+  Optional<String> line(Client client, ApiKeys api, List<Change> changes) {
     if (changes.stream().allMatch(Change::isRefused)) {
       return Optional.empty();
     }
-    OptionalLong before = take();
+    OptionalLong before = (AuditRecord.isOfTokens(api) ? ofTokens : ofOthers).take();
     if (before.isEmpty()) {
       return Optional.empty();
     }
@@ -111,25 +115,41 @@ final class AuditLog {
         : named;
   }
 
-  /** The number of lines left out since the last one. Empty if this line must be left out too. */
-  private OptionalLong take() {
-    lock.lock();
-    try {
-      long now = clock.nanoTime();
-      if (now - beganNanos >= PERIOD_NANOS) {
-        beganNanos = now;
-        lines = 0;
+  /** The lines of a minute for one kind of requests. */
+  private static final class Budget {
+    private final Clock clock;
+    private final int maxLines;
+    private final ReentrantLock lock = new ReentrantLock();
+    private long beganNanos;
+    private int lines;
+    private long unsaid;
+
+    Budget(Clock clock, int maxLines) {
+      this.clock = clock;
+      this.maxLines = maxLines;
+      beganNanos = clock.nanoTime();
+    }
+
+    /** The number of lines left out since the last one. Empty if this line must be left out too. */
+    OptionalLong take() {
+      lock.lock();
+      try {
+        long now = clock.nanoTime();
+        if (now - beganNanos >= PERIOD_NANOS) {
+          beganNanos = now;
+          lines = 0;
+        }
+        if (lines == maxLines) {
+          unsaid++;
+          return OptionalLong.empty();
+        }
+        lines++;
+        long before = unsaid;
+        unsaid = 0;
+        return OptionalLong.of(before);
+      } finally {
+        lock.unlock();
       }
-      if (lines == MAX_LINES) {
-        unsaid++;
-        return OptionalLong.empty();
-      }
-      lines++;
-      long before = unsaid;
-      unsaid = 0;
-      return OptionalLong.of(before);
-    } finally {
-      lock.unlock();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.server.audit;
 
+import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
@@ -17,31 +18,51 @@ import java.util.concurrent.TimeUnit;
  */
 public final class AuditTrail {
   static final int MAX_PER_MINUTE = 5_000;
+  static final int MAX_OF_TOKENS_PER_MINUTE = 500;
 
   /** Further kinds of refusals within a minute share one record. */
   private static final int MAX_KINDS = 300;
 
   private static final int MAX_WAITING_CHARACTERS = 4 << 20;
+
+  /** Records about delegation tokens are omitted while so much waits. The rest is for others. */
+  private static final int MAX_WAITING_CHARACTERS_FOR_TOKENS = MAX_WAITING_CHARACTERS / 8;
+
   private static final int MAX_BATCH_CHARACTERS = 256 << 10;
   private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final World world;
   private final int nodeId;
   private final boolean isOn;
-  private final RareLog refusals;
+  private final Budget ofTokens;
+  private final Budget ofOthers;
   private final Monitor monitor;
 
   // Under the monitor.
   private final Deque<Line> waiting = new ArrayDeque<>();
   private int waitingCharacters;
-  private long periodNanos;
-  private int inPeriod;
   private long omitted;
   private long countedNanos;
   private boolean closed;
 
   /** A record as the topic gets it. */
   public record Line(long timeMs, String json) {}
+
+  /** The limits for one kind of requests. The trail's monitor guards the count. */
+  private static final class Budget {
+    final RareLog refusals;
+    final int maxPerMinute;
+    final int maxWaitingCharacters;
+    long periodNanos;
+    int inPeriod;
+
+    Budget(Clock clock, int maxPerMinute, int maxWaitingCharacters) {
+      this.maxPerMinute = maxPerMinute;
+      this.maxWaitingCharacters = maxWaitingCharacters;
+      refusals = new RareLog(clock, PERIOD_NANOS, MAX_KINDS);
+      periodNanos = clock.nanoTime();
+    }
+  }
 
   /**
    * Has no records yet.
@@ -52,10 +73,11 @@ public final class AuditTrail {
     this.world = world;
     this.nodeId = nodeId;
     this.isOn = isOn;
-    refusals = new RareLog(world.clock(), PERIOD_NANOS, MAX_KINDS);
+    ofTokens =
+        new Budget(world.clock(), MAX_OF_TOKENS_PER_MINUTE, MAX_WAITING_CHARACTERS_FOR_TOKENS);
+    ofOthers = new Budget(world.clock(), MAX_PER_MINUTE, MAX_WAITING_CHARACTERS);
     monitor = world.threads().newMonitor();
-    periodNanos = world.clock().nanoTime();
-    countedNanos = periodNanos;
+    countedNanos = world.clock().nanoTime();
   }
 
   /** Whether records are kept. */
@@ -66,7 +88,7 @@ public final class AuditTrail {
   /** Records a change that a client has made. */
   public void changed(AuditRecord record) {
     if (isOn) {
-      add(record.fields());
+      add(budget(record), record.fields());
     }
   }
 
@@ -74,28 +96,33 @@ public final class AuditTrail {
   public void refused(AuditRecord record) {
     if (isOn) {
       String fields = record.fields();
-      if (refusals.isDue(fields)) {
-        add(fields);
+      Budget budget = budget(record);
+      if (budget.refusals.isDue(fields)) {
+        add(budget, fields);
       } else {
         omit(1);
       }
     }
   }
 
-  private void add(String fields) {
+  private Budget budget(AuditRecord record) {
+    return AuditRecord.isOfTokens(record.api()) ? ofTokens : ofOthers;
+  }
+
+  private void add(Budget budget, String fields) {
     monitor.lock();
     try {
       long now = world.clock().nanoTime();
-      if (now - periodNanos >= PERIOD_NANOS) {
-        periodNanos = now;
-        inPeriod = 0;
+      if (now - budget.periodNanos >= PERIOD_NANOS) {
+        budget.periodNanos = now;
+        budget.inPeriod = 0;
       }
       if (closed
-          || inPeriod == MAX_PER_MINUTE
-          || waitingCharacters + fields.length() > MAX_WAITING_CHARACTERS) {
+          || budget.inPeriod == budget.maxPerMinute
+          || waitingCharacters + fields.length() > budget.maxWaitingCharacters) {
         omit(1);
       } else {
-        inPeriod++;
+        budget.inPeriod++;
         put(fields);
       }
     } finally {

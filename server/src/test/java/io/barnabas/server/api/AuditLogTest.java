@@ -1,5 +1,7 @@
 package io.barnabas.server.api;
 
+import static org.apache.kafka.common.protocol.ApiKeys.CREATE_TOPICS;
+import static org.apache.kafka.common.protocol.ApiKeys.RENEW_DELEGATION_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.net.Client;
@@ -210,12 +212,13 @@ class AuditLogTest {
     world.run(
         () -> {
           AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
-          assertThat(log.line(ALICE, created("a", Errors.POLICY_VIOLATION))).isEmpty();
+          assertThat(log.line(ALICE, CREATE_TOPICS, created("a", Errors.POLICY_VIOLATION)))
+              .isEmpty();
           List<Change> many =
               new ArrayList<>(
                   Collections.nCopies(60, created("a", Errors.POLICY_VIOLATION).getFirst()));
           many.addAll(created("b", Errors.NONE));
-          assertThat(log.line(ALICE, many).orElseThrow())
+          assertThat(log.line(ALICE, CREATE_TOPICS, many).orElseThrow())
               .startsWith("User:alice at 127.0.0.1 created the topic b, could not create");
         });
   }
@@ -226,19 +229,37 @@ class AuditLogTest {
     world.run(
         () -> {
           AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
-          assertThat(log.line(ALICE, created("a\n", Errors.NONE)))
+          assertThat(log.line(ALICE, CREATE_TOPICS, created("a\n", Errors.NONE)))
               .contains("User:alice at 127.0.0.1 created the topic a?");
-          assertThat(log.line(ALICE, created("a".repeat(5_000), Errors.NONE)).orElseThrow())
+          assertThat(
+                  log.line(ALICE, CREATE_TOPICS, created("a".repeat(5_000), Errors.NONE))
+                      .orElseThrow())
               .hasSizeLessThan(1_100);
           for (int i = 2; i < AuditLog.MAX_LINES; i++) {
-            assertThat(log.line(ALICE, created("x", Errors.NONE))).isPresent();
+            assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
           }
-          assertThat(log.line(ALICE, created("x", Errors.NONE))).isEmpty();
-          assertThat(log.line(ALICE, created("x", Errors.NONE))).isEmpty();
+          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
+          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isEmpty();
           world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
-          assertThat(log.line(ALICE, created("x", Errors.NONE)).orElseThrow())
+          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
               .contains("2 requests with changes");
-          assertThat(log.line(ALICE, created("x", Errors.NONE)).orElseThrow()).endsWith(" x");
+          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
+              .endsWith(" x");
+        });
+  }
+
+  @Test
+  void requestsForTokensLeaveTheLinesOfOtherChanges() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    world.run(
+        () -> {
+          AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
+          List<Change> renewed = List.of(new Change(Change.Deed.RENEW, "token", "", Errors.NONE));
+          for (int i = 0; i < AuditLog.MAX_LINES; i++) {
+            assertThat(log.line(ALICE, RENEW_DELEGATION_TOKEN, renewed).isPresent())
+                .isEqualTo(i < AuditLog.MAX_LINES_OF_TOKENS);
+          }
+          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
         });
   }
 }

@@ -87,4 +87,39 @@ class AuditTrailTest {
               .contains("\"a\\\",\\\"outcome\\\":\\\"x\\\\\\u000a\\ud83d\\ude00\"");
         });
   }
+
+  private static AuditRecord ofToken(String detail) {
+    return new AuditRecord(CLIENT, ApiKeys.CREATE_DELEGATION_TOKEN, "CREATE", "token", "", detail);
+  }
+
+  @Test
+  void requestsForTokensLeaveTheRecordsOfOtherChanges() {
+    run(
+        trail -> {
+          for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
+            trail.refused(ofToken("for " + i));
+            trail.changed(ofToken(""));
+          }
+          trail.refused(created("refused"));
+          for (int i = 1; i < AuditTrail.MAX_PER_MINUTE; i++) {
+            trail.changed(created("topic"));
+          }
+          List<String> kept = rest(trail);
+          assertThat(kept.stream().filter(line -> line.contains("CreateTopics")).count())
+              .isEqualTo(AuditTrail.MAX_PER_MINUTE);
+          assertThat(kept.stream().filter(line -> line.contains("token")).count())
+              .isEqualTo(AuditTrail.MAX_OF_TOKENS_PER_MINUTE);
+        });
+  }
+
+  @Test
+  void requestsForTokensLeaveMostOfTheMemory() {
+    run(
+        trail -> {
+          for (int i = 0; i < AuditTrail.MAX_OF_TOKENS_PER_MINUTE; i++) {
+            trail.changed(ofToken("\u0001".repeat(500)));
+          }
+          assertThat(rest(trail).stream().mapToLong(String::length).sum()).isLessThan(600 << 10);
+        });
+  }
 }
