@@ -27,13 +27,17 @@ public record CreateDelegationToken(
   /** The most tokens of a cluster. */
   public static final int MAX_TOKENS = 10_000;
 
-  /** One user alone cannot take the room of all others. */
-  static final int MAX_TOKENS_OF_REQUESTER = MAX_TOKENS / 2;
+  /**
+   * One user alone cannot take the room of all others. With the limits of a token, this also keeps
+   * an answer with all tokens of a requester below 1 MB. Only the requester is charged, so that no
+   * user can fill the room of another by naming it as a renewer.
+   */
+  static final int MAX_TOKENS_OF_REQUESTER = 1_000;
 
-  static final int MAX_RENEWERS = 20;
+  static final int MAX_RENEWERS = 10;
 
   /** The limit for all names of a token together. */
-  static final int MAX_NAME_BYTES = 2_048;
+  static final int MAX_NAME_BYTES = 512;
 
   /** Copies the list. */
   public CreateDelegationToken {

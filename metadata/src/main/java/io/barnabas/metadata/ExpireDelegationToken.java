@@ -2,21 +2,28 @@ package io.barnabas.metadata;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Ends a delegation token after a period. The answer is the token's new end.
  *
- * @param hasHmac whether the token of an id has the request's HMAC
  * @param user asks for the change
+ * @param isOperator whether the user may remove the tokens of all users
  * @param periodMs less than 0 removes the token at once
  */
-public record ExpireDelegationToken(Predicate<String> hasHmac, String user, long periodMs)
+public record ExpireDelegationToken(String id, String user, boolean isOperator, long periodMs)
     implements Command<Long> {
+  /**
+   * The client id with which an operator removes the tokens of other users. Other clients get the
+   * answers of Apache Kafka, which refuses even super users.
+   */
+  public static final String OPERATOR_CLIENT_ID = "barnabas-tokens";
+
   @Override
   public Decision<Long> decide(ClusterImage image, long nowMs) {
-    FoundToken found = FoundToken.in(image, hasHmac);
-    found.checkRenewer(user);
+    FoundToken found = FoundToken.in(image, id);
+    if (!isOperator || periodMs >= 0) {
+      found.checkRenewer(user);
+    }
     if (periodMs < 0) {
       return new Decision<>(
           List.of(new Fact.DelegationTokenChanged(found.id(), Optional.empty())), nowMs);

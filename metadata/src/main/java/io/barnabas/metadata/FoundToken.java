@@ -2,22 +2,17 @@ package io.barnabas.metadata;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The delegation token that a request names by its HMAC. */
+/** The delegation token that a command names. */
 record FoundToken(String id, DelegationTokenImage token) {
-  /**
-   * Finds the token.
-   *
-   * @param hasHmac whether the token of an id has the request's HMAC
-   */
-  static FoundToken in(ClusterImage image, Predicate<String> hasHmac) {
-    return image.security().delegationTokens().entrySet().stream()
-        .filter(entry -> hasHmac.test(entry.getKey()))
-        .findFirst()
-        .map(entry -> new FoundToken(entry.getKey(), entry.getValue()))
-        .orElseThrow(Errors.DELEGATION_TOKEN_NOT_FOUND::exception);
+  /** Finds the token, or refuses the command. */
+  static FoundToken in(ClusterImage image, String id) {
+    DelegationTokenImage token = image.security().delegationTokens().get(id);
+    if (token == null) {
+      throw Errors.DELEGATION_TOKEN_NOT_FOUND.exception();
+    }
+    return new FoundToken(id, token);
   }
 
   void checkRenewer(String user) {

@@ -11,7 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.requests.DescribeDelegationTokenResponse;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.token.delegation.DelegationToken;
+import org.apache.kafka.common.security.token.delegation.TokenInformation;
 import org.junit.jupiter.api.Test;
 
 class DelegationTokenCommandsTest {
@@ -33,11 +39,11 @@ class DelegationTokenCommandsTest {
   }
 
   private static Command<Long> renew(String user, long periodMs) {
-    return new RenewDelegationToken(ID::equals, user, periodMs);
+    return new RenewDelegationToken(ID, user, periodMs);
   }
 
   private static Command<Long> expire(String user, long periodMs) {
-    return new ExpireDelegationToken(ID::equals, user, periodMs);
+    return new ExpireDelegationToken(ID, user, false, periodMs);
   }
 
   private static ClusterImage after(ClusterImage before, Command<?> command, long nowMs) {
@@ -89,10 +95,10 @@ class DelegationTokenCommandsTest {
   }
 
   @Test
-  void anotherHmacFindsNoToken() {
+  void anotherIdFindsNoToken() {
     Errors error = Errors.DELEGATION_TOKEN_NOT_FOUND;
-    assertRefused(image, new RenewDelegationToken("two"::equals, "owner", 1), 1_000, error);
-    assertRefused(image, new ExpireDelegationToken("two"::equals, "owner", -1), 1_000, error);
+    assertRefused(image, new RenewDelegationToken("two", "owner", 1), 1_000, error);
+    assertRefused(image, new ExpireDelegationToken("two", "owner", false, -1), 1_000, error);
   }
 
   @Test
@@ -119,11 +125,39 @@ class DelegationTokenCommandsTest {
 
   @Test
   void theNumberOfTokensIsLimitedForARequesterAndForTheCluster() {
-    ClusterImage half = founded.apply(allTokensOf("a"));
-    assertRefused(half, createBy("a", List.of()), 0, Errors.POLICY_VIOLATION);
-    assertThat(createBy("c", List.of()).decide(half, 0).facts()).hasSize(1);
-    assertRefused(
-        half.apply(allTokensOf("b")), createBy("c", List.of()), 0, Errors.POLICY_VIOLATION);
+    ClusterImage some = founded.apply(allTokensOf("a"));
+    assertRefused(some, createBy("a", List.of()), 0, Errors.POLICY_VIOLATION);
+    assertThat(createBy("owner", List.of()).decide(some, 0).facts()).hasSize(1);
+    for (int i = 1; i < CreateDelegationToken.MAX_TOKENS / MAX_TOKENS_OF_REQUESTER; i++) {
+      some = some.apply(allTokensOf(i + "b"));
+    }
+    assertRefused(some, createBy("c", List.of()), 0, Errors.POLICY_VIOLATION);
+  }
+
+  @Test
+  void theAnswerWithAllTokensOfARequesterIsSmall() {
+    KafkaPrincipal user =
+        new KafkaPrincipal(
+            KafkaPrincipal.USER_TYPE, "u".repeat(MAX_NAME_BYTES / (MAX_RENEWERS + 2) + 1));
+    TokenInformation about =
+        new TokenInformation(
+            Uuid.ONE_UUID.toString(), user, user, Collections.nCopies(MAX_RENEWERS, user), 0, 0, 0);
+    List<DelegationToken> all =
+        Collections.nCopies(MAX_TOKENS_OF_REQUESTER, new DelegationToken(about, new byte[64]));
+    short version = 3;
+    assertThat(
+            new DescribeDelegationTokenResponse(version, 0, Errors.NONE, all)
+                .data()
+                .size(new ObjectSerializationCache(), version))
+        .isLessThan(1_000_000);
+  }
+
+  @Test
+  void anOperatorRemovesAnyTokenButSetsNoOtherEnd() {
+    Command<Long> atOnce = new ExpireDelegationToken(ID, "stranger", true, -1);
+    assertThat(after(image, atOnce, 1_050).security().delegationTokens()).isEmpty();
+    Command<Long> later = new ExpireDelegationToken(ID, "stranger", true, 400);
+    assertRefused(image, later, 1_050, Errors.DELEGATION_TOKEN_OWNER_MISMATCH);
   }
 
   private static List<Fact> allTokensOf(String user) {

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.metadata.ExpireDelegationToken;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.EnclosedRequest;
 import io.barnabas.world.simulated.NodeLanguage;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.security.auth.callback.Callback;
@@ -32,7 +34,7 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ResponseHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -49,6 +51,7 @@ class DelegationTokenClusterTest {
   private static final String KEY = "delegation.token.secret.key";
   private static final long PERIOD_MS = 10_000;
   private static final Errors NOT_ALLOWED = Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+  private static final Errors NOT_FOUND = Errors.DELEGATION_TOKEN_NOT_FOUND;
   private static final Login ALICE = new Login("alice", "secret", false);
 
   private static final Map<String, String> SETTINGS =
@@ -167,22 +170,40 @@ class DelegationTokenClusterTest {
         Errors.forCode(describe(client).errorCode()));
   }
 
-  /** Asks for a token in an Envelope, in the name of alice. */
-  private static Errors createInEnvelope(TestClient sender, boolean hasToken) throws IOException {
-    ApiKeys api = ApiKeys.CREATE_DELEGATION_TOKEN;
-    short version = 3;
-    KafkaPrincipal alice = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, ALICE.name(), hasToken);
+  /** Sends a request in its newest version in an Envelope, and gives the error of its answer. */
+  private static Errors inEnvelope(
+      TestClient sender, KafkaPrincipal user, String clientId, ApiMessage request)
+      throws IOException {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    short version = api.latestVersion();
     EnvelopeRequestData envelope =
         new EnvelopeRequestData()
-            .setRequestData(
-                EnclosedRequest.write(api, version, "test", new CreateDelegationTokenRequestData()))
-            .setRequestPrincipal(new DefaultKafkaPrincipalBuilder(null, null).serialize(alice))
+            .setRequestData(EnclosedRequest.write(api, version, clientId, request))
+            .setRequestPrincipal(new DefaultKafkaPrincipalBuilder(null, null).serialize(user))
             .setClientHostAddress(new byte[] {127, 0, 0, 1});
-    var bytes =
-        sender.call(ApiKeys.ENVELOPE, 0, envelope, EnvelopeResponseData.class).responseData();
-    ResponseHeader.parse(bytes, api.responseHeaderVersion(version));
-    return Errors.forCode(
-        new CreateDelegationTokenResponseData(new ByteBufferAccessor(bytes), version).errorCode());
+    EnvelopeResponseData answer =
+        sender.call(ApiKeys.ENVELOPE, 0, envelope, EnvelopeResponseData.class);
+    if (answer.errorCode() != 0) {
+      return Errors.forCode(answer.errorCode());
+    }
+    ResponseHeader.parse(answer.responseData(), api.responseHeaderVersion(version));
+    // The answers of all four APIs begin with their error.
+    return Errors.forCode(answer.responseData().getShort());
+  }
+
+  /** Asks for a token in an Envelope, in the name of alice. */
+  private static Errors createInEnvelope(TestClient sender, boolean hasToken) throws IOException {
+    KafkaPrincipal alice = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, ALICE.name(), hasToken);
+    return inEnvelope(sender, alice, "test", new CreateDelegationTokenRequestData());
+  }
+
+  private static Errors expireInEnvelope(
+      TestClient sender, String user, String clientId, byte[] hmac) throws IOException {
+    return inEnvelope(
+        sender,
+        new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user),
+        clientId,
+        new ExpireDelegationTokenRequestData().setHmac(hmac).setExpiryTimePeriodMs(-1));
   }
 
   private static void pass(SimulatedCluster cluster, long millis) {
@@ -196,7 +217,8 @@ class DelegationTokenClusterTest {
       return Requests.fetchAll(client, topic.id(), 0).stream()
           .map(Requests.Fetched::value)
           .toList()
-          .toString();
+          .toString()
+          .replaceAll("\"address\":\"[^\"]*\",", "");
     } catch (Exception e) {
       throw new AssertionError(e);
     }
@@ -314,6 +336,44 @@ class DelegationTokenClusterTest {
                     .setOwnerPrincipalName("admin");
             assertThat(Errors.forCode(create(alice, forGroup).errorCode()))
                 .isEqualTo(Errors.INVALID_PRINCIPAL_TYPE);
+            assertThat(Errors.forCode(renew(alice, new byte[65]).errorCode())).isEqualTo(NOT_FOUND);
+            pass(cluster, PERIOD_MS);
+            assertThat(audit(cluster))
+                .contains(refusal("ANONYMOUS", "Create", NOT_ALLOWED))
+                .contains(refusal("alice", "Describe", NOT_ALLOWED))
+                .contains(refusal("alice", "Renew", NOT_FOUND));
+          }
+        });
+  }
+
+  /** A refusal at the gate as {@link #audit} has it, without the client's address. */
+  private static String refusal(String user, String verb, Errors error) {
+    return ("User:%s\",\"api\":\"%sDelegationToken\",\"operation\":\"%s\","
+            + "\"resource\":\"delegation token\",\"outcome\":\"%s\"")
+        .formatted(user, verb, verb.toUpperCase(Locale.ROOT), error.name());
+  }
+
+  @Test
+  void anOperatorEndsTheTokenOfAnotherUser() {
+    SimulatedCluster.run(
+        6,
+        3,
+        true,
+        SETTINGS,
+        cluster -> {
+          try (TestClient alice = connect(cluster, cluster.other(), ALICE);
+              TestClient active = cluster.peer(cluster.controller());
+              TestClient other = cluster.peer(cluster.other())) {
+            byte[] hmac = create(alice).hmac();
+            String tool = ExpireDelegationToken.OPERATOR_CLIENT_ID;
+            Errors mismatch = Errors.DELEGATION_TOKEN_OWNER_MISMATCH;
+            assertThat(expireInEnvelope(active, "bob", tool, hmac)).isEqualTo(mismatch);
+            assertThat(expireInEnvelope(active, "ANONYMOUS", "test", hmac)).isEqualTo(mismatch);
+            assertThat(expireInEnvelope(active, "ANONYMOUS", tool, hmac)).isEqualTo(Errors.NONE);
+            assertThat(Errors.forCode(renew(alice, hmac).errorCode())).isEqualTo(NOT_FOUND);
+            assertThat(expireInEnvelope(other, "alice", "test", new byte[64]))
+                .as("only the active controller can say that a token does not exist")
+                .isEqualTo(Errors.NOT_CONTROLLER);
           }
         });
   }

@@ -13,7 +13,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * Takes the requests for delegation tokens on the node that has the client's connection. Refuses
- * clients that have not proved their identity, and logs the changes of the others.
+ * clients that have not proved their identity, and gives the audit these refusals and the changes
+ * of the others.
  */
 final class DelegationTokenGate<Q extends ApiMessage> extends Handler<Q> {
   private final ControlContext context;
@@ -40,8 +41,12 @@ final class DelegationTokenGate<Q extends ApiMessage> extends Handler<Q> {
 
   @Override
   public void handle(Q request, Call call) {
-    Errors error = check(call.client());
+    Errors error = check(request, call.client());
     if (error != Errors.NONE) {
+      // A cluster without tokens refuses each client, and 'users delete' asks all the same.
+      if (error != Errors.DELEGATION_TOKEN_AUTH_DISABLED && error != Errors.UNSUPPORTED_VERSION) {
+        audit.refusedTokenRequest(call.client(), api(), error);
+      }
       call.answer(handler.refusal(request, call, error));
       return;
     }
@@ -56,15 +61,19 @@ final class DelegationTokenGate<Q extends ApiMessage> extends Handler<Q> {
             }));
   }
 
-  private Errors check(Client client) {
+  private Errors check(Q request, Client client) {
     if (!hasProvedIdentity(context.atStart(), client)) {
       return Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
     }
     Errors error = handler.check(client);
-    // Below the level of tokens, the active controller may be of a release that knows none.
-    return error == Errors.NONE && !CreateDelegationToken.isPossible(context.image())
-        ? Errors.UNSUPPORTED_VERSION
-        : error;
+    if (error != Errors.NONE) {
+      return error;
+    }
+    if (!CreateDelegationToken.isPossible(context.image())) {
+      // Below the level of tokens, the active controller may be of a release that knows none.
+      return Errors.UNSUPPORTED_VERSION;
+    }
+    return handler.namesNoToken(request) ? Errors.DELEGATION_TOKEN_NOT_FOUND : Errors.NONE;
   }
 
   /** Whether a client has logged in, or has shown a certificate. */

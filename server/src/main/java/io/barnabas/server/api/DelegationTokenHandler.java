@@ -1,9 +1,11 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.Command;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -15,6 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
  */
 abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
   private static final long NO_TIME = -1;
+
+  /** No token has this id. The controller refuses it after it has confirmed that it still leads. */
+  private static final String NO_ID = "";
 
   private final Optional<DelegationTokens> tokens;
 
@@ -50,6 +55,26 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
   /** For requests that have passed {@link #check}. */
   final DelegationTokens tokens() {
     return tokens.orElseThrow();
+  }
+
+  /** Whether the request names a token by bytes that cannot be an HMAC. */
+  boolean namesNoToken(Q request) {
+    return false;
+  }
+
+  /**
+   * Finds the token with an HMAC on the caller's thread, and submits a command for it.
+   *
+   * @param command gets the token's id
+   */
+  final CompletableFuture<Long> alter(
+      ControlContext context, byte[] hmac, Function<String, Command<Long>> command) {
+    // Only the active controller knows all tokens. NOT_CONTROLLER sends the request on to it.
+    boolean isActive = context.controller().isActive();
+    Optional<String> id = tokens().find(context.image(), hmac);
+    return id.isPresent() || isActive
+        ? context.alter(command.apply(id.orElse(NO_ID)))
+        : CompletableFuture.failedFuture(Errors.NOT_CONTROLLER.exception());
   }
 
   /** Answers a request that has passed {@link #check}. */

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -17,6 +17,8 @@ import javax.crypto.spec.SecretKeySpec;
  * its password. It exists only in memory and in answers to clients. Thread-safe.
  */
 public final class DelegationTokens {
+  static final int HMAC_BYTES = 64;
+
   private static final String ALGORITHM = "HmacSHA512";
 
   /** More entries than this are mostly those of tokens that are gone. */
@@ -48,21 +50,19 @@ public final class DelegationTokens {
     }
   }
 
-  /** Tells whether the token of an id has this HMAC. */
-  Predicate<String> having(byte[] hmac) {
+  /** The id of the token with this HMAC. Looks at all tokens: not for the control thread. */
+  Optional<String> find(ClusterImage image, byte[] hmac) {
     if (known.size() > MAX_KNOWN) {
       known.clear();
     }
     // The comparison takes the same time wherever the HMACs differ.
-    return id -> MessageDigest.isEqual(known.computeIfAbsent(id, this::hmac), hmac);
+    return image.security().delegationTokens().keySet().stream()
+        .filter(id -> MessageDigest.isEqual(known.computeIfAbsent(id, this::hmac), hmac))
+        .findFirst();
   }
 
   /** The words for the token with this HMAC in the audit, which must not have the HMAC itself. */
   String name(ClusterImage image, byte[] hmac) {
-    return "delegation token "
-        + image.security().delegationTokens().keySet().stream()
-            .filter(having(hmac))
-            .findFirst()
-            .orElse("(unknown)");
+    return "delegation token " + find(image, hmac).orElse("(unknown)");
   }
 }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -14,7 +15,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Ends a delegation token, at once or after a period.
+ * Ends a delegation token, at once or after a period. An operator needs ALTER on the cluster and
+ * {@link ExpireDelegationToken#OPERATOR_CLIENT_ID}.
  *
  * <p>Versions 1 and 2: 2 has compact encoding.
  */
@@ -28,14 +30,23 @@ final class ExpireDelegationTokenHandler
   }
 
   @Override
+  boolean namesNoToken(ExpireDelegationTokenRequestData request) {
+    return request.hmac().length != DelegationTokens.HMAC_BYTES;
+  }
+
+  @Override
   void carryOut(ExpireDelegationTokenRequestData request, Call call) {
+    String user = call.client().principal().getName();
+    boolean isOperator =
+        call.clientId().equals(ExpireDelegationToken.OPERATOR_CLIENT_ID)
+            && call.access().allowsOnCluster(AclOperation.ALTER);
+    long periodMs = request.expiryTimePeriodMs();
     Later.answer(
         call,
-        context.alter(
-            new ExpireDelegationToken(
-                tokens().having(request.hmac()),
-                call.client().principal().getName(),
-                request.expiryTimePeriodMs())),
+        alter(
+            context,
+            request.hmac(),
+            id -> new ExpireDelegationToken(id, user, isOperator, periodMs)),
         expiryMs -> new ExpireDelegationTokenResponseData().setExpiryTimestampMs(expiryMs),
         error -> refusal(request, call, error));
   }

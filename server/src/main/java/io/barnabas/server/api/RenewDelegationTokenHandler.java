@@ -28,14 +28,17 @@ final class RenewDelegationTokenHandler
   }
 
   @Override
+  boolean namesNoToken(RenewDelegationTokenRequestData request) {
+    return request.hmac().length != DelegationTokens.HMAC_BYTES;
+  }
+
+  @Override
   void carryOut(RenewDelegationTokenRequestData request, Call call) {
+    String user = call.client().principal().getName();
+    long periodMs = tokens().settings().periodMs(request.renewPeriodMs());
     Later.answer(
         call,
-        context.alter(
-            new RenewDelegationToken(
-                tokens().having(request.hmac()),
-                call.client().principal().getName(),
-                tokens().settings().periodMs(request.renewPeriodMs()))),
+        alter(context, request.hmac(), id -> new RenewDelegationToken(id, user, periodMs)),
         expiryMs -> new RenewDelegationTokenResponseData().setExpiryTimestampMs(expiryMs),
         error -> refusal(request, call, error));
   }
