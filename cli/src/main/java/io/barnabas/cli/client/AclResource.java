@@ -30,6 +30,18 @@ final class AclResource {
   @Option(names = "--cluster", description = "The cluster itself.")
   private boolean cluster;
 
+  @Option(
+      names = "--token-owner",
+      paramLabel = "NAME",
+      description = "A user, for create-tokens and describe-tokens; * means all.")
+  private @Nullable String tokenOwner;
+
+  @Option(
+      names = "--delegation-token",
+      paramLabel = "ID",
+      description = "A delegation token, for describe; * means all.")
+  private @Nullable String delegationToken;
+
   @Option(names = "--prefix", description = "All names that begin with the given one.")
   private boolean prefix;
 
@@ -42,7 +54,9 @@ final class AclResource {
           ResourceType.TOPIC,
           ResourceType.GROUP,
           ResourceType.TRANSACTIONAL_ID,
-          ResourceType.CLUSTER
+          ResourceType.CLUSTER,
+          ResourceType.USER,
+          ResourceType.DELEGATION_TOKEN
         }) {
       String name = name(type);
       if (name != null) {
@@ -65,8 +79,16 @@ final class AclResource {
       case TOPIC -> topic;
       case GROUP -> group;
       case TRANSACTIONAL_ID -> transactionalId;
+      case USER -> tokenOwner == null ? null : userResource(tokenOwner);
+      case DELEGATION_TOKEN -> delegationToken;
       default -> cluster ? Resource.CLUSTER_NAME : null;
     };
+  }
+
+  /** As a resource, a user has the name of its principal. But all users are *, not User:*. */
+  private static String userResource(String user) {
+    String principal = principal(user);
+    return principal.equals("User:*") ? ResourcePattern.WILDCARD_RESOURCE : principal;
   }
 
   /** The resource that the options name. Without one the command is wrong. */
@@ -75,7 +97,8 @@ final class AclResource {
         .orElseThrow(
             () ->
                 new WrongUsageException(
-                    "Name a resource: --topic, --group, --transactional-id or --cluster."));
+                    "Name a resource: --topic, --group, --transactional-id, --cluster,"
+                        + " --token-owner or --delegation-token."));
   }
 
   /**
@@ -105,7 +128,8 @@ final class AclResource {
     if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
       throw new WrongUsageException(
           ("There is no operation %s. Use read, write, create, delete, alter, describe,"
-                  + " describe-configs, alter-configs, cluster-action, idempotent-write or all.")
+                  + " describe-configs, alter-configs, cluster-action, idempotent-write,"
+                  + " create-tokens, describe-tokens or all.")
               .formatted(text));
     }
     return operation;

@@ -1,0 +1,30 @@
+package io.barnabas.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class AclResourceTest {
+  @ParameterizedTest
+  @CsvSource({
+    "--token-owner bob, user User:bob",
+    "--token-owner User:bob, user User:bob",
+    "--token-owner *, user *",
+    "--token-owner job- --prefix, user User:job-…",
+    "--delegation-token abc, delegation-token abc"
+  })
+  void usersAndDelegationTokensAreResources(String arguments, String text) {
+    AclResource resource = CommandLine.populateCommand(new AclResource(), arguments.split(" ", -1));
+    assertThat(AclResource.text(resource.require())).isEqualTo(text);
+  }
+
+  @Test
+  void theOperationsOnUsersAreOffered() {
+    assertThatThrownBy(() -> AclResource.operation("tokens"))
+        .hasMessageContaining("create-tokens, describe-tokens");
+  }
+}
