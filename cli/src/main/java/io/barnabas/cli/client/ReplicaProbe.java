@@ -37,7 +37,7 @@ final class ReplicaProbe implements Closeable {
   /**
    * The progress that a replica reports.
    *
-   * @param leaderEpoch of the newest leadership that it knows
+   * @param leaderEpoch the newest one in its log
    * @param start where its log begins
    * @param end where its log ends
    * @param highWatermark the replica knows that all in-sync replicas have the records below this

@@ -18,14 +18,14 @@ final class UpgradeStatus {
     if (progress.level() >= progress.newest()) {
       return now;
     }
-    return progress.leftMs().isEmpty()
-        ? now
-            + " It can go to %s once all nodes run the newest release. %s"
-                .formatted(progress.newest(), progress.obstacle())
-                .stripTrailing()
-        : now
-            + " It goes to %s in %s; until then nodes can go back to the release before."
-                .formatted(progress.newest(), time(progress.leftMs().getAsLong()));
+    if (progress.leftMs().isPresent()) {
+      return "%s It goes to %s in %s; until then nodes can go back to the release before."
+          .formatted(now, progress.newest(), time(progress.leftMs().getAsLong()));
+    }
+    return progress.obstacle().isEmpty()
+        ? "%s All nodes can go to %s, and no time is set for that."
+            .formatted(now, progress.newest())
+        : "%s It does not go to %s yet. %s".formatted(now, progress.newest(), progress.obstacle());
   }
 
   private static String time(long ms) {

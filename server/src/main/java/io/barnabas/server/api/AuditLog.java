@@ -73,7 +73,8 @@ final class AuditLog {
             change.deed().name(),
             change.what(),
             done ? AuditRecord.DONE : change.error().name(),
-            change.detail().strip());
+            // The detail begins with what joins it to the line.
+            change.detail().replaceFirst("^:? *", "").strip());
     if (!change.isRefused()) {
       trail.changed(record);
     } else if (!(change.error().exception() instanceof AuthorizationException)) {
