@@ -46,7 +46,7 @@ final class RawConnection implements Closeable {
     return frame.putInt(payload.remaining()).put(payload).flip();
   }
 
-  /** Fails if an answer has a throttle time, because the quota would then be what is measured. */
+  /** Fails if an answer has a throttle time, because the run would then measure the quota. */
   static void requireNoPause(int throttleTimeMs) throws IOException {
     if (throttleTimeMs > 0) {
       throw new IOException("A quota has paused the client for " + throttleTimeMs + " ms.");

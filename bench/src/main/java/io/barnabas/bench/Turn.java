@@ -45,7 +45,7 @@ record Turn(
     return scratch.resolve("broker");
   }
 
-  /** The same turn with another contender, whose node runs beside this one's. */
+  /** The same turn with another contender. The nodes of both run side by side. */
   Turn of(Contender other) {
     return new Turn(other, sizes, faults, results, classPaths, launcher, scratch);
   }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A distributed worker of Kafka Connect, whose connectors copy lines of text from and to files. */
+/** A distributed worker of Kafka Connect. Its connectors copy lines of text from and to files. */
 final class ConnectWorker implements AutoCloseable {
   private static final long LIMIT_MS = 240_000;
 

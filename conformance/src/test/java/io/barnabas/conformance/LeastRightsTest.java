@@ -218,7 +218,7 @@ class LeastRightsTest {
   }
 
   /**
-   * The node has refused the user nothing so far, and refuses what is not its program's work.
+   * Checks that the node has allowed all of the program's requests, and refuses the user others.
    *
    * @param topic a topic with which the program has worked
    */

@@ -17,7 +17,7 @@ public enum User {
   /** The nodes log in at each other as this super user. */
   NODE(AclOperation.ALL);
 
-  /** The users that have one right each, and whose passwords change. */
+  /** The users with one right each. The run changes their passwords. */
   static final List<User> ORDINARY = List.of(WRITER, READER, END_READER);
 
   private final AclOperation right;

@@ -6,7 +6,7 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** A logger whose level can change. It passes its messages on to {@link Lines}. Thread-safe. */
+/** A logger with a changeable level. {@link Lines} writes its messages. Thread-safe. */
 final class NodeLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1L;
 

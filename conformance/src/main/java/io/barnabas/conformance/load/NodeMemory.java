@@ -22,7 +22,7 @@ record NodeMemory(long residentBytes, long heapBytes, long directBytes) {
   private static final Pattern DIRECT =
       Pattern.compile("Other \\(reserved=\\d+KB, committed=(\\d+)KB");
 
-  /** The command for nodes whose memory is to be measured. */
+  /** The command that starts a node so that this class can measure its memory. */
   static List<String> launcher(Path launcher) {
     String given = System.getenv().getOrDefault("BARNABAS_JVM_OPTIONS", "");
     return List.of(

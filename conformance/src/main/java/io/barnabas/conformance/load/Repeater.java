@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Does one thing again and again, on a thread of its own, until it is stopped or fails. */
 final class Repeater {
-  /** What is repeated. */
+  /** The work that the repeater runs again and again. */
   interface Step {
     void run() throws IOException, InterruptedException;
   }

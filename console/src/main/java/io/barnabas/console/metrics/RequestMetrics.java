@@ -23,7 +23,7 @@ final class RequestMetrics {
 
   void write(MetricText text) throws IOException {
     counts(text, "requests_total");
-    // The name in jmx-monitoring-stacks, whose dashboards also read the fetches by their senders.
+    // jmx-monitoring-stacks reads this name, and counts fetches of consumers and followers apart.
     counts(text, "requestspersec");
     for (String kind : List.of("FetchConsumer", "FetchFollower")) {
       text.sample(Labels.of("request", kind), counters.durations("request-time", kind).count());
