@@ -15,8 +15,8 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Ratis's transport over gRPC, which also tells a {@link LeadershipCheck} what followers answer.
- * Ratis makes it by its class's name.
+ * Ratis's transport over gRPC, which also tells a {@link LeadershipCheck} what followers answer. It
+ * makes up for a {@link LostAnswer}. Ratis makes it by its class's name.
  */
 final class CheckedTransport implements RpcType {
   private static final String CHECK = LeadershipCheck.class.getName();
@@ -48,17 +48,23 @@ final class CheckedTransport implements RpcType {
     public LogAppender newLogAppender(
         RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
       LogAppender sender =
-          super.newLogAppender(division, new CheckedLeader(leader, check), follower);
+          super.newLogAppender(
+              division,
+              new CheckedLeader(leader, check, new LostAnswer(division.getRaftLog())),
+              follower);
       check.sendsThrough(sender);
       return sender;
     }
   }
 
-  private record CheckedLeader(LeaderState leader, LeadershipCheck check) implements LeaderState {
+  /** The leader, as the sender to one follower sees it. */
+  private record CheckedLeader(LeaderState leader, LeadershipCheck check, LostAnswer lost)
+      implements LeaderState {
     @Override
     public void onAppendEntriesReply(LogAppender sender, AppendEntriesReplyProto answer) {
       leader.onAppendEntriesReply(sender, answer);
       check.answered(sender, answer);
+      lost.answered(sender, answer);
     }
 
     @Override
@@ -72,9 +78,11 @@ final class CheckedTransport implements RpcType {
       return leader.newAppendEntriesRequestProto(follower, entries, previous, callId);
     }
 
+    /** The sender's thread calls this in each of its rounds. */
     @Override
     public void checkHealth(FollowerInfo follower) {
       leader.checkHealth(follower);
+      lost.sendAgainIfLost();
     }
 
     @Override

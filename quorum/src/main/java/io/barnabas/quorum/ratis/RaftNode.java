@@ -175,7 +175,7 @@ final class RaftNode {
 
   /** Ends the group here, and waits for its threads. */
   void stop(ClusterFile cluster) throws IOException {
-    gate.close();
+    prepareEnd();
     RaftGroupId groupId = RaftGroupId.valueOf(cluster.generation().group());
     await(
         server.groupManagementAsync(
@@ -309,7 +309,15 @@ final class RaftNode {
   }
 
   void close() throws IOException {
-    gate.close();
+    prepareEnd();
     server.close();
+  }
+
+  private void prepareEnd() {
+    gate.close();
+    RaftServer.Division current = division;
+    if (current != null) {
+      LogEvictor.end(current);
+    }
   }
 }

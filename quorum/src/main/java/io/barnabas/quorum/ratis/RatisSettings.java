@@ -122,6 +122,9 @@ final class RatisSettings {
 
   private static void log(RaftProperties properties, RatisTuning tuning) {
     int entryBytes = entryBytes(tuning);
+    // A follower takes one request with entries after the other. Otherwise it would confirm a
+    // repeated entry while the first copy is not forced yet.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
         properties, SizeInBytes.valueOf(entryBytes));
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entryBytes + 8));

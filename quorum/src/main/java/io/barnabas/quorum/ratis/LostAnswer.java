@@ -1,0 +1,49 @@
+package io.barnabas.quorum.ratis;
+
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the leader send its last entry again if one follower's answer to it was lost. After a broken
+ * connection, Ratis (3.3.0) takes the entry for sent, and an answer to a heartbeat confirms no
+ * entry. If the majority needs that follower, the entry is not committed before the next one comes.
+ * After the first entry of a term, no next one can come.
+ *
+ * <p>The follower confirms the repeated entry only after its earlier writes are forced: see {@link
+ * RatisSettings}.
+ */
+final class LostAnswer {
+  private final RaftLog log;
+
+  /** The sender, if its latest answer was to a heartbeat and it expected no other answer. */
+  private final AtomicReference<@Nullable LogAppenderBase> idle = new AtomicReference<>();
+
+  LostAnswer(RaftLog log) {
+    this.log = log;
+  }
+
+  /** The follower has answered. For any thread. */
+  void answered(LogAppender sender, AppendEntriesReplyProto answer) {
+    LogAppenderBase base = (LogAppenderBase) sender;
+    boolean follows = answer.getIsHearbeat() && answer.getServerReply().getSuccess();
+    idle.set(follows && !base.hasPendingDataRequests() ? base : null);
+  }
+
+  /** For the sender's thread, between two requests. */
+  void sendAgainIfLost() {
+    LogAppenderBase sender = idle.getAndSet(null);
+    if (sender == null || sender.hasPendingDataRequests()) {
+      return;
+    }
+    FollowerInfo follower = sender.getFollower();
+    long last = log.getNextIndex() - 1;
+    if (last > follower.getMatchIndex() && last > log.getLastCommittedIndex()) {
+      follower.computeNextIndex(next -> Math.min(next, last));
+    }
+  }
+}
