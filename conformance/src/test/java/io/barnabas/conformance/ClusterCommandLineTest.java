@@ -77,7 +77,7 @@ class ClusterCommandLineTest {
   }
 
   @Test
-  void eachReplicaTellsHowFarItIs() throws Exception {
+  void eachReplicaTellsHowFarItIsAndTheFirstOneIsElectedAgain() throws Exception {
     Subject.Topic topic =
         subject.newTopic(Map.of(0, List.of(2, 3, 1)), Map.of("min.insync.replicas", "2"));
     subject.produce(topic, 0, List.of("one", "two", "three"));
@@ -97,10 +97,17 @@ class ClusterCommandLineTest {
       awaitReplicas(careful, "{\"node\":2,\"leader\":false,\"state\":\"eligible\",");
       assertThat(run("topics", "describe", topic.name(), "--replicas").output())
           .containsPattern("0 +3  leader    in sync +1 +0 +4 +4 +0\n");
+      CommandLine.Result refused = run("cluster", "elect-leaders", "--json");
+      assertThat(refused.exitCode()).isEqualTo(3);
+      assertThat(refused.output())
+          .contains("{\"topic\":\"" + topic.name() + "\",\"partition\":0,\"reason\":");
     } finally {
       subject.cluster().node(2).restart();
     }
     awaitReplicas(topic, replica(2, false, 1, 4));
+    assertThat(run("cluster", "elect-leaders").output())
+        .startsWith("Elected the preferred leader of ");
+    awaitReplicas(topic, replica(2, true, 2, 4));
   }
 
   @Test

@@ -3,16 +3,11 @@ package io.barnabas.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
-import io.barnabas.world.Counters;
-import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.Listener;
 import io.barnabas.world.Network;
-import io.barnabas.world.Randomness;
 import io.barnabas.world.RealWorld;
-import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.BindException;
@@ -259,33 +254,6 @@ class ClientServerTest {
     @Override
     public void close() {
       real.close();
-    }
-  }
-
-  private record OtherNetwork(World real, Network network) implements World {
-    @Override
-    public Clock clock() {
-      return real.clock();
-    }
-
-    @Override
-    public Threads threads() {
-      return real.threads();
-    }
-
-    @Override
-    public Disk disk() {
-      return real.disk();
-    }
-
-    @Override
-    public Counters counters() {
-      return real.counters();
-    }
-
-    @Override
-    public Randomness randomness() {
-      return real.randomness();
     }
   }
 

@@ -11,13 +11,7 @@ import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslSettings.Mechanism;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.sasl.ScramCredentials;
-import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
-import io.barnabas.world.Counters;
-import io.barnabas.world.Disk;
-import io.barnabas.world.Network;
-import io.barnabas.world.Randomness;
-import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.NodeLanguage;
 import io.barnabas.world.simulated.RunEnd;
@@ -417,40 +411,12 @@ class LoginTest {
     assertThat(served).isEmpty();
   }
 
-  /** A world that logs in on each connection. */
-  private record AsUser(World world, Network network) implements World {
-    @Override
-    public Clock clock() {
-      return world.clock();
-    }
-
-    @Override
-    public Threads threads() {
-      return world.threads();
-    }
-
-    @Override
-    public Disk disk() {
-      return world.disk();
-    }
-
-    @Override
-    public Counters counters() {
-      return world.counters();
-    }
-
-    @Override
-    public Randomness randomness() {
-      return world.randomness();
-    }
-  }
-
   @Test
   void nodesLogInAgainBeforeTheirLoginEnds() {
     simulate(
         server -> {
           SaslUser bob = new SaslUser("SCRAM-SHA-512", "bob", PASSWORD);
-          World asBob = new AsUser(world, new SaslNetwork(world, world.network(), bob));
+          World asBob = new OtherNetwork(world, new SaslNetwork(world, world.network(), bob));
           try (Peers peers = new Peers(asBob, "test", PeerLimits.forControl())) {
             for (int i = 0; i < 50; i++) {
               peers

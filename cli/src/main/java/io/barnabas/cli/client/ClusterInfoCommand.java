@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       ClusterStatus.class,
       ClusterBalance.class,
+      ClusterElectLeaders.class,
       ClusterDisks.class,
       ClusterReadyToStop.class,
       ClusterRemoveBroker.class,

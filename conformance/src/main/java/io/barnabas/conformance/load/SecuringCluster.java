@@ -123,7 +123,7 @@ final class SecuringCluster implements AutoCloseable {
     void apply(int id, Properties settings);
   }
 
-  /** Restarts a node with changed settings, and returns when the cluster is whole again. */
+  /** Restarts a node with changed settings, and returns when it leads its partitions again. */
   void restart(int id, Edit edit) throws IOException, InterruptedException {
     BrokerProcess node = nodes.node(id);
     Path file = node.dataDirectory().resolveSibling("node.properties");
@@ -139,6 +139,7 @@ final class SecuringCluster implements AutoCloseable {
     checkOutput(id);
     node.restart();
     Until.holds("cluster status names no problem", () -> run("", "cluster status") == 0);
+    command("", "cluster elect-leaders");
   }
 
   void checkOutput(int id) throws IOException {

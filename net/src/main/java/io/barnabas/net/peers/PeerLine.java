@@ -32,6 +32,11 @@ public final class PeerLine implements AutoCloseable {
   /** A larger buffer is kept for this long after the last reply that needed it. */
   private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** A request that is given up waits for its reply at most for so long. */
+  private static final long MAX_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private static final String GIVEN_UP = "the request was given up";
+
   private final World world;
   private final String purpose;
   private final PeerLimits limits;
@@ -41,6 +46,12 @@ public final class PeerLine implements AutoCloseable {
   private @Nullable Connection connection;
   private Clock.@Nullable Timer timer;
   private boolean closed;
+
+  /** How long the connection took to open, at most {@link #MAX_GRACE_NANOS}. */
+  private long graceNanos;
+
+  /** Only the asking thread writes it, so that thread may read it without the lock. */
+  private long lastAskedNanos;
 
   /** The reason for giving up the current or next request. Written under the lock. */
   private volatile @Nullable String brokenBy;
@@ -59,7 +70,6 @@ public final class PeerLine implements AutoCloseable {
   private ByteBuffer memory = ByteBuffer.allocateDirect(SMALLEST_BYTES);
   private long lastLongNanos;
   private int lastCorrelationId;
-  private long lastAskedNanos;
 
   /**
    * Opens no connection yet.
@@ -80,8 +90,8 @@ public final class PeerLine implements AutoCloseable {
    * @param newest the newest version in which this node can write the request; the request is sent
    *     in the newest version that the peer knows too
    * @param waitMs the time for which the peer may delay its reply; the silence limit is added to it
-   * @throws IOException if there is no reply; the connection has ended then, and the next request
-   *     opens another one
+   * @throws IOException if there is no reply; the next request then opens another connection,
+   *     unless this one was given up before it was sent
    */
   public ApiMessage ask(
       InetSocketAddress to, ApiKeys api, short newest, ApiMessage request, int waitMs)
@@ -92,9 +102,7 @@ public final class PeerLine implements AutoCloseable {
     try {
       Connection open = connected(to);
       exchange.fit(versions(open));
-      lastAskedNanos = world.clock().nanoTime();
-      dueNanos = lastAskedNanos + TimeUnit.MILLISECONDS.toNanos(waitMs) + maxSilenceNanos();
-      waits = true;
+      beginWait(TimeUnit.MILLISECONDS.toNanos(waitMs));
       open.write(exchange.frame());
       ApiMessage reply = exchange.read(receive(open, exchange));
       replied = true;
@@ -109,12 +117,30 @@ public final class PeerLine implements AutoCloseable {
           "%s:%s: a reply that cannot be read: %s".formatted(to.getHostString(), to.getPort(), e),
           e);
     } finally {
+      boolean givenUpUnsent = !waits && brokenBy != null;
+      if (!replied && !givenUpUnsent) {
+        end();
+      }
       waits = false;
       comes = false;
-      if (!replied) {
-        end();
+      if (brokenBy != null) {
         heardOf();
       }
+    }
+  }
+
+  /** Comes just before a request is written. Throws if the request was given up already. */
+  private void beginWait(long delayNanos) throws IOException {
+    lock.lock();
+    try {
+      if (brokenBy != null) {
+        throw new IOException(brokenBy);
+      }
+      lastAskedNanos = world.clock().nanoTime();
+      dueNanos = lastAskedNanos + delayNanos + maxSilenceNanos();
+      waits = true;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -122,9 +148,9 @@ public final class PeerLine implements AutoCloseable {
   private PeerVersions versions(Connection open) throws IOException {
     PeerVersions known = versions;
     if (known == null) {
-      dueNanos = world.clock().nanoTime() + maxSilenceNanos();
-      waits = true;
+      beginWait(0);
       known = PeerVersions.ask(open, purpose);
+      waits = false;
       versions = known;
     }
     return known;
@@ -165,17 +191,20 @@ public final class PeerLine implements AutoCloseable {
       lock.unlock();
     }
     end();
+    long beganNanos = world.clock().nanoTime();
     Connection opened =
         world.network().connect(to, TimeUnit.MILLISECONDS.toNanos(limits.connectTimeoutMs()));
     address = to;
     versions = null;
     lock.lock();
     try {
-      connection = opened;
-      checkOpen();
-      if (brokenBy != null) {
-        throw new IOException(brokenBy);
+      if (closed) {
+        opened.close();
       }
+      checkOpen();
+      connection = opened;
+      lastAskedNanos = world.clock().nanoTime();
+      graceNanos = Math.min(lastAskedNanos - beganNanos, MAX_GRACE_NANOS);
       watchAfter(maxSilenceNanos());
       return opened;
     } finally {
@@ -247,25 +276,52 @@ public final class PeerLine implements AutoCloseable {
   /**
    * Gives up the current request, or the next one if there is none. Lets a reply that has begun to
    * arrive finish: with repeated calls a long reply would never arrive.
+   *
+   * <p>Giving up a request that was sent costs the connection, and with it a TLS handshake and a
+   * login. So the reply gets as much time as the connection took to open.
    */
   public void breakIn() {
-    if (!comes) {
-      breakIn("the request was given up");
-    }
-  }
-
-  private void breakIn(String why) {
-    Connection open;
+    long askedNanos;
+    long leftNanos;
     lock.lock();
     try {
-      brokenBy = why;
-      open = connection;
+      brokenBy = GIVEN_UP;
+      if (!waits) {
+        return;
+      }
+      askedNanos = lastAskedNanos;
+      leftNanos = askedNanos + graceNanos - world.clock().nanoTime();
     } finally {
       lock.unlock();
     }
-    if (open != null) {
-      open.close();
+    if (leftNanos > 0) {
+      world.clock().schedule(leftNanos, () -> giveUp(askedNanos));
+    } else {
+      giveUp(askedNanos);
     }
+  }
+
+  /** Gives up the request that was sent at this time, unless its reply has begun to arrive. */
+  private void giveUp(long askedNanos) {
+    lock.lock();
+    try {
+      if (!waits || comes || lastAskedNanos != askedNanos) {
+        return;
+      }
+    } finally {
+      lock.unlock();
+    }
+    cut(GIVEN_UP);
+  }
+
+  private void cut(String why) {
+    lock.lock();
+    try {
+      brokenBy = why;
+    } finally {
+      lock.unlock();
+    }
+    end();
   }
 
   /** Gives up the current request and refuses all later ones. */
@@ -323,6 +379,6 @@ public final class PeerLine implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    breakIn("there was no reply in time");
+    cut("there was no reply in time");
   }
 }

@@ -98,12 +98,13 @@ final class RaftNode {
     return new RaftNode(options, self, properties, server, gate);
   }
 
+  /** The message of the deepest cause that has one. */
   private static String rootMessage(Throwable failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
+    String message = failure.toString();
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      message = cause.getMessage() == null ? message : cause.getMessage();
     }
-    return String.valueOf(root.getMessage());
+    return message;
   }
 
   RaftServer server() {
