@@ -12,10 +12,13 @@ import io.barnabas.metadata.AlterPartitionReassignments;
 import io.barnabas.metadata.Command;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.world.Connection;
+import io.barnabas.world.Counters;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +169,51 @@ class MeasuredValuesTest {
   }
 
   @Test
+  void measuresAnAnswerThatItsClientReadsLate() {
+    run(
+        8,
+        node -> {
+          completeWithTopic(node);
+          String sent = REQUESTS + "responsesendtimems";
+          try (Connection connection = node.connect()) {
+            write(connection, longMetadata(1_000));
+            node.pass(3);
+            assertThat(node.samples()).doesNotContainKey(sent + "_sum{request=\"Metadata\"}");
+            readAnswer(connection);
+          }
+          node.send(fetch(0));
+          assertThat(node.value(sent + "_sum{request=\"Metadata\"}")).isBetween(2_900.0, 3_100.0);
+          assertThat(node.value(sent + "_sum{request=\"Fetch\"}")).isLessThan(100);
+          assertThat(node.samples())
+              .containsEntry(sent + "_count{request=\"Fetch\"}", "1")
+              .containsEntry(sent + "_count{request=\"FetchConsumer\"}", "1")
+              .containsEntry(sent + "_count{request=\"FetchFollower\"}", "0")
+              .containsEntry(REQUESTS + "requestqueuetimems_sum{request=\"Fetch\"}", "0")
+              .containsEntry("kafka_network_requestchannel_requestqueuesize", "0");
+        });
+  }
+
+  @Test
+  void measuresHowLongALimitBlocksAListener() {
+    run(
+        9,
+        Map.of("listener.name.plaintext.max.connections", "1"),
+        node -> {
+          node.complete();
+          String blocked = "kafka_network_acceptor_acceptorblockedpercent{listener=\"PLAINTEXT\"}";
+          Connection first = node.connect();
+          node.pass(1);
+          assertThat(node.value(blocked)).isZero();
+          try (Connection _ = node.connect()) {
+            node.pass(2);
+            first.close();
+            node.pass(1);
+          }
+          assertThat(node.value(blocked)).isBetween(1.9e9, 2.1e9);
+        });
+  }
+
+  @Test
   void measuresTheCommandsOfTheController() {
     run(
         5,
@@ -189,6 +237,27 @@ class MeasuredValuesTest {
           assertThat(node.value(events + "timems{quantile=\"0.999\"}")).isBetween(1_000.0, 2_500.0);
           assertThat(node.value(events + "processingtimems{quantile=\"0.999\"}"))
               .isBetween(2_000.0, 3_000.0);
+        });
+  }
+
+  /** The simulated quorum has no port, so this test counts in its place. */
+  @Test
+  void servesTheTrafficOfTheQuorum() {
+    run(
+        10,
+        node -> {
+          node.complete();
+          Counters counters = node.machine().counters();
+          counters.count("quorum-requests").add(3);
+          counters.count("quorum-request-bytes").add(300);
+          counters.count("quorum-answers").add(2);
+          counters.count("quorum-answer-bytes").add(20);
+          String channel = "kafka_server_raftchannelmetrics_";
+          assertThat(node.samples())
+              .containsEntry(channel + "request_total", "3")
+              .containsEntry(channel + "incoming_byte_total", "300")
+              .containsEntry(channel + "response_total", "2")
+              .containsEntry(channel + "outgoing_byte_total", "20");
         });
   }
 
@@ -238,6 +307,7 @@ class MeasuredValuesTest {
                           second -> {
                             elect(first, second);
                             follow(first, second);
+                            lag(first, second);
                           }));
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
@@ -250,6 +320,23 @@ class MeasuredValuesTest {
     first.complete();
     assertThat(first.value("kafka_server_raft_metrics_election_latency_max"))
         .isBetween(2_000.0, 30_000.0);
+    double leader = first.value("kafka_server_raftmetrics_current_leader");
+    assertThat(first.value("kafka_server_raftmetrics_current_vote")).isEqualTo(leader);
+    assertThat(second.value("kafka_server_raftmetrics_current_vote")).isEqualTo(leader);
+  }
+
+  private static void lag(StartedNode first, StartedNode second) throws Exception {
+    String lag = "kafka_controller_kafkacontroller_lastappliedrecordlagms";
+    StartedNode active = first.parts().controller().isActive() ? first : second;
+    StartedNode other = active.id() == first.id() ? second : first;
+    assertThat(active.value(lag)).isZero();
+    assertThat(other.value(lag)).isLessThan(500);
+    first.world().cut("n1", "n2");
+    first.pass(3);
+    assertThat(other.value(lag)).isBetween(2_900.0, 3_500.0);
+    first.world().heal("n1", "n2");
+    first.pass(30);
+    assertThat(other.value(lag)).isLessThan(500);
   }
 
   private static void follow(StartedNode first, StartedNode second) throws Exception {
@@ -283,6 +370,27 @@ class MeasuredValuesTest {
     node.complete();
     var _ = node.parts().controller().submit(newTopic()).join();
     node.pass(1);
+  }
+
+  /** Asks for topics that do not exist. The answer has their names, too. */
+  private static MetadataRequestData longMetadata(int topics) {
+    MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(false);
+    for (int i = 0; i < topics; i++) {
+      request.topics().add(new MetadataRequestTopic().setName("x".repeat(200) + i));
+    }
+    return request;
+  }
+
+  private static void readAnswer(Connection connection) throws IOException {
+    ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
+    fill(length, connection);
+    fill(ByteBuffer.allocate(length.getInt(0)), connection);
+  }
+
+  private static void fill(ByteBuffer target, Connection connection) throws IOException {
+    while (target.hasRemaining()) {
+      assertThat(connection.read(target)).isPositive();
+    }
   }
 
   private static ProduceRequestData produce(int partition) {

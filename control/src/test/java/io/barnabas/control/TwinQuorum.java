@@ -79,7 +79,8 @@ final class TwinQuorum implements Quorum {
         leadership(),
         entries.size(),
         List.of(new QuorumStatus.Progress(SELF, entries.size(), -1, -1)),
-        List.of());
+        List.of(),
+        QuorumStatus.Own.ofLeader(SELF.nodeId()));
   }
 
   @Override

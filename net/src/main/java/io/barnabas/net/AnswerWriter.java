@@ -6,6 +6,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
@@ -36,6 +38,9 @@ final class AnswerWriter implements Writable {
   private final Connection connection;
   private final SlabPool pool;
 
+  /** The measured answers whose last bytes are in the buffer. */
+  private final List<SampledTimes.Sample> unsent = new ArrayList<>(0);
+
   private @Nullable ByteBuffer first;
   private ByteBuffer out = ByteBuffer.allocate(0);
   private @Nullable Slab slab;
@@ -54,6 +59,7 @@ final class AnswerWriter implements Writable {
    * @throws RuntimeException if the message cannot be written in this version
    */
   void write(PendingCall call, ApiMessage message) throws IOException {
+    SampledTimes.Sample sample = call.sample();
     ObjectSerializationCache cache = new ObjectSerializationCache();
     MessageSizeAccumulator size = new MessageSizeAccumulator();
     message.addSize(size, cache, call.version());
@@ -75,6 +81,17 @@ final class AnswerWriter implements Writable {
       throw new IllegalStateException(
           "an answer of %s bytes took %s".formatted(length + Integer.BYTES, written));
     }
+    if (sample != null) {
+      unsent.add(sample);
+      if (out.position() == 0) {
+        countSent();
+      }
+    }
+  }
+
+  private void countSent() {
+    unsent.forEach(SampledTimes.Sample::sent);
+    unsent.clear();
   }
 
   /** The number of bytes that wait for {@link #flush}. */
@@ -117,6 +134,9 @@ final class AnswerWriter implements Writable {
     connection.write(all);
     out.clear();
     moved(bytes);
+    if (!unsent.isEmpty()) {
+      countSent();
+    }
   }
 
   private void moved(long bytes) {

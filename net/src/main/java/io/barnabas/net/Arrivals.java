@@ -77,7 +77,10 @@ final class Arrivals {
     }
   }
 
-  /** Waits until a listener may serve the connection that it has accepted. */
+  /**
+   * Waits until a listener may serve the connection that it has accepted. Adds the wait to the
+   * counter {@code listener-blocked-nanos[listener]}.
+   */
   void awaitTurn(String listener) {
     monitor.lock();
     try {
@@ -88,11 +91,14 @@ final class Arrivals {
         listeners.of(listener).paused(world.clock().nanoTime(), pauseNanos);
       }
       while (!closed && (pausing || isFull(listener))) {
+        long beganNanos = world.clock().nanoTime();
         if (pausing) {
           pausing = monitor.awaitUntil(until);
         } else {
           monitor.await();
         }
+        long blockedNanos = world.clock().nanoTime() - beganNanos;
+        world.counters().count("listener-blocked-nanos", listener).add(blockedNanos);
       }
     } finally {
       monitor.unlock();

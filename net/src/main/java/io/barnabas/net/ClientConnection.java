@@ -283,8 +283,9 @@ final class ClientConnection {
     }
     Requests.Incoming incoming;
     boolean handled;
-    try (HeavyRequests.Share _ = shared.heavy().take(frame)) {
+    try (HeavyRequests.Share share = shared.heavy().take(frame)) {
       incoming = requests.read(frame, session, receivedNanos);
+      incoming.call().queuedNanos = share.waitedNanos();
       if (incoming.request() instanceof ApiVersionsRequestData about) {
         ClientSoftware.of(about).ifPresent(software -> session = session.with(software));
       }

@@ -1,9 +1,11 @@
 package io.barnabas.net;
 
+import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.nio.ByteBuffer;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -34,23 +36,28 @@ final class HeavyRequests {
   private static final Set<Short> OF_LOGINS =
       Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
 
-  private static final Share NOTHING = () -> {};
+  private static final Share NOTHING = new Share(0, () -> {});
 
   private final Lane withDisks;
   private final Lane ofLogins;
   private final Lane others;
 
   HeavyRequests(World world) {
-    withDisks = new Lane(world.threads().newMonitor());
-    ofLogins = new Lane(world.threads().newMonitor());
-    others = new Lane(world.threads().newMonitor());
+    withDisks = new Lane(world);
+    ofLogins = new Lane(world);
+    others = new Lane(world);
   }
 
-  /** One request's part of the bound, until it is closed. */
-  @FunctionalInterface
-  interface Share extends AutoCloseable {
+  /**
+   * One request's part of the bound, until it is closed.
+   *
+   * @param waitedNanos how long the request waited for it
+   */
+  record Share(long waitedNanos, Runnable leave) implements AutoCloseable {
     @Override
-    void close();
+    public void close() {
+      leave.run();
+    }
   }
 
   /**
@@ -65,8 +72,7 @@ final class HeavyRequests {
     }
     Lane lane = lane(api);
     int bytes = Math.min(frame.remaining(), RequestBytes.MAX_READS);
-    lane.enter(bytes);
-    return () -> lane.leave(bytes);
+    return new Share(lane.enter(bytes), () -> lane.leave(bytes));
   }
 
   private Lane lane(short api) {
@@ -76,20 +82,30 @@ final class HeavyRequests {
     return OF_LOGINS.contains(api) ? ofLogins : others;
   }
 
-  /** A bound whose requests enter in the order of their arrival. */
+  /**
+   * A bound whose requests enter in the order of their arrival. The counter {@code queued-requests}
+   * has those that wait in all lanes.
+   */
   private static final class Lane {
+    private final Clock clock;
     private final Monitor monitor;
+    private final LongAdder queued;
 
     // Under the monitor.
     private long came;
     private long entered;
     private int bytesAtWork;
 
-    Lane(Monitor monitor) {
-      this.monitor = monitor;
+    Lane(World world) {
+      clock = world.clock();
+      monitor = world.threads().newMonitor();
+      queued = world.counters().count("queued-requests");
     }
 
-    void enter(int bytes) {
+    /** Returns the nanoseconds that the request has waited. */
+    long enter(int bytes) {
+      long beganNanos = clock.nanoTime();
+      queued.increment();
       monitor.lock();
       try {
         long turn = came++;
@@ -101,7 +117,9 @@ final class HeavyRequests {
         monitor.signalAll();
       } finally {
         monitor.unlock();
+        queued.decrement();
       }
+      return clock.nanoTime() - beganNanos;
     }
 
     void leave(int bytes) {

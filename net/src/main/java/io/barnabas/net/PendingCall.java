@@ -39,6 +39,9 @@ final class PendingCall implements Call {
   /** The time at which the call got its answer. */
   private long readyNanos;
 
+  /** The request's wait in {@link HeavyRequests}. Set before the handler runs. */
+  long queuedNanos;
+
   /**
    * The length of an answer that was ready when the call was queued, without records; 0 for others.
    */
@@ -88,6 +91,11 @@ final class PendingCall implements Call {
     if (response != null) {
       session.counters().countErrors(api, response);
     }
+  }
+
+  /** Begins to measure how long the answer takes to send. Returns null if no sample is due. */
+  SampledTimes.@Nullable Sample sample() {
+    return session.counters().sampled().begin(api, isOfFollower, readyNanos, queuedNanos);
   }
 
   ApiKeys api() {

@@ -24,11 +24,17 @@ final class RequestCounters {
 
   private final Times ofConsumers;
   private final Times ofFollowers;
+  private final SampledTimes sampled;
 
   RequestCounters(World world) {
     this.world = world;
     ofConsumers = new Times(world.counters(), "FetchConsumer");
     ofFollowers = new Times(world.counters(), "FetchFollower");
+    sampled = new SampledTimes(world, all.length());
+  }
+
+  SampledTimes sampled() {
+    return sampled;
   }
 
   private static int highest() {

@@ -51,7 +51,7 @@ class PipelineTest {
               ClientServer server =
                   ClientServer.early(
                       world,
-                      new ConnectionLimits(10, 1 << 20, 4 << 20, 60_000),
+                      new ConnectionLimits(10, 1 << 20, 64 << 20, 60_000),
                       listeners,
                       "PLAINTEXT",
                       admission,
@@ -283,6 +283,56 @@ class PipelineTest {
     assertThat(seconds("request-local-time", "FetchFollower")).isEqualTo(1);
     assertThat(seconds("request-remote-time", "FetchFollower")).isEqualTo(2);
     assertThat(seconds("request-time", "FetchConsumer")).isZero();
+  }
+
+  @Test
+  void aLongRequestThatWaitsForAnotherIsCountedAsQueued() {
+    simulate(
+        Admission.UNLIMITED,
+        server -> {
+          try (TestClient first = client();
+              TestClient second = client();
+              TestClient third = client()) {
+            // Two of these fit into the bound.
+            List<TestClient> clients = List.of(first, second, third);
+            for (TestClient each : clients) {
+              each.send(envelope(1, RequestBytes.MAX_READS * 2 / 5));
+            }
+            world.threads().sleep(SECOND_NANOS);
+            assertThat(world.counters().count("queued-requests").sum()).isEqualTo(1);
+            for (TestClient each : clients) {
+              each.receive();
+            }
+          }
+        },
+        new TestHandler<EnvelopeRequestData>(
+            ApiKeys.ENVELOPE,
+            0,
+            0,
+            (request, call) -> {
+              world.threads().sleep(5 * SECOND_NANOS);
+              call.answer(new EnvelopeResponseData());
+            }));
+    assertThat(world.counters().count("queued-requests").sum()).isZero();
+    assertThat(seconds("request-queue-time", "Envelope")).isEqualTo(5);
+  }
+
+  @Test
+  void onlyOneOfManyAnswersAtATimeIsMeasured() {
+    simulate(
+        Admission.UNLIMITED,
+        server -> {
+          try (TestClient client = client()) {
+            for (int round = 0; round < 3; round++) {
+              client.send(envelope(1, 1), envelope(2, 1), envelope(3, 1));
+              world.threads().sleep(SECOND_NANOS);
+            }
+          }
+        },
+        new TestHandler<EnvelopeRequestData>(
+            ApiKeys.ENVELOPE, 0, 0, (request, call) -> call.answer(new EnvelopeResponseData())));
+    assertThat(world.counters().durations("request-time", "Envelope").count()).isEqualTo(9);
+    assertThat(world.counters().durations("answer-send-time", "Envelope").count()).isEqualTo(3);
   }
 
   private long seconds(String kind, String api) {

@@ -1,6 +1,7 @@
 package io.barnabas.quorum;
 
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * How far the members of the quorum have come, as the leader sees it.
@@ -9,9 +10,14 @@ import java.util.List;
  * @param committedIndex the last entry known to be on a majority
  * @param voters those whose promises count, this node included
  * @param listeners those that only follow
+ * @param own what this node knows of itself, also if it does not lead
  */
 public record QuorumStatus(
-    Leadership leadership, long committedIndex, List<Progress> voters, List<Progress> listeners) {
+    Leadership leadership,
+    long committedIndex,
+    List<Progress> voters,
+    List<Progress> listeners,
+    Own own) {
   /** Copies the lists. */
   public QuorumStatus {
     voters = List.copyOf(voters);
@@ -28,4 +34,18 @@ public record QuorumStatus(
    */
   public record Progress(
       QuorumMember member, long lastIndex, long lastContactMs, long lastCaughtUpMs) {}
+
+  /**
+   * This node's part in the quorum.
+   *
+   * @param vote the node that it has voted for in its newest epoch, if it has voted
+   * @param lagMs the time since it last heard a leader and had applied all that was committed; 0 if
+   *     it leads. Counts from the quorum's opening if that has not happened yet
+   */
+  public record Own(OptionalInt vote, long lagMs) {
+    /** The part of a node that leads by its own vote. */
+    public static Own ofLeader(int nodeId) {
+      return new Own(OptionalInt.of(nodeId), 0);
+    }
+  }
 }

@@ -162,7 +162,8 @@ public final class SingleNodeQuorum implements Quorum {
         leadership(),
         index,
         List.of(new QuorumStatus.Progress(self, index, nowMs, nowMs)),
-        List.of());
+        List.of(),
+        QuorumStatus.Own.ofLeader(self.nodeId()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.barnabas.console.metrics;
 import io.barnabas.net.Client;
 import io.barnabas.net.ClientServer;
 import io.barnabas.net.ClientSoftware;
+import io.barnabas.world.Counters;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ final class ConnectionMetrics {
 
   private ConnectionMetrics() {}
 
-  static void write(ClientServer server, MetricText text) throws IOException {
+  static void write(ClientServer server, Counters counters, MetricText text) throws IOException {
     Map<String, Integer> counts = server.connectionsByListener();
     for (String prefix : List.of(QuotaMetrics.SOCKETS, QuotaMetrics.SOCKETS_IN_STACKS)) {
       text.begin(prefix + "connection_count", MetricType.GAUGE, "Open connections of a listener.");
@@ -31,6 +32,15 @@ final class ConnectionMetrics {
       for (String listener : counts.keySet()) {
         text.sample(Labels.of("listener", listener), server.endsPerSecond(listener));
       }
+    }
+    text.begin(
+        "kafka_network_acceptor_acceptorblockedpercent",
+        MetricType.UNTYPED,
+        "Nanoseconds in all that limits have kept a listener from accepting connections.");
+    for (String listener : counts.keySet()) {
+      text.sample(
+          Labels.of("listener", listener),
+          counters.count("listener-blocked-nanos", listener).sum());
     }
     Map<Library, Integer> libraries = libraries(server.clients());
     write(
@@ -45,6 +55,11 @@ final class ConnectionMetrics {
         "client_software_version",
         libraries,
         text);
+    text.single(
+        "kafka_network_requestchannel_requestqueuesize",
+        MetricType.GAUGE,
+        "Long requests that have arrived and wait for room in the heap.",
+        (double) counters.count("queued-requests").sum());
     text.single(
         "kafka_network_requestchannel_responsequeuesize",
         MetricType.GAUGE,

@@ -89,7 +89,7 @@ public final class Metrics {
       write(each, traffic, topics, text);
     }
     following(parts.replicas().following(), text);
-    ConnectionMetrics.write(parts.clients(), text);
+    ConnectionMetrics.write(parts.clients(), world.counters(), text);
     QuotaMetrics.write(world.clock(), parts, text);
     disks(parts, text);
     if (parts.controller().isActive()) {

@@ -21,6 +21,7 @@ final class QuorumMetrics {
   private record Commits(long count, long totalNanos) {}
 
   private final int nodeId;
+  private final Counters counters;
   private final LongSupplier clock;
   private final Durations commits;
   private final Recent<Commits> recentCommits;
@@ -28,6 +29,7 @@ final class QuorumMetrics {
 
   QuorumMetrics(int nodeId, Counters counters, LongSupplier clock) {
     this.nodeId = nodeId;
+    this.counters = counters;
     this.clock = clock;
     commits = counters.durations("metadata-commit");
     recentCommits = new Recent<>(clock);
@@ -47,6 +49,11 @@ final class QuorumMetrics {
         leader.orElse(-1));
     gauge(
         text,
+        "current_vote",
+        "Node that this one has voted for in its epoch; -1 if it has not voted.",
+        status.own().vote().orElse(-1));
+    gauge(
+        text,
         "current_epoch",
         "Epoch of the quorum, which grows with each election.",
         status.leadership().epoch());
@@ -62,6 +69,26 @@ final class QuorumMetrics {
         (double) ownIndex(status));
     gauge(text, "number_of_voters", "Voters of the quorum.", status.voters().size());
     rates(status.committedIndex(), leads, text);
+    text.single(
+        "kafka_controller_kafkacontroller_lastappliedrecordlagms",
+        MetricType.GAUGE,
+        "Milliseconds since this node last had all committed changes of the metadata.",
+        (double) status.own().lagMs());
+    traffic(text, "request", "Requests that came to the quorum's port.", "quorum-requests");
+    traffic(
+        text,
+        "incoming_byte",
+        "Bytes of the requests at the quorum's port.",
+        "quorum-request-bytes");
+    traffic(text, "response", "Answers that left the quorum's port.", "quorum-answers");
+    traffic(
+        text, "outgoing_byte", "Bytes of the answers at the quorum's port.", "quorum-answer-bytes");
+  }
+
+  private void traffic(MetricText text, String name, String meaning, String counter)
+      throws IOException {
+    text.begin("kafka_server_raftchannelmetrics_" + name + "_total", MetricType.COUNTER, meaning);
+    text.sample(Labels.NONE, counters.count(counter).sum());
   }
 
   private static void gauge(MetricText text, String name, String meaning, double value)

@@ -13,6 +13,9 @@ import java.util.Map;
 final class RequestMetrics {
   private static final String PREFIX = "kafka_network_requestmetrics_";
 
+  /** These have times from the start, so that dashboards have them on a node without followers. */
+  private static final List<String> FETCHES = List.of("FetchConsumer", "FetchFollower");
+
   private final Counters counters;
   private final RecentTimes recent;
 
@@ -25,7 +28,7 @@ final class RequestMetrics {
     counts(text, "requests_total");
     // jmx-monitoring-stacks reads this name, and counts fetches of consumers and followers apart.
     counts(text, "requestspersec");
-    for (String kind : List.of("FetchConsumer", "FetchFollower")) {
+    for (String kind : FETCHES) {
       text.sample(Labels.of("request", kind), counters.durations("request-time", kind).count());
     }
     errors(text, "errors_total");
@@ -51,6 +54,16 @@ final class RequestMetrics {
         "responsequeuetimems",
         "answer-queue-time",
         "Milliseconds that a ready answer waited for its turn.");
+    times(
+        text,
+        "requestqueuetimems",
+        "request-queue-time",
+        "Milliseconds that a request waited for room in the heap, from samples.");
+    times(
+        text,
+        "responsesendtimems",
+        "answer-send-time",
+        "Milliseconds from the first byte of an answer until its last was sent, from samples.");
   }
 
   private void counts(MetricText text, String metric) throws IOException {
@@ -78,8 +91,11 @@ final class RequestMetrics {
       throws IOException {
     text.begin(PREFIX + metric, MetricType.SUMMARY, meaning);
     for (Map.Entry<Counters.Name, Durations> each : counters.durations().entrySet()) {
-      if (each.getKey().kind().equals(counter) && each.getValue().count() > 0) {
-        recent.summary(each.getValue(), Map.of("request", each.getKey().labels().getFirst()), text);
+      if (each.getKey().kind().equals(counter)) {
+        String kind = each.getKey().labels().getFirst();
+        if (each.getValue().count() > 0 || FETCHES.contains(kind)) {
+          recent.summary(each.getValue(), Map.of("request", kind), text);
+        }
       }
     }
   }

@@ -2,6 +2,7 @@ package io.barnabas.quorum.simulated;
 
 import io.barnabas.quorum.QuorumMember;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** A node's part in the quorum, and the state that its disk keeps from one life to the next. */
@@ -12,11 +13,19 @@ final class Member {
   /** The newest term it has heard of; it votes in each once at most. */
   int term;
 
+  /** The node that it voted for last, and the term of that vote. */
+  private OptionalInt vote = OptionalInt.empty();
+
+  private int votedTerm;
+
   /** The last position that its own disk has for sure. */
   long forced;
 
   /** The last position that it knows to be committed, which a restart may forget. */
   long committed;
+
+  /** When it last led or heard a leader. The simulation takes that for having caught up. */
+  long caughtUpNanos;
 
   /** Whether its disk takes nothing in for now. */
   boolean hangs;
@@ -36,6 +45,18 @@ final class Member {
 
   int nodeId() {
     return identity.nodeId();
+  }
+
+  /** Enters a term by voting in it. */
+  void vote(Member candidate, int newTerm) {
+    term = newTerm;
+    votedTerm = newTerm;
+    vote = OptionalInt.of(candidate.nodeId());
+  }
+
+  /** Its vote in its newest term, if it has given one. */
+  OptionalInt vote() {
+    return votedTerm == term ? vote : OptionalInt.empty();
   }
 
   /** Its present life, unless it is stopped or has not begun. */

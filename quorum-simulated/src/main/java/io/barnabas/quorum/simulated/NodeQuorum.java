@@ -43,6 +43,7 @@ final class NodeQuorum implements Quorum {
     this.quorum = quorum;
     this.machine = machine;
     this.self = self;
+    self.caughtUpNanos = machine.clock().nanoTime();
     applier = new Applier(this, self);
   }
 
@@ -151,7 +152,7 @@ final class NodeQuorum implements Quorum {
       return false;
     }
     int term = 1 + willing.stream().mapToInt(voter -> voter.term).max().orElse(0);
-    willing.forEach(voter -> voter.term = term);
+    willing.forEach(voter -> voter.vote(self, term));
     List<NodeQuorum> lives = willing.stream().flatMap(voter -> voter.running().stream()).toList();
     lives.forEach(life -> life.follow(term, Optional.empty()));
     self.log.append(LogEntry.beginning(term, self.log.lastIndex()));
@@ -184,6 +185,9 @@ final class NodeQuorum implements Quorum {
   }
 
   private void follow(int term, Optional<Member> newLeader) {
+    if (leads() || newLeader.isPresent()) {
+      self.caughtUpNanos = nowNanos();
+    }
     self.term = term;
     leader = newLeader;
     leading = null;
@@ -418,7 +422,7 @@ final class NodeQuorum implements Quorum {
 
   @Override
   public QuorumStatus status() {
-    return Statuses.status(quorum, self, applier.told(), leading, machine.clock().wallTimeMillis());
+    return Statuses.status(quorum, self, applier.told(), leading, machine.clock());
   }
 
   @Override

@@ -2,7 +2,9 @@ package io.barnabas.quorum.simulated;
 
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.world.Clock;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the quorum as one member sees it. */
@@ -10,7 +12,13 @@ final class Statuses {
   private Statuses() {}
 
   static QuorumStatus status(
-      SimulatedQuorum quorum, Member self, Leadership told, @Nullable Leading leading, long nowMs) {
+      SimulatedQuorum quorum,
+      Member self,
+      Leadership told,
+      @Nullable Leading leading,
+      Clock clock) {
+    long nowMs = clock.wallTimeMillis();
+    long lagNanos = leading == null ? clock.nanoTime() - self.caughtUpNanos : 0;
     List<Member> voters = quorum.voters();
     return new QuorumStatus(
         told,
@@ -19,7 +27,8 @@ final class Statuses {
         quorum.members().stream()
             .filter(member -> !voters.contains(member))
             .map(member -> progress(self, member, leading, nowMs))
-            .toList());
+            .toList(),
+        new QuorumStatus.Own(self.vote(), TimeUnit.NANOSECONDS.toMillis(lagNanos)));
   }
 
   private static QuorumStatus.Progress progress(

@@ -16,6 +16,7 @@ import io.barnabas.world.World;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,9 @@ import org.junit.jupiter.api.Test;
 /** What {@link Quorum} promises, as tests that each implementation passes. */
 abstract class QuorumContract {
   private static final long POLL_NANOS = 2_000_000;
+
+  /** The lag of a member that hears its leader falls below this after each heartbeat. */
+  private static final long LONG_LAG_MS = 200;
 
   /** The nodes of one quorum, to which nothing has happened yet. */
   interface Nodes {
@@ -279,8 +283,12 @@ abstract class QuorumContract {
             all.commit(all.awaitActive(node -> node != first), "b", 1);
             assertThatThrownBy(old.readIndex()::join).hasCauseInstanceOf(IOException.class);
             assertThatThrownBy(early::join).hasCauseInstanceOf(IOException.class);
+            all.await(() -> old.status().own().lagMs() > 0);
+            long lagMs = old.status().own().lagMs();
+            all.await(() -> old.status().own().lagMs() > lagMs + LONG_LAG_MS);
             nodes.heal(nodes.members().get(first));
             all.awaitAll(List.of("a0", "b0"));
+            all.await(() -> old.status().own().lagMs() < LONG_LAG_MS);
             assertThat(old.readIndex().join()).isEqualTo(2);
           }
           all.close();
@@ -302,6 +310,11 @@ abstract class QuorumContract {
               .extracting(QuorumStatus.Progress::member)
               .containsExactlyInAnyOrderElementsOf(nodes.members());
           assertThat(status.listeners()).isEmpty();
+          int leaderId = nodes.members().get(active).nodeId();
+          assertThat(status.own()).isEqualTo(QuorumStatus.Own.ofLeader(leaderId));
+          assertThat(all.quorums())
+              .filteredOn(each -> each.status().own().vote().equals(OptionalInt.of(leaderId)))
+              .hasSizeGreaterThan(nodes.members().size() / 2);
           assertRefused(quorum.addVoter(nodes.members().getFirst()));
           assertRefused(quorum.addVoter(new QuorumMember(9, new UUID(9, 9), "n9", 9)));
           assertRefused(quorum.removeVoter(9, new UUID(9, 9)));

@@ -28,12 +28,14 @@ final class Progress {
   private final Clock clock;
   private final int electionTimeoutMaxMs;
   private final Map<RaftPeerId, Long> caughtUpMs = new ConcurrentHashMap<>();
+  private final OwnPart own;
 
   Progress(RaftNode node, QuorumMember self, Clock clock, int electionTimeoutMaxMs) {
     this.node = node;
     this.self = self;
     this.clock = clock;
     this.electionTimeoutMaxMs = electionTimeoutMaxMs;
+    own = new OwnPart(clock);
   }
 
   /**
@@ -101,6 +103,9 @@ final class Progress {
   /** Remembers the members that have caught up. Must be called now and then. */
   void observe() {
     RaftServer.Division division = node.division();
+    if (division != null) {
+      own.observe(division);
+    }
     if (division == null || !division.getInfo().isLeader()) {
       caughtUpMs.clear();
       return;
@@ -136,7 +141,7 @@ final class Progress {
   QuorumStatus status(Leadership leadership, @Nullable QuorumStateMachine machine, long index) {
     RaftServer.Division division = node.division();
     if (division == null || machine == null) {
-      return new QuorumStatus(leadership, index, List.of(), List.of());
+      return new QuorumStatus(leadership, index, List.of(), List.of(), own.of(division));
     }
     QuorumStateMachine.Settled members = machine.settled();
     if (members == null) {
@@ -150,7 +155,8 @@ final class Progress {
         leadership,
         index,
         progress(members.voters(), followers, machine, index),
-        progress(members.listeners(), followers, machine, index));
+        progress(members.listeners(), followers, machine, index),
+        own.of(division));
   }
 
   private List<QuorumStatus.Progress> progress(

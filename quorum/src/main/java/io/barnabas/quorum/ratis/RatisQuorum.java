@@ -122,15 +122,17 @@ public final class RatisQuorum implements Quorum {
   private void listen() throws IOException {
     supervisor.recall();
     Gate gate = new Gate(world);
+    PortTraffic traffic = new PortTraffic(world.counters());
     RaftNode listening =
         RaftNode.listen(
             options,
             self,
-            MembershipRpc.service(
-                PeerNames.peerId(self),
-                new MembershipRpc.Answers(this::answer, this::answerReadIndex),
-                gate,
-                () -> node().votes()),
+            traffic.counting(
+                MembershipRpc.service(
+                    PeerNames.peerId(self),
+                    new MembershipRpc.Answers(this::answer, this::answerReadIndex),
+                    gate,
+                    () -> node().votes())),
             gate,
             check,
             () -> existingGroup().newStateMachine());
@@ -255,7 +257,7 @@ public final class RatisQuorum implements Quorum {
   public QuorumStatus status() {
     RatisGroup current = group;
     return current == null
-        ? new QuorumStatus(Leadership.NONE, 0, java.util.List.of(), java.util.List.of())
+        ? progress().status(Leadership.NONE, null, 0)
         : progress().status(current.leadership(), current.machine(), current.index());
   }
 

@@ -26,6 +26,12 @@ class RatisQuorumTest {
             .isEqualTo(entries);
         assertThat(nodes.readIndex(node)).isEqualTo(50);
       }
+      // The nodes share their counters. A follower has taken and confirmed each entry.
+      for (String way : List.of("quorum-request", "quorum-answer")) {
+        long messages = nodes.world.counters().count(way + "s").sum();
+        assertThat(messages).isGreaterThanOrEqualTo(50);
+        assertThat(nodes.world.counters().count(way + "-bytes").sum()).isGreaterThan(messages);
+      }
     }
   }
 
