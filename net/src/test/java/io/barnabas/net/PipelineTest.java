@@ -253,7 +253,7 @@ class PipelineTest {
         .containsEntry(new Counters.Name("refused-requests", List.of("ListGroups")), 1L)
         .containsEntry(new Counters.Name("requests", List.of("Envelope", "0")), 1L)
         .containsEntry(new Counters.Name("refused-requests", List.of("Envelope")), 0L);
-    assertThat(world.counters().durations())
+    assertThat(world.counters().durationsOf("request-time"))
         .hasEntrySatisfying(
             new Counters.Name("request-time", List.of("Envelope")),
             times -> assertThat(times.count()).isEqualTo(1));

@@ -2,13 +2,11 @@ package io.barnabas.replica;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.world.Counters;
-import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 
 /**
  * Counts what clients write to and read from the partitions on this node, by topic and for all
@@ -32,53 +30,66 @@ public final class Traffic {
     /** The reads that failed because of the disk or damaged data. */
     FAILED_READS;
 
+    /** The place of this kind in an array of a topic's numbers. */
+    @SuppressWarnings("EnumOrdinal") // No such array is stored or sent.
+    public int index() {
+      return ordinal();
+    }
+
     private String counter() {
       return "topic-" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
-  private final Map<Kind, LongAdder> all = new EnumMap<>(Kind.class);
-  private final Map<String, Map<Kind, LongAdder>> byTopic = new ConcurrentHashMap<>();
+  private static final int KINDS = Kind.values().length;
+
+  // The arrays have the order of the kinds.
+  private final LongAdder[] all = new LongAdder[KINDS];
+  private final Map<String, LongAdder[]> byTopic = new ConcurrentHashMap<>();
 
   /** The counters for all topics are among those of the world. */
   Traffic(Counters counters) {
     for (Kind kind : Kind.values()) {
-      all.put(kind, counters.count(kind.counter()));
+      all[kind.index()] = counters.count(kind.counter());
     }
   }
 
-  private static Map<Kind, LongAdder> zeros() {
-    Map<Kind, LongAdder> zeros = new EnumMap<>(Kind.class);
-    for (Kind kind : Kind.values()) {
-      zeros.put(kind, new LongAdder());
+  private static LongAdder[] zeros() {
+    LongAdder[] zeros = new LongAdder[KINDS];
+    for (int i = 0; i < KINDS; i++) {
+      zeros[i] = new LongAdder();
     }
     return zeros;
   }
 
-  private static LongAdder find(Map<Kind, LongAdder> counters, Kind kind) {
-    return Objects.requireNonNull(counters.get(kind), "each kind has a counter");
-  }
-
   /** Adds to the number of a topic, and to that of all topics. */
   public void add(String topic, Kind kind, long amount) {
-    find(byTopic.computeIfAbsent(topic, _ -> zeros()), kind).add(amount);
-    find(all, kind).add(amount);
+    byTopic.computeIfAbsent(topic, _ -> zeros())[kind.index()].add(amount);
+    all[kind.index()].add(amount);
   }
 
   /** The number for all topics since the node's start, including deleted topics. */
   public long total(Kind kind) {
-    return find(all, kind).sum();
+    return all[kind.index()].sum();
   }
 
-  /** The topics that have had traffic here. Some may be deleted. */
-  public Set<String> topics() {
-    return Set.copyOf(byTopic.keySet());
+  /**
+   * Reads the topics that have had traffic here. Some may be deleted.
+   *
+   * @param reader gets a topic and a new array of its numbers, by {@link Kind#index}
+   */
+  public void forEachTopic(BiConsumer<String, long[]> reader) {
+    for (Map.Entry<String, LongAdder[]> each : byTopic.entrySet()) {
+      reader.accept(each.getKey(), sums(each.getValue()));
+    }
   }
 
-  /** The number for a topic; 0 if it has had no traffic here. */
-  public long of(String topic, Kind kind) {
-    Map<Kind, LongAdder> counters = byTopic.get(topic);
-    return counters == null ? 0 : find(counters, kind).sum();
+  private static long[] sums(LongAdder[] counters) {
+    long[] sums = new long[KINDS];
+    for (int i = 0; i < KINDS; i++) {
+      sums[i] = counters[i].sum();
+    }
+    return sums;
   }
 
   /** Forgets deleted topics, once there are more counters than topics. */

@@ -60,8 +60,26 @@ public final class Counters {
     return now;
   }
 
-  /** All durations, sorted by name. */
-  public Map<Name, Durations> durations() {
-    return new TreeMap<>(durations);
+  /** The counts of one kind that are not 0, sorted by name. */
+  public Map<Name, Long> countsOf(String kind) {
+    Map<Name, Long> now = new TreeMap<>();
+    for (Map.Entry<Name, LongAdder> each : counts.entrySet()) {
+      long count = each.getKey().kind().equals(kind) ? each.getValue().sum() : 0;
+      if (count != 0) {
+        now.put(each.getKey(), count);
+      }
+    }
+    return now;
+  }
+
+  /** The durations of one kind, sorted by name. */
+  public Map<Name, Durations> durationsOf(String kind) {
+    Map<Name, Durations> found = new TreeMap<>();
+    for (Map.Entry<Name, Durations> each : durations.entrySet()) {
+      if (each.getKey().kind().equals(kind)) {
+        found.put(each.getKey(), each.getValue());
+      }
+    }
+    return found;
   }
 }

@@ -2,7 +2,6 @@ package io.barnabas.world;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.LongStream;
 
 /**
  * A histogram of durations. Its buckets are a quarter of a power of two wide, so a quantile is at
@@ -58,6 +57,15 @@ public final class Durations {
     return count;
   }
 
+  /** The number of durations in some {@link #buckets}. */
+  public static long count(long[] buckets) {
+    long count = 0;
+    for (long each : buckets) {
+      count += each;
+    }
+    return count;
+  }
+
   /** The sum of all durations. */
   public long totalNanos() {
     return totalNanos.sum();
@@ -83,7 +91,7 @@ public final class Durations {
 
   /** The same for the durations in some {@link #buckets}, or in the difference of two. */
   public static long quantileNanos(double share, long[] buckets) {
-    long wanted = (long) Math.ceil(share * LongStream.of(buckets).sum());
+    long wanted = (long) Math.ceil(share * count(buckets));
     long seen = 0;
     for (int i = 0; i < buckets.length && wanted > 0; i++) {
       seen += buckets[i];

@@ -1,7 +1,5 @@
 package io.barnabas.console.metrics;
 
-import io.barnabas.coordinator.NamedTopic;
-import io.barnabas.coordinator.group.CommittedOffset;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.metadata.ClusterImage;
@@ -11,10 +9,12 @@ import io.barnabas.server.NodeParts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicIdPartition;
@@ -27,9 +27,14 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
  * of which it has no in-sync replica.
  */
 final class GroupMetrics {
-  private record Committed(Labels labels, TopicIdPartition partition, long offset) {}
+  /** A committed offset in a partition whose end another node has. */
+  private record Elsewhere(TopicIdPartition partition, Row row) {}
 
-  private record Members(Labels labels, int count) {}
+  // The columns of an offset.
+  private static final int OFFSET = 0;
+  private static final int LAG = 1;
+
+  private static final long UNKNOWN = -1;
 
   /** Kafka counts only groups of the classic protocol under this name. */
   private static final String CLASSIC_GROUPS =
@@ -40,10 +45,11 @@ final class GroupMetrics {
 
   private final NodeParts parts;
   private final ClusterImage image;
-  private final List<Members> groups = new ArrayList<>();
-  private final List<Committed> offsets = new ArrayList<>();
-  private final Map<TopicIdPartition, Long> ends = new HashMap<>();
+  private final List<Row> groups = new ArrayList<>();
+  private final List<Row> offsets = new ArrayList<>();
+  private final List<Elsewhere> elsewhere = new ArrayList<>();
   private final Map<String, Integer> classicByState = new HashMap<>();
+  private int classicGroups;
 
   private GroupMetrics(NodeParts parts) {
     this.parts = parts;
@@ -53,7 +59,9 @@ final class GroupMetrics {
   static void write(NodeParts parts, MetricText text) throws IOException {
     GroupMetrics metrics = new GroupMetrics(parts);
     metrics.read();
-    metrics.findEnds();
+    if (!metrics.elsewhere.isEmpty()) {
+      metrics.askLeaders();
+    }
     metrics.write(text);
     metrics.writeStates(text);
   }
@@ -68,54 +76,66 @@ final class GroupMetrics {
     }
     for (GroupsState state : states) {
       for (ListedGroup group : GroupReads.list(state, List.of(), List.of())) {
-        String id = group.groupId();
-        if (GroupType.parse(group.groupType()) == GroupType.CLASSIC) {
-          classicByState.merge(group.groupState(), 1, Integer::sum);
-        }
-        groups.add(new Members(Labels.of("consumergroup", id), GroupReads.memberCount(state, id)));
-        GroupReads.offsets(state, id, image).forEach((topic, numbers) -> add(id, topic, numbers));
+        read(state, group);
       }
     }
   }
 
-  private void add(String group, NamedTopic topic, Map<Integer, CommittedOffset> numbers) {
-    numbers.forEach(
-        (number, committed) -> {
-          Labels labels =
-              Labels.of(
-                  "consumergroup",
-                  group,
-                  "topic",
-                  topic.name(),
-                  "partition",
-                  String.valueOf(number));
-          TopicIdPartition partition = new TopicIdPartition(topic.id(), number, topic.name());
-          offsets.add(new Committed(labels, partition, committed.offset()));
-        });
+  private void read(GroupsState state, ListedGroup group) {
+    String id = group.groupId();
+    if (GroupType.parse(group.groupType()) == GroupType.CLASSIC) {
+      classicByState.put(
+          group.groupState(), classicByState.getOrDefault(group.groupState(), 0) + 1);
+      classicGroups++;
+    }
+    Labels labels = Labels.of("consumergroup", id);
+    groups.add(new Row(labels, GroupReads.memberCount(state, id)));
+    GroupReads.readOffsets(state, id, image, (partition, offset) -> add(labels, partition, offset));
   }
 
-  private void findEnds() {
-    Map<Integer, List<TopicIdPartition>> elsewhere = new HashMap<>();
-    for (Committed each : offsets) {
+  private void add(Labels group, TopicIdPartition partition, long offset) {
+    Labels labels = group.andTopic(partition.topic()).andPartition(partition.partition());
+    Row row = new Row(labels, offset, UNKNOWN);
+    offsets.add(row);
+    Optional<Replica> here = parts.replicas().get(partition);
+    if (here.isPresent() && here.get().isReadable()) {
+      setEnd(row, here.get().highWatermark());
+    } else {
+      elsewhere.add(new Elsewhere(partition, row));
+    }
+  }
+
+  private static void setEnd(Row row, long end) {
+    row.values[LAG] = Math.max(0, end - row.values[OFFSET]);
+  }
+
+  private void askLeaders() {
+    Map<Integer, Set<TopicIdPartition>> byLeader = new HashMap<>();
+    for (Elsewhere each : elsewhere) {
       TopicIdPartition id = each.partition();
-      Optional<Replica> here = parts.replicas().get(id).filter(Replica::isReadable);
-      if (here.isPresent()) {
-        ends.put(id, here.get().highWatermark());
-      } else if (!ends.containsKey(id)) {
-        image
-            .partition(id.topicId(), id.partition())
-            .map(PartitionImage::leader)
-            .filter(leader -> leader != PartitionImage.NO_LEADER)
-            .ifPresent(leader -> elsewhere.computeIfAbsent(leader, _ -> new ArrayList<>()).add(id));
-      }
+      image
+          .partition(id.topicId(), id.partition())
+          .map(PartitionImage::leader)
+          .filter(leader -> leader != PartitionImage.NO_LEADER)
+          .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new HashSet<>()).add(id));
     }
     List<CompletableFuture<Map<TopicIdPartition, Long>>> answers = new ArrayList<>();
-    elsewhere.forEach(
+    byLeader.forEach(
         (leader, ids) ->
             answers.add(
                 // Groups have no lag while the leader does not answer.
-                parts.replicas().highWatermarks(leader, ids).exceptionally(_ -> Map.of())));
+                parts
+                    .replicas()
+                    .highWatermarks(leader, List.copyOf(ids))
+                    .exceptionally(_ -> Map.of())));
+    Map<TopicIdPartition, Long> ends = new HashMap<>();
     answers.forEach(answer -> ends.putAll(answer.join()));
+    for (Elsewhere each : elsewhere) {
+      Long end = ends.get(each.partition());
+      if (end != null) {
+        setEnd(each.row(), end);
+      }
+    }
   }
 
   private void writeStates(MetricText text) throws IOException {
@@ -123,7 +143,7 @@ final class GroupMetrics {
         CLASSIC_GROUPS,
         MetricType.GAUGE,
         "Groups of the classic protocol that this node coordinates.",
-        classicByState.values().stream().mapToInt(Integer::intValue).sum());
+        classicGroups);
     for (String state : CLASSIC_STATES) {
       text.single(
           CLASSIC_GROUPS + state.toLowerCase(Locale.ROOT),
@@ -134,25 +154,19 @@ final class GroupMetrics {
   }
 
   private void write(MetricText text) throws IOException {
-    text.begin("kafka_consumergroup_members", MetricType.GAUGE, "Members of a group.");
-    for (Members each : groups) {
-      text.sample(each.labels(), each.count());
-    }
-    text.begin(
+    text.gauge("kafka_consumergroup_members", "Members of a group.", groups, 0);
+    text.gauge(
         "kafka_consumergroup_current_offset",
-        MetricType.GAUGE,
-        "Offset that a group has committed for a partition.");
-    for (Committed each : offsets) {
-      text.sample(each.labels(), each.offset());
-    }
+        "Offset that a group has committed for a partition.",
+        offsets,
+        OFFSET);
     text.begin(
         "kafka_consumergroup_lag",
         MetricType.GAUGE,
         "Records between a group's committed offset and the end of the partition.");
-    for (Committed each : offsets) {
-      Long end = ends.get(each.partition());
-      if (end != null) {
-        text.sample(each.labels(), Math.max(0, end - each.offset()));
+    for (Row each : offsets) {
+      if (each.values[LAG] != UNKNOWN) {
+        text.sample(each.labels, each.values[LAG]);
       }
     }
   }

@@ -33,7 +33,7 @@ public record KafkaName(String domain, String type, String name) {
   private String inPrometheus(String lastPart) {
     return ("kafka_" + domain + "_" + type + "_" + lastPart)
         .toLowerCase(Locale.ROOT)
-        .replaceAll("[^a-z0-9_]", "_");
+        .replace('-', '_');
   }
 
   /** The name of the MBean. */

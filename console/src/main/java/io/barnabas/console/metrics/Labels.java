@@ -2,19 +2,20 @@ package io.barnabas.console.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.Arrays;
 import java.util.Map;
 
 /** The labels of a sample, as they are written. Several samples may share them. */
 final class Labels {
   /** No labels. */
-  static final Labels NONE = new Labels("");
+  static final Labels NONE = new Labels(new byte[0]);
+
+  private static final byte[] TOPIC = bytesOf("topic");
+  private static final byte[] PARTITION = bytesOf("partition");
+
+  /** The comma or opening brace, the equals sign, two quotes and the closing brace. */
+  private static final int MARKS = 5;
 
   private final byte[] bytes;
-
-  private Labels(String text) {
-    this(text.getBytes(UTF_8));
-  }
 
   private Labels(byte[] bytes) {
     this.bytes = bytes;
@@ -26,26 +27,50 @@ final class Labels {
     for (int i = 0; i < namesAndValues.length; i += 2) {
       append(namesAndValues[i], namesAndValues[i + 1], text);
     }
-    return new Labels(text.append('}').toString());
+    return new Labels(bytesOf(text.append('}').toString()));
   }
 
   /** Some labels: a value for each name, in the order of the map. */
   static Labels of(Map<String, String> values) {
     StringBuilder text = new StringBuilder("{");
-    values.forEach((name, value) -> append(name, value, text));
-    return new Labels(text.append('}').toString());
+    for (Map.Entry<String, String> each : values.entrySet()) {
+      append(each.getKey(), each.getValue(), text);
+    }
+    return new Labels(bytesOf(text.append('}').toString()));
   }
 
-  /**
-   * These labels plus one label with a number. There must be at least one label already. Makes
-   * little garbage.
-   */
-  Labels and(String name, int number) {
-    byte[] more = ("," + name + "=\"" + number + "\"}").getBytes(UTF_8);
-    int end = bytes.length - 1;
-    byte[] all = Arrays.copyOf(bytes, end + more.length);
-    System.arraycopy(more, 0, all, end, more.length);
+  /** These labels and a topic. The name of a topic has no character that needs an escape. */
+  Labels andTopic(String topic) {
+    byte[] value = bytesOf(topic);
+    byte[] all = withRoom(TOPIC, value.length);
+    System.arraycopy(value, 0, all, all.length - 2 - value.length, value.length);
     return new Labels(all);
+  }
+
+  /** These labels and the number of a partition. */
+  Labels andPartition(int partition) {
+    int digits = Digits.count(partition);
+    byte[] all = withRoom(PARTITION, digits);
+    var _ = Digits.put(partition, all, all.length - 2 - digits);
+    return new Labels(all);
+  }
+
+  /** These labels and one more, whose value is left open before the last two bytes. */
+  private byte[] withRoom(byte[] name, int valueBytes) {
+    int kept = bytes.length == 0 ? 0 : bytes.length - 1;
+    byte[] all = new byte[kept + name.length + valueBytes + MARKS];
+    System.arraycopy(bytes, 0, all, 0, kept);
+    all[kept] = (byte) (kept == 0 ? '{' : ',');
+    System.arraycopy(name, 0, all, kept + 1, name.length);
+    all[kept + 1 + name.length] = '=';
+    all[kept + 2 + name.length] = '"';
+    all[all.length - 2] = '"';
+    all[all.length - 1] = '}';
+    return all;
+  }
+
+  private static byte[] bytesOf(String text) {
+    return text.getBytes(UTF_8);
   }
 
   private static void append(String name, String value, StringBuilder text) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.barnabas.console.http.Reply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Writes metrics in the text format of Prometheus. Makes no objects for samples with whole numbers,
@@ -13,14 +14,11 @@ import java.nio.ByteBuffer;
 final class MetricText {
   private static final int BUFFER_BYTES = 64 * 1024;
 
-  /** More than the longest sample with a whole number, without its labels. */
-  private static final int MAX_SAMPLE_BYTES = 256;
-
-  private static final int MAX_DIGITS = 20;
+  /** The longest whole number with its sign, the space before it and the line's end. */
+  private static final int MAX_NUMBER_BYTES = 22;
 
   private final Reply.Target target;
-  private final byte[] buffer = new byte[BUFFER_BYTES];
-  private final byte[] digits = new byte[MAX_DIGITS];
+  private byte[] buffer = new byte[BUFFER_BYTES];
   private byte[] name = {};
   private int length;
 
@@ -31,8 +29,7 @@ final class MetricText {
   /** Begins a metric. Its samples follow. */
   void begin(String metric, MetricType type, String meaning) throws IOException {
     name = metric.getBytes(UTF_8);
-    put(("# HELP " + metric + " " + meaning + "\n").getBytes(UTF_8));
-    put(("# TYPE " + metric + " " + type.word() + "\n").getBytes(UTF_8));
+    put("# HELP " + metric + " " + meaning + "\n# TYPE " + metric + " " + type.word() + "\n");
   }
 
   /** A metric with one sample. */
@@ -41,14 +38,34 @@ final class MetricText {
     sample(Labels.NONE, value);
   }
 
+  /** A gauge with one sample for each row. */
+  void gauge(String metric, String meaning, List<Row> rows, int column) throws IOException {
+    begin(metric, MetricType.GAUGE, meaning);
+    samples(rows, column);
+  }
+
+  /** One sample for each row. All long metrics share this loop, so the JVM compiles it early. */
+  void samples(List<Row> rows, int column) throws IOException {
+    for (Row row : rows) {
+      sample(row.labels, row.values[column]);
+    }
+  }
+
   /** A whole number. */
   void sample(Labels labels, long value) throws IOException {
-    put(name);
-    put(labels.bytes());
-    makeRoom(MAX_SAMPLE_BYTES);
-    buffer[length++] = ' ';
-    digits(value);
-    buffer[length++] = '\n';
+    byte[] text = labels.bytes();
+    int mostBytes = name.length + text.length + MAX_NUMBER_BYTES;
+    if (buffer.length - length < mostBytes) {
+      makeRoom(mostBytes);
+    }
+    System.arraycopy(name, 0, buffer, length, name.length);
+    int at = length + name.length;
+    System.arraycopy(text, 0, buffer, at, text.length);
+    at += text.length;
+    buffer[at] = ' ';
+    at = Digits.put(value, buffer, at + 1);
+    buffer[at] = '\n';
+    length = at + 1;
   }
 
   /** Any number. */
@@ -59,7 +76,7 @@ final class MetricText {
     }
     put(name);
     put(labels.bytes());
-    put((" " + inWords(value) + "\n").getBytes(UTF_8));
+    put(" " + inWords(value) + "\n");
   }
 
   /** A sample of a summary: its sum or its count. */
@@ -77,35 +94,22 @@ final class MetricText {
     return Double.toString(value);
   }
 
-  private void digits(long value) {
-    if (value < 0) {
-      buffer[length++] = '-';
-    }
-    long rest = value;
-    int count = 0;
-    do {
-      digits[count++] = (byte) ('0' + Math.abs(rest % 10));
-      rest /= 10;
-    } while (rest != 0);
-    while (count > 0) {
-      buffer[length++] = digits[--count];
-    }
+  private void put(String text) throws IOException {
+    put(text.getBytes(UTF_8));
   }
 
   private void put(byte[] bytes) throws IOException {
-    if (bytes.length > buffer.length) {
-      flush();
-      target.write(ByteBuffer.wrap(bytes));
-      return;
+    if (buffer.length - length < bytes.length) {
+      makeRoom(bytes.length);
     }
-    makeRoom(bytes.length);
     System.arraycopy(bytes, 0, buffer, length, bytes.length);
     length += bytes.length;
   }
 
   private void makeRoom(int bytes) throws IOException {
-    if (buffer.length - length < bytes) {
-      flush();
+    flush();
+    if (buffer.length < bytes) {
+      buffer = new byte[bytes];
     }
   }
 

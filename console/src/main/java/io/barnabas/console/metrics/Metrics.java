@@ -4,8 +4,6 @@ import io.barnabas.console.http.Reply;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact.BrokerImage;
-import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.TopicImage;
 import io.barnabas.replica.Following;
 import io.barnabas.replica.Traffic;
 import io.barnabas.server.NodeParts;
@@ -15,6 +13,7 @@ import io.barnabas.world.Counters;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,11 +39,6 @@ public final class Metrics {
   private final RequestMetrics requests;
   private final WorkTimes work;
   private final QuorumMetrics quorum;
-
-  /**
-   * Made once for a page, because a node may have thousands of topics with several metrics each.
-   */
-  private record Topic(String name, Labels labels) {}
 
   /**
    * Reads nothing yet.
@@ -80,43 +74,44 @@ public final class Metrics {
   }
 
   private void write(NodeParts parts, MetricText text) throws IOException {
-    Traffic traffic = parts.replicas().traffic();
-    List<Topic> topics = topics(traffic, parts.controller().image());
-    for (NodeMetric each : NodeMetrics.of(parts, world.counters())) {
-      write(each, traffic, topics, text);
-    }
-    for (NodeMetric each : NodeMetrics.withoutBeans(parts, world.counters())) {
-      write(each, traffic, topics, text);
+    PartitionMetrics partitions = new PartitionMetrics(settings.nodeId(), parts.replicas().all());
+    ClusterCounts cluster = new ClusterCounts(parts.controller());
+    List<Row> topics = topics(parts.replicas().traffic(), parts.controller().image());
+    for (NodeMetric each :
+        NodeMetrics.ofPage(parts, world.counters(), partitions.counts(), cluster)) {
+      write(each, topics, text);
     }
     following(parts.replicas().following(), text);
     ConnectionMetrics.write(parts.clients(), world.counters(), text);
     QuotaMetrics.write(world.clock(), parts, text);
     disks(parts, text);
-    if (parts.controller().isActive()) {
-      cluster(parts.controller().image(), text);
+    if (cluster.isActive) {
+      cluster(cluster, text);
     }
     GroupMetrics.write(parts, text);
-    new PartitionMetrics(settings.nodeId(), parts.replicas().all()).write(text);
+    partitions.write(text);
   }
 
   /** The topics that have had traffic here and still exist. */
-  private static List<Topic> topics(Traffic traffic, ClusterImage image) {
-    return traffic.topics().stream()
-        .filter(image.topicIds()::containsKey)
-        .map(name -> new Topic(name, Labels.of("topic", name)))
-        .toList();
+  private static List<Row> topics(Traffic traffic, ClusterImage image) {
+    List<Row> rows = new ArrayList<>();
+    traffic.forEachTopic(
+        (name, numbers) -> {
+          if (image.topicIds().containsKey(name)) {
+            rows.add(new Row(Labels.NONE.andTopic(name), numbers));
+          }
+        });
+    return rows;
   }
 
-  private static void write(NodeMetric metric, Traffic traffic, List<Topic> topics, MetricText text)
+  private static void write(NodeMetric metric, List<Row> topics, MetricText text)
       throws IOException {
     MetricType type = metric.name().isCounter() ? MetricType.COUNTER : MetricType.GAUGE;
     double value = metric.value().getAsDouble();
     for (String name : metric.namesInPrometheus()) {
       text.single(name, type, metric.meaning(), value);
       if (metric.byTopic().isPresent()) {
-        for (Topic topic : topics) {
-          text.sample(topic.labels(), traffic.of(topic.name(), metric.byTopic().get()));
-        }
+        text.samples(topics, metric.byTopic().get().index());
       }
     }
   }
@@ -222,27 +217,23 @@ public final class Metrics {
    * The metrics of kafka_exporter that only one node may report, and the metrics of partitions
    * without a leader.
    */
-  private static void cluster(ClusterImage image, MetricText text) throws IOException {
+  private static void cluster(ClusterCounts cluster, MetricText text) throws IOException {
     text.single(
-        "kafka_brokers", MetricType.GAUGE, "Brokers of the cluster.", image.brokers().size());
+        "kafka_brokers", MetricType.GAUGE, "Brokers of the cluster.", cluster.brokers.size());
     text.begin("kafka_broker_info", MetricType.GAUGE, "1 for each broker, with its first address.");
-    for (BrokerImage broker : image.brokers().values()) {
-      String address =
-          broker.endpoints().stream().findFirst().map(e -> e.host() + ":" + e.port()).orElse("");
-      text.sample(Labels.of("address", address, "id", String.valueOf(broker.id())), 1);
+    for (BrokerImage broker : cluster.brokers) {
+      text.sample(Labels.of("address", address(broker), "id", String.valueOf(broker.id())), 1);
     }
-    text.begin("kafka_topic_partitions", MetricType.GAUGE, "Partitions of a topic.");
-    for (TopicImage topic : image.topics().values()) {
-      text.sample(Labels.of("topic", topic.name()), topic.partitions().size());
+    text.gauge("kafka_topic_partitions", "Partitions of a topic.", cluster.topics, 0);
+    text.gauge(
+        "barnabas_partition_offline", "1 for each partition without a leader.", cluster.offline, 0);
+  }
+
+  private static String address(BrokerImage broker) {
+    if (broker.endpoints().isEmpty()) {
+      return "";
     }
-    text.begin(
-        "barnabas_partition_offline", MetricType.GAUGE, "1 for each partition without a leader.");
-    for (TopicImage topic : image.topics().values()) {
-      for (var each : topic.partitions().entrySet()) {
-        if (each.getValue().leader() == PartitionImage.NO_LEADER) {
-          text.sample(Labels.of("topic", topic.name(), "partition", each.getKey().toString()), 1);
-        }
-      }
-    }
+    var first = broker.endpoints().getFirst();
+    return first.host() + ":" + first.port();
   }
 }

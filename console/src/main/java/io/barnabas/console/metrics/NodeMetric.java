@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
-import java.util.stream.Stream;
 
 /**
  * A metric with one value for the whole node.
@@ -36,7 +35,8 @@ public record NodeMetric(
     // Without the attribute, that name would stand for the meter's count.
     boolean isRate = kind instanceof BeanKind.Meter && !name.isCounter();
     String second = name.inMonitoringStacks() + (isRate ? "_oneminuterate" : "");
-    return Stream.of(name.inPrometheus(), second).distinct().toList();
+    String first = name.inPrometheus();
+    return first.equals(second) ? List.of(first) : List.of(first, second);
   }
 
   /** The same metric, which Kafka also reports by topic. */

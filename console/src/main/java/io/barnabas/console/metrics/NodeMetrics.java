@@ -1,11 +1,5 @@
 package io.barnabas.console.metrics;
 
-import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.BrokerImage;
-import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.TopicImage;
-import io.barnabas.replica.Redundancy;
-import io.barnabas.replica.Replica;
 import io.barnabas.replica.Replicas;
 import io.barnabas.replica.Traffic;
 import io.barnabas.server.NodeParts;
@@ -13,8 +7,7 @@ import io.barnabas.world.Counters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleSupplier;
-import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
+import java.util.function.Supplier;
 
 /**
  * The metrics of Kafka's MBeans that have one value for the whole node. Those of the cluster come
@@ -30,18 +23,22 @@ public final class NodeMetrics {
     this.counters = counters;
   }
 
-  /** The metrics of a node that has its parts. */
+  /** The metrics of a node that has its parts. Each reading of a value counts anew. */
   public static List<NodeMetric> of(NodeParts parts, Counters counters) {
     NodeMetrics metrics = new NodeMetrics(parts, counters);
     metrics.traffic();
-    metrics.replicas();
-    metrics.cluster();
+    metrics.replicas(() -> ReplicaCounts.of(parts.replicas().all()));
+    metrics.cluster(() -> new ClusterCounts(parts.controller()));
     return List.copyOf(metrics.all);
   }
 
-  /** More metrics for the page. A node makes no MBeans of them. */
-  static List<NodeMetric> withoutBeans(NodeParts parts, Counters counters) {
+  /** The metrics for one page, which counts once for all. Some of these have no MBeans. */
+  static List<NodeMetric> ofPage(
+      NodeParts parts, Counters counters, ReplicaCounts replicas, ClusterCounts cluster) {
     NodeMetrics metrics = new NodeMetrics(parts, counters);
+    metrics.traffic();
+    metrics.replicas(() -> replicas);
+    metrics.cluster(() -> cluster);
     metrics.conversions();
     metrics.fetchSessions();
     metrics.defects();
@@ -120,29 +117,29 @@ public final class NodeMetrics {
 
   // --- the replicas here
 
-  private void replicas() {
+  private void replicas(Supplier<ReplicaCounts> counts) {
     String type = "ReplicaManager";
     Replicas replicas = parts.replicas();
-    add("server", type, "PartitionCount", "Replicas here.", () -> replicas.all().size());
-    add("server", type, "LeaderCount", "Partitions that this node leads.", led(each -> true));
+    add("server", type, "PartitionCount", "Replicas here.", () -> counts.get().replicas);
+    add("server", type, "LeaderCount", "Partitions that this node leads.", () -> counts.get().led);
     add(
         "server",
         type,
         "UnderReplicatedPartitions",
         "Partitions that this node leads, with replicas out of sync.",
-        led(Redundancy::isUnderReplicated));
+        () -> counts.get().underReplicated);
     add(
         "server",
         type,
         "UnderMinIsrPartitionCount",
         "Partitions that this node leads and that refuse acks=all.",
-        led(Redundancy::isUnderMinimum));
+        () -> counts.get().underMinimum);
     add(
         "server",
         type,
         "AtMinIsrPartitionCount",
         "Partitions that this node leads, without a replica to spare.",
-        led(Redundancy::isAtMinimum));
+        () -> counts.get().atMinimum);
     add(
         "server",
         type,
@@ -167,66 +164,52 @@ public final class NodeMetrics {
         () -> parts.directories().failed().size() + parts.directories().missing().size());
   }
 
-  private DoubleSupplier led(Predicate<Redundancy> which) {
-    return () -> {
-      long count = 0;
-      for (Replica each : parts.replicas().all()) {
-        count += Redundancy.of(each).filter(which).isPresent() ? 1 : 0;
-      }
-      return count;
-    };
-  }
-
   // --- the cluster, as the active controller sees it
 
-  private void cluster() {
+  private void cluster(Supplier<ClusterCounts> counts) {
     String type = "KafkaController";
     add(
         "controller",
         type,
         "ActiveControllerCount",
         "1 at the active controller.",
-        asController(image -> 1));
+        () -> parts.controller().isActive() ? 1 : 0);
     add(
         "controller",
         type,
         "OfflinePartitionsCount",
         "Partitions without a leader.",
-        asController(image -> partitions(image, p -> p.leader() == PartitionImage.NO_LEADER)));
+        () -> counts.get().offline.size());
     add(
         "controller",
         type,
         "PreferredReplicaImbalanceCount",
         "Partitions that another replica than the preferred one leads.",
-        asController(image -> partitions(image, p -> p.leader() != p.replicas().getFirst())));
+        () -> counts.get().imbalanced);
     add(
         "controller",
         type,
         "GlobalTopicCount",
         "Topics of the cluster.",
-        asController(image -> image.topics().size()));
+        () -> counts.get().topics.size());
     add(
         "controller",
         type,
         "GlobalPartitionCount",
         "Partitions of the cluster.",
-        asController(
-            image ->
-                image.topics().values().stream()
-                    .mapToLong(each -> each.partitions().size())
-                    .sum()));
+        () -> counts.get().partitions);
     add(
         "controller",
         type,
         "ActiveBrokerCount",
         "Brokers that take part.",
-        asController(image -> brokers(image, each -> !each.fenced())));
+        () -> counts.get().activeBrokers);
     add(
         "controller",
         type,
         "FencedBrokerCount",
         "Brokers that are away.",
-        asController(image -> brokers(image, BrokerImage::fenced)));
+        () -> counts.get().fencedBrokers);
     addCounter(
         new KafkaName("controller", "ControllerStats", "UncleanLeaderElectionsPerSec"),
         "elections",
@@ -241,23 +224,5 @@ public final class NodeMetrics {
         "MetadataErrorCount",
         "Commands that the controller here could not decide because of a defect.",
         () -> counters.count("metadata-errors").sum());
-  }
-
-  private DoubleSupplier asController(ToLongFunction<ClusterImage> value) {
-    return () -> parts.controller().isActive() ? value.applyAsLong(parts.controller().image()) : 0;
-  }
-
-  private static long partitions(ClusterImage image, Predicate<PartitionImage> which) {
-    long count = 0;
-    for (TopicImage topic : image.topics().values()) {
-      for (PartitionImage partition : topic.partitions().values()) {
-        count += which.test(partition) ? 1 : 0;
-      }
-    }
-    return count;
-  }
-
-  private static long brokers(ClusterImage image, Predicate<BrokerImage> which) {
-    return image.brokers().values().stream().filter(which).count();
   }
 }

@@ -7,51 +7,81 @@ import io.barnabas.replica.Replica;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.ToLongFunction;
+import java.util.Optional;
+import org.apache.kafka.common.TopicIdPartition;
 
 /**
  * The metrics of partitions. Only the leader reports the metrics of a whole partition, so that each
  * partition counts once in the cluster.
  */
 final class PartitionMetrics {
-  private interface Labelled {
-    /** All samples of a partition share the bytes. */
-    Labels labels();
-  }
+  private static final String CLUSTER = "kafka_cluster_partition_";
 
-  /** A replica here, at one moment. */
-  private record Here(Labels labels, long bytes, LogView view, int segments) implements Labelled {}
+  /** The names of kafka_exporter begin so. */
+  private static final String EXPORTER = "kafka_topic_partition_";
 
-  /** A partition that this node leads, at the same moment. */
-  private record Led(Labels labels, Redundancy redundancy, LogView view, long highWatermark)
-      implements Labelled {}
+  // The columns of each replica.
+  private static final int BYTES = 0;
+  private static final int START = 1;
+  private static final int END = 2;
+  private static final int SEGMENTS = 3;
+
+  // The further columns of a leader.
+  private static final int REPLICAS = 4;
+  private static final int IN_SYNC = 5;
+  private static final int UNDER_REPLICATED = 6;
+  private static final int UNDER_MINIMUM = 7;
+  private static final int AT_MINIMUM = 8;
+  private static final int HIGH_WATERMARK = 9;
+  private static final int LEADER = 10;
+  private static final int IS_PREFERRED = 11;
+  private static final int COLUMNS = 12;
 
   private final int nodeId;
-  private final List<Here> replicas;
-  private final List<Led> led = new ArrayList<>();
+  private final List<Row> replicas;
+  private final List<Row> led;
+  private final ReplicaCounts counts = new ReplicaCounts();
 
-  /**
-   * Visits each replica once. Its fields are all over the memory, so more visits would take most of
-   * the page's time.
-   */
+  /** Reads all replicas. */
   PartitionMetrics(int nodeId, Collection<Replica> all) {
     this.nodeId = nodeId;
     replicas = new ArrayList<>(all.size());
-    Map<String, Labels> topics = new HashMap<>();
+    led = new ArrayList<>(all.size());
     for (Replica replica : all) {
-      Labels labels =
-          topics
-              .computeIfAbsent(replica.id().topic(), topic -> Labels.of("topic", topic))
-              .and("partition", replica.id().partition());
-      LogView view = replica.view();
-      PartitionLog log = replica.log();
-      replicas.add(new Here(labels, log.sizeBytes(), view, log.segmentCount()));
-      Redundancy.of(replica)
-          .ifPresent(found -> led.add(new Led(labels, found, view, replica.highWatermark())));
+      read(replica);
     }
+  }
+
+  private void read(Replica replica) {
+    TopicIdPartition id = replica.id();
+    PartitionLog log = replica.log();
+    LogView view = log.view();
+    long[] values = new long[COLUMNS];
+    values[BYTES] = log.sizeBytes();
+    values[START] = view.logStartOffset();
+    values[END] = view.logEndOffset();
+    values[SEGMENTS] = log.segmentCount();
+    Row row = new Row(Labels.NONE.andTopic(id.topic()).andPartition(id.partition()), values);
+    replicas.add(row);
+    Optional<Redundancy> ofLeader = Redundancy.of(replica);
+    counts.add(ofLeader);
+    if (ofLeader.isPresent()) {
+      Redundancy redundancy = ofLeader.get();
+      values[REPLICAS] = redundancy.replicas();
+      values[IN_SYNC] = redundancy.inSync();
+      values[UNDER_REPLICATED] = redundancy.isUnderReplicated() ? 1 : 0;
+      values[UNDER_MINIMUM] = redundancy.isUnderMinimum() ? 1 : 0;
+      values[AT_MINIMUM] = redundancy.isAtMinimum() ? 1 : 0;
+      values[HIGH_WATERMARK] = replica.highWatermark();
+      values[LEADER] = nodeId;
+      values[IS_PREFERRED] = redundancy.preferred() == nodeId ? 1 : 0;
+      led.add(row);
+    }
+  }
+
+  ReplicaCounts counts() {
+    return counts;
   }
 
   void write(MetricText text) throws IOException {
@@ -61,103 +91,39 @@ final class PartitionMetrics {
   }
 
   private void logs(MetricText text) throws IOException {
-    gauge(text, "kafka_log_log_size", "Bytes of a replica.", replicas, Here::bytes);
-    gauge(
-        text,
-        "kafka_log_log_logstartoffset",
-        "First offset of a replica.",
-        replicas,
-        each -> each.view().logStartOffset());
-    gauge(
-        text,
-        "kafka_log_log_logendoffset",
-        "Offset that a replica's next record gets.",
-        replicas,
-        each -> each.view().logEndOffset());
-    gauge(text, "kafka_log_log_numlogsegments", "Segments of a replica.", replicas, Here::segments);
+    text.gauge("kafka_log_log_size", "Bytes of a replica.", replicas, BYTES);
+    text.gauge("kafka_log_log_logstartoffset", "First offset of a replica.", replicas, START);
+    text.gauge(
+        "kafka_log_log_logendoffset", "Offset that a replica's next record gets.", replicas, END);
+    text.gauge("kafka_log_log_numlogsegments", "Segments of a replica.", replicas, SEGMENTS);
   }
 
   private void redundancy(MetricText text) throws IOException {
-    gauge(
-        text,
-        "kafka_cluster_partition_replicascount",
-        "Replicas of a partition.",
-        led,
-        each -> each.redundancy().replicas());
-    gauge(
-        text,
-        "kafka_cluster_partition_insyncreplicascount",
-        "In-sync replicas of a partition.",
-        led,
-        each -> each.redundancy().inSync());
-    gauge(
-        text,
-        "kafka_cluster_partition_underreplicated",
-        "1 if a replica is out of sync.",
-        led,
-        each -> each.redundancy().isUnderReplicated() ? 1 : 0);
-    gauge(
-        text,
-        "kafka_cluster_partition_underminisr",
-        "1 if a partition refuses acks=all.",
-        led,
-        each -> each.redundancy().isUnderMinimum() ? 1 : 0);
-    gauge(
-        text,
-        "kafka_cluster_partition_atminisr",
-        "1 if a partition has no in-sync replica to spare.",
-        led,
-        each -> each.redundancy().isAtMinimum() ? 1 : 0);
+    text.gauge(CLUSTER + "replicascount", "Replicas of a partition.", led, REPLICAS);
+    text.gauge(CLUSTER + "insyncreplicascount", "In-sync replicas of a partition.", led, IN_SYNC);
+    text.gauge(
+        CLUSTER + "underreplicated", "1 if a replica is out of sync.", led, UNDER_REPLICATED);
+    text.gauge(CLUSTER + "underminisr", "1 if a partition refuses acks=all.", led, UNDER_MINIMUM);
+    text.gauge(
+        CLUSTER + "atminisr", "1 if a partition has no in-sync replica to spare.", led, AT_MINIMUM);
   }
 
-  /** Under the names of kafka_exporter. */
   private void offsets(MetricText text) throws IOException {
-    gauge(
-        text,
-        "kafka_topic_partition_current_offset",
+    text.gauge(
+        EXPORTER + "current_offset",
         "Offset behind the last replicated record.",
         led,
-        Led::highWatermark);
-    gauge(
-        text,
-        "kafka_topic_partition_oldest_offset",
-        "First offset of a partition.",
-        led,
-        each -> each.view().logStartOffset());
-    gauge(
-        text, "kafka_topic_partition_leader", "Node that leads a partition.", led, each -> nodeId);
-    gauge(
-        text,
-        "kafka_topic_partition_leader_is_preferred",
-        "1 if the preferred replica leads.",
-        led,
-        each -> each.redundancy().preferred() == nodeId ? 1 : 0);
-    gauge(
-        text,
-        "kafka_topic_partition_replicas",
-        "Replicas of a partition.",
-        led,
-        each -> each.redundancy().replicas());
-    gauge(
-        text,
-        "kafka_topic_partition_in_sync_replica",
-        "In-sync replicas of a partition.",
-        led,
-        each -> each.redundancy().inSync());
-    gauge(
-        text,
-        "kafka_topic_partition_under_replicated_partition",
+        HIGH_WATERMARK);
+    text.gauge(EXPORTER + "oldest_offset", "First offset of a partition.", led, START);
+    text.gauge(EXPORTER + "leader", "Node that leads a partition.", led, LEADER);
+    text.gauge(
+        EXPORTER + "leader_is_preferred", "1 if the preferred replica leads.", led, IS_PREFERRED);
+    text.gauge(EXPORTER + "replicas", "Replicas of a partition.", led, REPLICAS);
+    text.gauge(EXPORTER + "in_sync_replica", "In-sync replicas of a partition.", led, IN_SYNC);
+    text.gauge(
+        EXPORTER + "under_replicated_partition",
         "1 if a replica is out of sync.",
         led,
-        each -> each.redundancy().isUnderReplicated() ? 1 : 0);
-  }
-
-  private static <T extends Labelled> void gauge(
-      MetricText text, String name, String meaning, List<T> samples, ToLongFunction<T> value)
-      throws IOException {
-    text.begin(name, MetricType.GAUGE, meaning);
-    for (T each : samples) {
-      text.sample(each.labels(), value.applyAsLong(each));
-    }
+        UNDER_REPLICATED);
   }
 }

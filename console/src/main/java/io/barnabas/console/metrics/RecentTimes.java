@@ -3,13 +3,11 @@ package io.barnabas.console.metrics;
 import io.barnabas.world.Counters;
 import io.barnabas.world.Durations;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.stream.LongStream;
 
 /**
  * The durations of a node's counters, in milliseconds. The first scrape has those since the node's
@@ -38,12 +36,14 @@ final class RecentTimes {
 
     private Period without(Period earlier) {
       long[] rest = new long[buckets.length];
-      Arrays.setAll(rest, i -> buckets[i] - earlier.buckets[i]);
+      for (int i = 0; i < rest.length; i++) {
+        rest[i] = buckets[i] - earlier.buckets[i];
+      }
       return new Period(rest, totalNanos - earlier.totalNanos);
     }
 
     private long count() {
-      return LongStream.of(buckets).sum();
+      return Durations.count(buckets);
     }
 
     private double quantileMs(double share) {

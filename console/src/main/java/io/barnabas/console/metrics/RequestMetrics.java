@@ -77,25 +77,21 @@ final class RequestMetrics {
   }
 
   private void byApi(MetricText text, String counter, String secondLabel) throws IOException {
-    for (Map.Entry<Counters.Name, Long> each : counters.counts().entrySet()) {
-      if (each.getKey().kind().equals(counter) && each.getValue() > 0) {
-        var labels = each.getKey().labels();
-        text.sample(
-            Labels.of("request", labels.get(0), secondLabel, labels.get(1)),
-            each.getValue().longValue());
-      }
+    for (Map.Entry<Counters.Name, Long> each : counters.countsOf(counter).entrySet()) {
+      var labels = each.getKey().labels();
+      text.sample(
+          Labels.of("request", labels.get(0), secondLabel, labels.get(1)),
+          each.getValue().longValue());
     }
   }
 
   private void times(MetricText text, String metric, String counter, String meaning)
       throws IOException {
     text.begin(PREFIX + metric, MetricType.SUMMARY, meaning);
-    for (Map.Entry<Counters.Name, Durations> each : counters.durations().entrySet()) {
-      if (each.getKey().kind().equals(counter)) {
-        String kind = each.getKey().labels().getFirst();
-        if (each.getValue().count() > 0 || FETCHES.contains(kind)) {
-          recent.summary(each.getValue(), Map.of("request", kind), text);
-        }
+    for (Map.Entry<Counters.Name, Durations> each : counters.durationsOf(counter).entrySet()) {
+      String kind = each.getKey().labels().getFirst();
+      if (each.getValue().count() > 0 || FETCHES.contains(kind)) {
+        recent.summary(each.getValue(), Map.of("request", kind), text);
       }
     }
   }

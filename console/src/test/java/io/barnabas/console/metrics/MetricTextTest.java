@@ -23,7 +23,8 @@ class MetricTextTest {
     text.sample(Labels.NONE, Long.MIN_VALUE);
     text.sample(Labels.of("group", "a \"b\"\\\n ö"), 1_234_567_890_123L);
     text.sample(Labels.of("a", "b", "c", "d"), 0.25);
-    text.sample(Labels.of("a", "b").and("c", 12), 3L);
+    text.sample(Labels.of("a", "b").andTopic("t").andPartition(120), 3L);
+    text.sample(Labels.NONE.andTopic("t").andPartition(0), -10L);
     text.sample(Labels.NONE, Double.POSITIVE_INFINITY);
     text.part("_count", Labels.NONE, 7);
     text.flush();
@@ -35,7 +36,8 @@ class MetricTextTest {
             a_metric -9223372036854775808
             a_metric{group="a \\"b\\"\\\\\\n ö"} 1234567890123
             a_metric{a="b",c="d"} 0.25
-            a_metric{a="b",c="12"} 3
+            a_metric{a="b",topic="t",partition="120"} 3
+            a_metric{topic="t",partition="0"} -10
             a_metric +Inf
             a_metric_count 7
             """);
@@ -52,6 +54,17 @@ class MetricTextTest {
         .hasSize(MANY)
         .startsWith("m 0")
         .endsWith("m " + (MANY - 1));
+  }
+
+  @Test
+  void aSampleMayBeLongerThanAPart() throws IOException {
+    String value = "x".repeat(2 * MANY);
+    text.begin("m", MetricType.GAUGE, "Long.");
+    text.sample(Labels.of("a", value), 1L);
+    text.sample(Labels.of("b", value + value), 0.5);
+    text.flush();
+    assertThat(written.toString(UTF_8).lines().skip(2))
+        .containsExactly("m{a=\"" + value + "\"} 1", "m{b=\"" + value + value + "\"} 0.5");
   }
 
   @ParameterizedTest

@@ -59,6 +59,37 @@ public final class GroupReads {
     return found;
   }
 
+  /** Takes the committed offsets of a group one by one. */
+  @FunctionalInterface
+  public interface OffsetReader {
+    /** Takes the offset of one partition. */
+    void read(TopicIdPartition partition, long offset);
+  }
+
+  /** Reads the same offsets as {@link #offsets}, without copies of their maps. */
+  public static void readOffsets(
+      GroupsState state, String group, ClusterImage image, OffsetReader reader) {
+    for (var topic : state.offsets().of(group).entrySet()) {
+      readOffsets(topic.getKey(), topic.getValue(), image, reader);
+    }
+  }
+
+  private static void readOffsets(
+      String topic,
+      Map<Integer, CommittedOffset> numbers,
+      ClusterImage image,
+      OffsetReader reader) {
+    Uuid id = image.topicIds().get(topic);
+    if (id == null) {
+      return;
+    }
+    for (Map.Entry<Integer, CommittedOffset> each : numbers.entrySet()) {
+      if (!DeletedTopics.isOther(each.getValue().topicId(), id)) {
+        reader.read(new TopicIdPartition(id, each.getKey(), topic), each.getValue().offset());
+      }
+    }
+  }
+
   private static Map<Integer, CommittedOffset> committedFor(
       Uuid topic, Map<Integer, CommittedOffset> numbers) {
     Map<Integer, CommittedOffset> committed = new TreeMap<>(numbers);

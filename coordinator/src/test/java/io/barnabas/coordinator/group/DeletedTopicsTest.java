@@ -7,6 +7,7 @@ import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -193,6 +194,16 @@ class DeletedTopicsTest {
             new NamedTopic("t", OLD), found -> assertThat(found).containsOnlyKeys(0, 1));
     assertThat(GroupReads.offsets(driver.state(), "g", after)).isEqualTo(Map.of());
     assertThat(GroupReads.offsets(driver.state(), "g", Topics.NONE)).isEqualTo(Map.of());
+    assertThat(partitionsWithOffsets(before))
+        .containsExactly(new TopicIdPartition(OLD, 0, "t"), new TopicIdPartition(OLD, 1, "t"));
+    assertThat(partitionsWithOffsets(after)).isEmpty();
+    assertThat(partitionsWithOffsets(Topics.NONE)).isEmpty();
+  }
+
+  private List<TopicIdPartition> partitionsWithOffsets(ClusterImage image) {
+    List<TopicIdPartition> found = new ArrayList<>();
+    GroupReads.readOffsets(driver.state(), "g", image, (partition, _) -> found.add(partition));
+    return found;
   }
 
   private static void settle(SimulatedConsumer member, ClusterImage image) {

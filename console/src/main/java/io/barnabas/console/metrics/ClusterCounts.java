@@ -1,0 +1,65 @@
+package io.barnabas.console.metrics;
+
+import io.barnabas.control.Controller;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Counts the cluster's brokers and partitions in one pass, because the maps of an image are slow to
+ * go through. Only the active controller counts; on other nodes all is 0 or empty.
+ */
+final class ClusterCounts {
+  final boolean isActive;
+  final List<BrokerImage> brokers = new ArrayList<>();
+  int activeBrokers;
+  int fencedBrokers;
+
+  /** The number of partitions of each topic. */
+  final List<Row> topics = new ArrayList<>();
+
+  /** A 1 for each partition without a leader. */
+  final List<Row> offline = new ArrayList<>();
+
+  long partitions;
+
+  /** The partitions that their preferred replica does not lead. */
+  long imbalanced;
+
+  ClusterCounts(Controller controller) {
+    isActive = controller.isActive();
+    if (isActive) {
+      count(controller.image());
+    }
+  }
+
+  private void count(ClusterImage image) {
+    for (BrokerImage broker : image.brokers().values()) {
+      brokers.add(broker);
+      activeBrokers += broker.fenced() ? 0 : 1;
+      fencedBrokers += broker.fenced() ? 1 : 0;
+    }
+    for (TopicImage topic : image.topics().values()) {
+      count(topic);
+    }
+  }
+
+  private void count(TopicImage topic) {
+    Labels labels = Labels.NONE.andTopic(topic.name());
+    int size = topic.partitions().size();
+    topics.add(new Row(labels, size));
+    partitions += size;
+    // An iterator for each topic would cost more than these lookups.
+    for (int number = 0; number < size; number++) {
+      PartitionImage partition = Objects.requireNonNull(topic.partitions().get(number));
+      imbalanced += partition.leader() != partition.replicas().getFirst() ? 1 : 0;
+      if (partition.leader() == PartitionImage.NO_LEADER) {
+        offline.add(new Row(labels.andPartition(number), 1));
+      }
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package io.barnabas.console.metrics;
+
+/** Writes whole numbers without making objects. */
+final class Digits {
+  private Digits() {}
+
+  /** The bytes of a number, with its sign. */
+  static int count(long value) {
+    int count = value < 0 ? 2 : 1;
+    for (long rest = value / 10; rest != 0; rest /= 10) {
+      count++;
+    }
+    return count;
+  }
+
+  /** Writes a number at a position, and returns the position behind it. */
+  static int put(long value, byte[] target, int position) {
+    if (value >= 0 && value < 10) {
+      target[position] = (byte) ('0' + value);
+      return position + 1;
+    }
+    int end = position + count(value);
+    int at = end;
+    for (long rest = value; rest != 0; rest /= 10) {
+      target[--at] = (byte) ('0' + Math.abs(rest % 10));
+    }
+    if (value < 0) {
+      target[position] = '-';
+    }
+    return end;
+  }
+}
