@@ -126,7 +126,11 @@ public final class Disks implements Closeable {
     frozen.remove(node);
   }
 
-  /** Takes away what was not forced to the disks of nodes that are dead. */
+  /**
+   * Takes away what was not forced to the disks of nodes that are dead.
+   *
+   * @throws StillShutDownException if a file system does not come back
+   */
   public void cutPower(List<Integer> nodes) throws IOException, InterruptedException {
     for (int node : nodes) {
       Ioctl.shutDown(mountOf(node));
@@ -134,10 +138,25 @@ public final class Disks implements Closeable {
     for (int node : nodes) {
       unmount(mountOf(node));
       mount(node, mountOf(node));
+      checkBack(node, mountOf(node));
       if (!full.contains(node)) {
         // That its filler was deleted was not forced, either.
         free(node);
       }
+    }
+  }
+
+  /**
+   * Linux keeps a file system that is also mounted elsewhere. Then umount and mount succeed, and
+   * the file system stays shut down. An empty file shows that, and needs no room.
+   */
+  static void checkBack(int node, Path mount) throws StillShutDownException {
+    Path probe = mount.resolve("probe");
+    try {
+      Files.write(probe, new byte[0]);
+      Files.delete(probe);
+    } catch (IOException e) {
+      throw new StillShutDownException(node, mount, e);
     }
   }
 
