@@ -3,6 +3,7 @@ package io.barnabas.chaos;
 import io.barnabas.chaos.plan.Fault;
 import io.barnabas.chaos.secured.SecuredSetup;
 import io.barnabas.chaos.site.Site;
+import io.barnabas.chaos.site.StillShutDownException;
 import io.barnabas.conformance.ClassPaths;
 import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
@@ -35,7 +36,13 @@ public final class Chaos implements Callable<Integer> {
   /** Bytes that a record takes on a disk, about, and as much again for indexes and the like. */
   private static final long BYTES_PER_RECORD = 400;
 
+  /** The same with a record's output, and its share of markers and coordinators' records. */
+  private static final long BYTES_PER_TRANSACTIONAL_RECORD = 1_200;
+
   private static final long LEAST_DISK_MIB = 768;
+
+  /** The exit code of a run that the machine has spoiled. */
+  private static final int NO_VERDICT = 3;
 
   @SuppressWarnings("unused") // The parser acts on it.
   @Option(
@@ -81,6 +88,11 @@ public final class Chaos implements Callable<Integer> {
   private boolean secured;
 
   @Option(
+      names = "--transactions",
+      description = "Producers write in transactions, and a group transforms their records.")
+  private boolean transactions;
+
+  @Option(
       names = {"-o", "--setting"},
       description = "A setting of every node, NAME=VALUE.")
   private Map<String, String> settings = new LinkedHashMap<>();
@@ -122,6 +134,19 @@ public final class Chaos implements Callable<Integer> {
       System.err.println("--secured works with Barnabas only. Leave out --broker.");
       return CommandLine.ExitCode.USAGE;
     }
+    if (secured && transactions) {
+      System.err.println("--secured and --transactions do not work together. Leave out one.");
+      return CommandLine.ExitCode.USAGE;
+    }
+    try {
+      return run();
+    } catch (StillShutDownException e) {
+      System.err.println(e.getMessage());
+      return NO_VERDICT;
+    }
+  }
+
+  private int run() throws IOException, InterruptedException, ExecutionException {
     List<Fault> chosen = chosen();
     Set<Fault.Needs> needs =
         chosen.stream()
@@ -130,9 +155,11 @@ public final class Chaos implements Callable<Integer> {
     Path directory = output.resolve("nodes").toAbsolutePath();
     delete(directory);
     Files.createDirectories(directory);
-    int diskMiB = (int) (LEAST_DISK_MIB + ((rate * (long) seconds * BYTES_PER_RECORD) >> 20));
+    long recordBytes = transactions ? BYTES_PER_TRANSACTIONAL_RECORD : BYTES_PER_RECORD;
+    int diskMiB = (int) (LEAST_DISK_MIB + ((rate * (long) seconds * recordBytes) >> 20));
     JourneyPlan plan =
-        new JourneyPlan(broker.toString(), nodes, seconds, 1, seed, chosen, 3, 4, 3, 3, rate);
+        new JourneyPlan(
+            broker.toString(), nodes, seconds, 1, seed, chosen, 3, 4, 3, 3, rate, transactions);
     try (Ground ground = new Ground()) {
       Site site = ground.site(() -> Site.create(directory, nodes, needs, diskMiB));
       Optional<SecuredSetup> setup =

@@ -4,6 +4,7 @@ import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
 import io.barnabas.chaos.check.ReplicaFiles;
+import io.barnabas.chaos.check.Transaction;
 import io.barnabas.chaos.plan.Plan;
 import io.barnabas.chaos.secured.SecuredRun;
 import io.barnabas.chaos.secured.SecuredSetup;
@@ -12,9 +13,7 @@ import io.barnabas.chaos.site.Site;
 import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,23 +21,21 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicExistsException;
 
 /** One run on a cluster that has started: load, faults, healing, the final reading, the verdict. */
 final class Journey {
+  /** How long the run waits for one step of a healed cluster. */
+  static final long LIMIT_MS = 120_000;
+
   private static final int REPLICAS = 3;
   private static final long WARM_UP_MS = 3_000;
-  private static final long LIMIT_MS = 120_000;
   private static final long PAUSE_MS = 100;
   private static final Map<String, String> TOPIC_SETTINGS =
       Map.of("min.insync.replicas", "2", "segment.bytes", "1048576", "retention.ms", "-1");
@@ -49,6 +46,7 @@ final class Journey {
   private final Findings findings = new Findings();
   private final Optional<SecuredRun> secured;
   private final Workload work;
+  private final Optional<TransactionRun> transactions;
 
   /**
    * A run that has not begun.
@@ -77,6 +75,8 @@ final class Journey {
             Math.max(8_000, plan.seconds() * 1_000 / 8),
             new AtomicInteger(),
             new AtomicBoolean());
+    this.transactions =
+        plan.transactions() ? Optional.of(new TransactionRun(work)) : Optional.empty();
   }
 
   /** Does it all; the nodes have ended at its end. */
@@ -86,45 +86,61 @@ final class Journey {
       if (secured.isPresent()) {
         secured.get().begin(admin, work.parts().topics());
       }
-      List<Thread> clients = startClients();
+      Nemesis nemesis = new Nemesis(cluster, site, admin, work, topics());
+      ClientThreads clients = startClients();
       long beginMs;
-      Nemesis nemesis = new Nemesis(cluster, site, admin, work);
       try {
-        nemesis.nurse(true);
-        Thread.sleep(WARM_UP_MS);
-        beginMs = work.acks().nowMs();
-        Plan rounds = new Plan(plan.seed(), plan.faults(), cluster.size());
-        int done = 0;
-        while (done < plan.leastRounds()
-            || work.acks().nowMs() - beginMs < plan.seconds() * 1_000L) {
-          nemesis.run(rounds.next());
-          done++;
-        }
-        tell("healing");
-        nemesis.nurse(true);
-        if (secured.isPresent()) {
-          tell("last certificates and passwords");
-          secured.get().finish();
-          nemesis.nurse(true);
-        }
+        beginMs = strikeAndHeal(nemesis);
       } finally {
-        work.stopped().set(true);
-        for (Thread client : clients) {
-          client.join();
-        }
+        clients.stop();
       }
-      work.acks().finish();
       long endMs = work.acks().nowMs();
+      work.acks().finish();
       awaitWhole(admin);
       tell("final reading");
-      Map<TopicPartition, Long> ends = ends(admin);
-      readAll(ends);
+      Map<TopicPartition, Long> ends =
+          transactions.isPresent() ? transactions.get().finish(admin) : readAll(admin);
       secured.ifPresent(SecuredRun::checkRelogins);
       cluster.close();
       tell("comparing replicas");
       checkParts(ends);
-      return new Outcome(plan, work, nemesis.bars(), beginMs, endMs);
+      List<Transaction> ended = transactions.map(TransactionRun::transactions).orElse(List.of());
+      return new Outcome(plan, work, ended, nemesis.bars(), beginMs, endMs);
+    } finally {
+      if (transactions.isPresent()) {
+        transactions.get().stopTransformers();
+      }
     }
+  }
+
+  /** Returns the time from which faults could strike. */
+  private long strikeAndHeal(Nemesis nemesis) throws IOException, InterruptedException {
+    nemesis.nurse(true);
+    Thread.sleep(WARM_UP_MS);
+    long beginMs = work.acks().nowMs();
+    Plan rounds = new Plan(plan.seed(), plan.faults(), cluster.size());
+    int done = 0;
+    while (done < plan.leastRounds() || work.acks().nowMs() - beginMs < plan.seconds() * 1_000L) {
+      nemesis.run(rounds.next());
+      done++;
+    }
+    tell("healing");
+    nemesis.nurse(true);
+    if (secured.isPresent()) {
+      tell("last certificates and passwords");
+      secured.get().finish();
+      nemesis.nurse(true);
+    }
+    return beginMs;
+  }
+
+  /** All topics that the clients need. */
+  private List<String> topics() {
+    List<String> topics = new ArrayList<>(work.parts().topics());
+    if (transactions.isPresent()) {
+      topics.addAll(TransactionRun.INTERNAL_TOPICS);
+    }
+    return topics;
   }
 
   private static void tell(String what) {
@@ -159,18 +175,23 @@ final class Journey {
     }
   }
 
-  private List<Thread> startClients() {
-    List<Runnable> clients = new ArrayList<>();
+  private ClientThreads startClients() {
+    ClientThreads clients = new ClientThreads(work.stopped(), findings);
+    int perSecond = Math.max(1, plan.perSecond() / plan.writers());
     for (int i = 0; i < plan.writers(); i++) {
-      clients.add(new Writer(work, i, Math.max(1, plan.perSecond() / plan.writers())));
+      clients.start(
+          transactions.isPresent()
+              ? transactions.get().writer(i, perSecond)
+              : new Writer(work, i, perSecond));
     }
+    IsolationLevel isolation =
+        transactions.isPresent() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
     for (int i = 0; i < plan.readers(); i++) {
-      clients.add(new Reader(work, i));
+      clients.start(new Reader(work, i, isolation));
     }
-    clients.add(new EndReader(work));
-    return clients.stream()
-        .map(client -> Thread.ofPlatform().name(client.getClass().getSimpleName()).start(client))
-        .toList();
+    clients.start(new EndReader(work));
+    transactions.ifPresent(TransactionRun::startTransformers);
+    return clients;
   }
 
   /** Until all replicas are there and in sync. */
@@ -194,8 +215,7 @@ final class Journey {
   }
 
   private String missing(Admin admin) throws InterruptedException, ExecutionException {
-    Map<String, TopicDescription> topics =
-        admin.describeTopics(work.parts().topics()).allTopicNames().get();
+    Map<String, TopicDescription> topics = admin.describeTopics(topics()).allTopicNames().get();
     return topics.values().stream()
         .flatMap(topic -> topic.partitions().stream().map(each -> Map.entry(topic.name(), each)))
         .filter(
@@ -206,40 +226,13 @@ final class Journey {
         .collect(Collectors.joining(", "));
   }
 
-  /** The end of each partition, when nothing is written any more. */
-  private Map<TopicPartition, Long> ends(Admin admin)
+  /** Returns the end of each partition. */
+  private Map<TopicPartition, Long> readAll(Admin admin)
       throws InterruptedException, ExecutionException {
-    Map<TopicPartition, OffsetSpec> latest =
-        work.parts().ids().stream()
-            .collect(Collectors.toMap(Function.identity(), _ -> OffsetSpec.latest()));
-    Map<TopicPartition, Long> ends = new HashMap<>();
-    for (Map.Entry<TopicPartition, ListOffsetsResult.ListOffsetsResultInfo> told :
-        admin.listOffsets(latest).all().get().entrySet()) {
-      ends.put(told.getKey(), told.getValue().offset());
-    }
+    Map<TopicPartition, Long> ends =
+        FinalReading.ends(admin, work.parts().ids(), IsolationLevel.READ_UNCOMMITTED);
+    FinalReading.read(work, ends, IsolationLevel.READ_UNCOMMITTED);
     return ends;
-  }
-
-  private void readAll(Map<TopicPartition, Long> ends) {
-    try (KafkaConsumer<byte[], byte[]> consumer = Reader.consumer(work.clients())) {
-      consumer.assign(work.parts().ids());
-      consumer.seekToBeginning(work.parts().ids());
-      List<PartitionHistory.Session> sessions = work.parts().sessions("the final reading");
-      long left = ends.values().stream().mapToLong(end -> end).sum();
-      long lastMs = work.acks().nowMs();
-      while (left > 0) {
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(500))) {
-          Part part = work.parts().of(new TopicPartition(record.topic(), record.partition()));
-          sessions.get(part.index()).readFinally(record.offset(), Reader.value(record));
-          left--;
-          lastMs = work.acks().nowMs();
-        }
-        if (work.acks().nowMs() - lastMs > LIMIT_MS) {
-          findings.add(AnomalyKind.NOT_WELL, "the final reading lacks " + left + " of " + ends);
-          return;
-        }
-      }
-    }
   }
 
   private void checkParts(Map<TopicPartition, Long> ends) throws IOException {
@@ -254,7 +247,12 @@ final class Journey {
         }
       }
       List<ReplicaFiles.Batch> any = replicas.values().stream().findFirst().orElse(List.of());
-      work.parts().of(end.getKey()).history().check(ReplicaFiles.producerEpochs(any));
+      PartitionHistory history = work.parts().of(end.getKey()).history();
+      if (transactions.isPresent()) {
+        history.checkTransactional();
+      } else {
+        history.check(ReplicaFiles.producerEpochs(any));
+      }
       if (replicas.size() != REPLICAS) {
         findings.add(AnomalyKind.REPLICAS_DIFFER, name + " is at nodes " + replicas.keySet());
       } else {

@@ -17,6 +17,7 @@ import java.util.List;
  * @param writers threads with a producer
  * @param readers threads with a consumer
  * @param perSecond records of all writers together, at most
+ * @param transactions whether the writers use transactions; needs at least two topics
  */
 record JourneyPlan(
     String broker,
@@ -29,4 +30,5 @@ record JourneyPlan(
     int partitions,
     int writers,
     int readers,
-    int perSecond) {}
+    int perSecond,
+    boolean transactions) {}

@@ -6,6 +6,7 @@ import io.barnabas.chaos.plan.Fault;
 import io.barnabas.chaos.plan.Round;
 import io.barnabas.chaos.plan.Step;
 import io.barnabas.chaos.site.Site;
+import io.barnabas.chaos.site.StillShutDownException;
 import io.barnabas.conformance.BrokerProcess;
 import io.barnabas.conformance.ClusterProcess;
 import java.io.IOException;
@@ -39,14 +40,19 @@ final class Nemesis {
 
   private Set<Integer> lastWithoutRoom = Set.of();
 
-  Nemesis(ClusterProcess cluster, Site site, Admin admin, Workload work) {
+  /**
+   * No fault has struck yet.
+   *
+   * @param topics whose leaders and replicas the faults move
+   */
+  Nemesis(ClusterProcess cluster, Site site, Admin admin, Workload work, List<String> topics) {
     this.cluster = cluster;
     this.site = site;
     this.acks = work.acks();
     this.findings = work.findings();
     this.parts = work.parts();
     this.processes = new ProcessFaults(cluster, admin);
-    this.operator = new ClusterFaults(cluster, admin, work.parts().topics());
+    this.operator = new ClusterFaults(cluster, admin, topics);
   }
 
   /** The faults so far. */
@@ -75,6 +81,11 @@ final class Nemesis {
     }
     for (Thread thread : threads) {
       thread.join();
+    }
+    for (Throwable failure : failures) {
+      if (failure instanceof StillShutDownException shutDown) {
+        throw shutDown;
+      }
     }
     if (!failures.isEmpty()) {
       throw new IOException("a fault could not be made", failures.getFirst());

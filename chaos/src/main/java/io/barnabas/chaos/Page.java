@@ -38,6 +38,9 @@ final class Page {
     html.append(
         "<p>Bars are faults; their words are under the pointer. Red: no acknowledgement.</p>");
     table(List.of("figure", "value"), summary.figures());
+    if (outcome.plan().transactions()) {
+      table(Summary.TRANSACTIONS_HEAD, summary.transactions());
+    }
     table(List.of("anomaly", "count", "allowed", "meaning"), summary.anomalies());
     table(
         List.of("fault", "times", "all silent, ms", "a partition silent, ms", "well after, ms", ""),

@@ -12,6 +12,7 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -22,12 +23,14 @@ final class Reader implements Runnable {
 
   private final Workload work;
   private final int index;
+  private final IsolationLevel isolation;
   private final Random random;
   private int lives;
 
-  Reader(Workload work, int index) {
+  Reader(Workload work, int index, IsolationLevel isolation) {
     this.work = work;
     this.index = index;
+    this.isolation = isolation;
     this.random = new Random(work.seed() * 37 + index);
   }
 
@@ -50,7 +53,7 @@ final class Reader implements Runnable {
     long endMs = work.acks().nowMs() + work.lifeMs() / 2 + random.nextInt(work.lifeMs());
     List<PartitionHistory.Session> sessions =
         work.parts().sessions("reader " + index + ", life " + lives);
-    try (KafkaConsumer<byte[], byte[]> consumer = consumer(work.clients())) {
+    try (KafkaConsumer<byte[], byte[]> consumer = consumer(config(work.clients(), isolation))) {
       consumer.assign(work.parts().ids());
       consumer.seekToBeginning(work.parts().ids());
       while (!work.isStopped() && work.acks().nowMs() < endMs) {
@@ -63,9 +66,10 @@ final class Reader implements Runnable {
     }
   }
 
-  /** A consumer without a group. */
-  static KafkaConsumer<byte[], byte[]> consumer(Clients clients) {
+  /** The settings of a consumer without a group, in a map that the caller may add to. */
+  static Map<String, Object> config(Clients clients, IsolationLevel isolation) {
     Map<String, Object> config = clients.settings(User.READER);
+    config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolation.toString());
     config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
     config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     config.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
@@ -73,6 +77,10 @@ final class Reader implements Runnable {
     config.put(ConsumerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 200);
     config.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
     config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 5_000);
+    return config;
+  }
+
+  static KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> config) {
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 

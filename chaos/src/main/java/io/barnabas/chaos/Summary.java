@@ -3,6 +3,7 @@ package io.barnabas.chaos;
 import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.Findings;
 import io.barnabas.chaos.check.PartitionHistory;
+import io.barnabas.chaos.check.Transaction;
 import io.barnabas.chaos.plan.Fault;
 import io.barnabas.chaos.secured.SecuredRun;
 import java.util.ArrayList;
@@ -15,6 +16,10 @@ import java.util.stream.LongStream;
 
 /** The figures of a run, as lines of Markdown tables. */
 final class Summary {
+  /** The head of the table of {@link #transactions}. */
+  static final List<String> TRANSACTIONS_HEAD =
+      List.of("transactions", "of writers", "of transformers", "records");
+
   private final Outcome outcome;
 
   Summary(Outcome outcome) {
@@ -26,12 +31,13 @@ final class Summary {
     JourneyPlan plan = outcome.plan();
     return String.format(
         Locale.ROOT,
-        "%s, %s%s nodes, seed %s, %s s of faults",
+        "%s, %s%s nodes, seed %s, %s s of faults%s",
         plan.broker(),
         plan.nodes(),
         secured().isPresent() ? " secured" : "",
         plan.seed(),
-        plan.seconds());
+        plan.seconds(),
+        plan.transactions() ? ", with transactions" : "");
   }
 
   private Optional<SecuredRun> secured() {
@@ -78,7 +84,7 @@ final class Summary {
     Findings findings = outcome.work().findings();
     List<List<String>> rows = new ArrayList<>();
     for (AnomalyKind kind : AnomalyKind.values()) {
-      if (kind.needsSecurity() && secured().isEmpty() && findings.count(kind) == 0) {
+      if (!isLookedFor(kind) && findings.count(kind) == 0) {
         continue;
       }
       rows.add(
@@ -87,6 +93,28 @@ final class Summary {
               number(findings.count(kind)),
               kind.isForbidden() ? "no" : "yes",
               kind.meaning()));
+    }
+    return rows;
+  }
+
+  private boolean isLookedFor(AnomalyKind kind) {
+    return (!kind.needsSecurity() || secured().isPresent())
+        && (!kind.needsTransactions() || outcome.plan().transactions());
+  }
+
+  /** For each way in which transactions ended: how many did, and with how many records. */
+  List<List<String>> transactions() {
+    List<List<String>> rows = new ArrayList<>();
+    for (Transaction.End end : Transaction.End.values()) {
+      List<Transaction> ended =
+          outcome.transactions().stream().filter(each -> each.end() == end).toList();
+      long transforming = ended.stream().filter(Transaction::transforms).count();
+      rows.add(
+          List.of(
+              end.meaning(),
+              number(ended.size() - transforming),
+              number(transforming),
+              number(ended.stream().mapToLong(each -> each.writes().size()).sum())));
     }
     return rows;
   }
@@ -151,6 +179,9 @@ final class Summary {
     StringBuilder text = new StringBuilder();
     text.append("# ").append(title()).append("\n\n").append(verdict()).append("\n\n");
     table(text, List.of("figure", "value"), figures());
+    if (outcome.plan().transactions()) {
+      table(text, TRANSACTIONS_HEAD, transactions());
+    }
     table(text, List.of("anomaly", "count", "allowed", "meaning"), anomalies());
     told().forEach(line -> text.append("- ").append(line).append('\n'));
     text.append('\n');

@@ -1,8 +1,10 @@
 package io.barnabas.chaos;
 
 import io.barnabas.chaos.check.Findings;
+import io.barnabas.chaos.check.Value;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.producer.RecordMetadata;
 
 /**
  * What all clients have in common.
@@ -30,5 +32,11 @@ record Workload(
 
   boolean isStopped() {
     return stopped.get();
+  }
+
+  /** The cluster has promised to keep a value. In a transaction, the commit is that promise. */
+  void acknowledged(Part part, Value value, RecordMetadata where) {
+    part.history().acknowledged(value, where.hasOffset() ? where.offset() : -1);
+    acks.acknowledged(part.index());
   }
 }

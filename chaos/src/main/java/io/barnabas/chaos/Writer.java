@@ -64,8 +64,10 @@ final class Writer implements Runnable {
   }
 
   private void live() throws InterruptedException {
+    int deliveryTimeoutMs = DELIVERY_TIMEOUTS_MS.get(index % DELIVERY_TIMEOUTS_MS.size());
+    Map<String, Object> config = config(work.clients(), "writer-" + index, deliveryTimeoutMs);
     KafkaProducer<byte[], byte[]> producer =
-        new KafkaProducer<>(config(), new ByteArraySerializer(), new ByteArraySerializer());
+        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
     try {
       new Life(producer, work.producers().getAndIncrement()).live();
     } finally {
@@ -74,9 +76,10 @@ final class Writer implements Runnable {
     }
   }
 
-  private Map<String, Object> config() {
-    Map<String, Object> config = work.clients().settings(User.WRITER);
-    config.put(ProducerConfig.CLIENT_ID_CONFIG, "writer-" + index);
+  /** The settings of a producer, in a map that the caller may add to. */
+  static Map<String, Object> config(Clients clients, String name, int deliveryTimeoutMs) {
+    Map<String, Object> config = clients.settings(User.WRITER);
+    config.put(ProducerConfig.CLIENT_ID_CONFIG, name);
     config.put(ProducerConfig.ACKS_CONFIG, "all");
     config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
     config.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 3_000);
@@ -84,10 +87,17 @@ final class Writer implements Runnable {
     config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 1_000);
     config.put(ProducerConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, 200);
     config.put(ProducerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 2_000);
-    config.put(
-        ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG,
-        DELIVERY_TIMEOUTS_MS.get(index % DELIVERY_TIMEOUTS_MS.size()));
+    config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryTimeoutMs);
     return config;
+  }
+
+  /** A record with the value and some padding. */
+  static ProducerRecord<byte[], byte[]> record(Part part, Value value, Random random) {
+    byte[] bytes =
+        ByteBuffer.allocate(Long.BYTES + random.nextInt(MOST_PADDING_BYTES))
+            .putLong(value.packed())
+            .array();
+    return new ProducerRecord<>(part.id().topic(), part.id().partition(), null, bytes);
   }
 
   /** One producer from its beginning to its end. */
@@ -118,22 +128,16 @@ final class Writer implements Runnable {
 
     private void send(Part part) {
       Value value = part.history().send(id);
-      byte[] bytes =
-          ByteBuffer.allocate(Long.BYTES + random.nextInt(MOST_PADDING_BYTES))
-              .putLong(value.packed())
-              .array();
       var _ =
           producer.send(
-              new ProducerRecord<>(part.id().topic(), part.id().partition(), null, bytes),
-              (where, error) -> completed(part, value, where, error));
+              record(part, value, random), (where, error) -> completed(part, value, where, error));
     }
 
     private void completed(
         Part part, Value value, RecordMetadata where, @Nullable Exception error) {
       room.release();
       if (error == null) {
-        part.history().acknowledged(value, where.hasOffset() ? where.offset() : -1);
-        work.acks().acknowledged(part.index());
+        work.acknowledged(part, value, where);
       } else {
         work.trouble().add("producer", error);
         if (!(error instanceof TimeoutException || error instanceof RetriableException)) {

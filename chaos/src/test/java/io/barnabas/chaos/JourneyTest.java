@@ -30,7 +30,8 @@ class JourneyTest {
             "io.barnabas.cli.Main",
             List.of());
     JourneyPlan plan =
-        new JourneyPlan("BARNABAS", 3, 1, 2, 7, List.of(Fault.KILL, Fault.PAUSE), 1, 3, 1, 1, 300);
+        new JourneyPlan(
+            "BARNABAS", 3, 1, 2, 7, List.of(Fault.KILL, Fault.PAUSE), 1, 3, 1, 1, 300, false);
     try (Site site = Site.create(directory, 3, Set.of(), 0);
         ClusterProcess cluster =
             ClusterProcess.barnabas(launcher, directory, 3, _ -> Map.of(), site::host)) {

@@ -32,6 +32,22 @@ public enum AnomalyKind {
   OLD_PASSWORD(true, "an old password that a node accepted after the change had reached it"),
   /** A running node does not take up its changed file. */
   OLD_CERTIFICATE(true, "an old certificate that a listener showed a minute after the renewal"),
+  /** Each missing record also counts as lost or unseen. */
+  LOST_COMMIT(true, "a committed transaction with records missing in the final reading"),
+  /** Jepsen's G1a. */
+  ABORTED_READ(true, "a record of an aborted transaction, given to a reader of committed records"),
+  /** Also if the producer does not know the outcome. */
+  TORN_TRANSACTION(true, "a transaction with only some of its records in the final reading"),
+  /** The new producer had its epoch before the old one asked for the commit. */
+  NOT_FENCED(true, "a commit that was confirmed to a producer after its replacement"),
+  /** The group went back behind offsets of a committed transaction. */
+  TRANSFORMED_TWICE(true, "a committed input with several committed outputs"),
+  /** The group skipped the input, or did not get that far. */
+  NEVER_TRANSFORMED(true, "a committed input without a committed output"),
+  /** The offsets and the records of a transaction had different outcomes. */
+  WRONG_GROUP_OFFSET(true, "a group's offset that is not right after its last transformed input"),
+  /** Readers of committed records would wait for ever. */
+  HANGING_TRANSACTION(true, "a last stable offset that stands still after all was healed"),
   /** SCRAM keeps one password for a user, and nodes and clients cannot change it at one instant. */
   PASSWORD_RACE(false, "a login that was refused while its user's password was being changed"),
   /** A node cannot do without its metadata log, nor that without room. */
@@ -65,6 +81,15 @@ public enum AnomalyKind {
   public boolean needsSecurity() {
     return switch (this) {
       case CUT_OFF, OLD_PASSWORD, OLD_CERTIFICATE, PASSWORD_RACE -> true;
+      default -> false;
+    };
+  }
+
+  /** Whether only a run with transactions looks for it. */
+  public boolean needsTransactions() {
+    return switch (this) {
+      case LOST_COMMIT, ABORTED_READ, TORN_TRANSACTION, NOT_FENCED, HANGING_TRANSACTION -> true;
+      case TRANSFORMED_TWICE, NEVER_TRANSFORMED, WRONG_GROUP_OFFSET -> true;
       default -> false;
     };
   }

@@ -163,6 +163,21 @@ public final class PartitionHistory {
     return count;
   }
 
+  /** What any consumer has read so far. */
+  public synchronized Reading everRead() {
+    return new Reading(values);
+  }
+
+  /** What the final reading has found. */
+  public synchronized Reading finalReading() {
+    return new Reading(finalValues);
+  }
+
+  /** As {@link #check}. A new epoch aborts a producer's transaction, so it excuses no duplicate. */
+  public void checkTransactional() {
+    check(_ -> 0);
+  }
+
   /**
    * Looks at the whole; after the final reading.
    *
