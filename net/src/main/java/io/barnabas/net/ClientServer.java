@@ -86,6 +86,7 @@ public final class ClientServer implements Closeable {
             pool,
             new RequestMemory(world, pool, limits),
             new HeavyRequests(world),
+            new LongTokens(world),
             new FailedHandshakes(world.clock()),
             places,
             admission,

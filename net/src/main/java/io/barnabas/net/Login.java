@@ -32,6 +32,7 @@ final class Login {
 
   private final World world;
   private final SaslServers servers;
+  private final LongTokens longTokens;
 
   /** The login under way. */
   private @Nullable SaslExchange exchange;
@@ -52,9 +53,10 @@ final class Login {
   /** The delegation token of the last login, if it had one. */
   private Optional<Delegation> delegation = Optional.empty();
 
-  Login(World world, SaslServers servers) {
+  Login(World world, SaslServers servers, LongTokens longTokens) {
     this.world = world;
     this.servers = servers;
+    this.longTokens = longTokens;
   }
 
   /** The identity that the client has proved; empty before its first login. For any thread. */
@@ -198,7 +200,7 @@ final class Login {
               + " mechanism '%s'",
           current.mechanism(), mechanism);
     }
-    byte[] reply = current.answer(token, requestBytes);
+    byte[] reply = longTokens.check(token.length, () -> current.answer(token, requestBytes));
     if (current.isComplete()) {
       complete(current);
     }

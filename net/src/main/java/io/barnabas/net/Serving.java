@@ -47,8 +47,8 @@ final class Serving {
   }
 
   /** The login of a new connection; empty if the listener expects none. */
-  Optional<Login> newLogin() {
-    return sasl.map(servers -> new Login(world, servers));
+  Optional<Login> newLogin(LongTokens longTokens) {
+    return sasl.map(servers -> new Login(world, servers, longTokens));
   }
 
   /** Serves all APIs from now on. */

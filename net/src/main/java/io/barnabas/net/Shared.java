@@ -16,6 +16,7 @@ record Shared(
     SlabPool pool,
     RequestMemory memory,
     HeavyRequests heavy,
+    LongTokens longTokens,
     FailedHandshakes failedHandshakes,
     Places places,
     Admission admission,

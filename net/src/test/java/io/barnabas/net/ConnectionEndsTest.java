@@ -57,6 +57,7 @@ class ConnectionEndsTest {
             pool,
             memory,
             new HeavyRequests(world),
+            new LongTokens(world),
             new FailedHandshakes(world.clock()),
             new Places(world, limits.maxConnections(), 0, Optional.empty()),
             Admission.UNLIMITED,

@@ -1,0 +1,83 @@
+package io.barnabas.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.net.sasl.RefusedLoginException;
+import io.barnabas.world.RealWorld;
+import io.barnabas.world.WorldThread;
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+class LongTokensTest {
+  private static final int LONG_BYTES = LongTokens.SHORT_BYTES + 1;
+
+  @Test
+  void onlyALongTokenIsCheckedOnAPlatformThreadOfItsOwn() throws RefusedLoginException {
+    LongTokens tokens = new LongTokens(RealWorld.create());
+    AtomicReference<Thread> checker = new AtomicReference<>();
+    LongTokens.Check check =
+        () -> {
+          checker.set(Thread.currentThread());
+          return new byte[] {7};
+        };
+    assertThat(tokens.check(LongTokens.SHORT_BYTES, check)).containsExactly(7);
+    assertThat(checker).hasValue(Thread.currentThread());
+    assertThat(tokens.check(LONG_BYTES, check)).containsExactly(7);
+    assertThat(checker).doesNotHaveValue(Thread.currentThread());
+    assertThat(checker).hasValueMatching(thread -> !thread.isVirtual());
+  }
+
+  @Test
+  void theRefusalOfALongTokenReachesTheCaller() {
+    RefusedLoginException refusal = new RefusedLoginException("refused", "wrong");
+    LongTokens.Check refusing =
+        () -> {
+          throw refusal;
+        };
+    assertThatThrownBy(() -> new LongTokens(RealWorld.create()).check(LONG_BYTES, refusing))
+        .isSameAs(refusal);
+  }
+
+  @Test
+  void longTokensWaitForEachOtherAndShortOnesDoNot() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    List<String> events = new ArrayList<>();
+    RunEnd end =
+        world.run(
+            () -> {
+              LongTokens tokens = new LongTokens(world);
+              List<WorldThread> clients = new ArrayList<>();
+              for (int bytes : List.of(LONG_BYTES, LONG_BYTES + 1, 1)) {
+                LongTokens.Check check =
+                    () -> {
+                      events.add("begins " + bytes);
+                      world.threads().sleep(bytes * 1_000_000L);
+                      events.add("ends " + bytes);
+                      return new byte[0];
+                    };
+                clients.add(
+                    world.threads().startVirtual("client", () -> pass(tokens, bytes, check)));
+                world.threads().sleep(100_000_000L);
+              }
+              clients.forEach(WorldThread::join);
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+    assertThat(events)
+        .containsExactly(
+            "begins 16385", "begins 1", "ends 1", "ends 16385", "begins 16386", "ends 16386");
+  }
+
+  private static void pass(LongTokens tokens, int bytes, LongTokens.Check check) {
+    try {
+      tokens.check(bytes, check);
+    } catch (RefusedLoginException e) {
+      throw new AssertionError(e);
+    }
+  }
+}
