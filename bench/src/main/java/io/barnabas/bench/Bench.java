@@ -48,7 +48,9 @@ public final class Bench implements Runnable {
       description =
           "What to measure: produce-100, produce-1000, latency, partitions, many-partitions,"
               + " forced, cold-readers, consume, start, security, scrape, cluster-produce,"
-              + " cluster-paced, failover, cluster-restart, groups. By default all but security.")
+              + " cluster-paced, failover, cluster-restart, groups, transactions,"
+              + " cluster-transactions, transactional-ids, cluster-transactional-ids."
+              + " By default all but security.")
   private List<String> measures = List.of();
 
   @Option(
@@ -78,6 +80,11 @@ public final class Bench implements Runnable {
 
   @Option(names = "--paired-seconds", description = "Length of a turn of security, seconds.")
   private int pairedSeconds;
+
+  @Option(
+      names = "--transaction-seconds",
+      description = "Length of each load of transactions, seconds.")
+  private int transactionSeconds;
 
   @Option(names = "--class-paths", hidden = true, required = true)
   private Path classPaths = Path.of("");
@@ -168,7 +175,10 @@ public final class Bench implements Runnable {
         coldMiB > 0 ? coldMiB : usual.coldMiB(),
         usual.steadySeconds(),
         usual.faultLimitSeconds(),
-        pairedSeconds > 0 ? pairedSeconds : usual.pairedSeconds());
+        pairedSeconds > 0 ? pairedSeconds : usual.pairedSeconds(),
+        transactionSeconds > 0 ? transactionSeconds : usual.transactionSeconds(),
+        usual.countedWords(),
+        usual.transactionalIds());
   }
 
   private void takeTurn(Measure measure, Contender contender, Results results) throws Exception {

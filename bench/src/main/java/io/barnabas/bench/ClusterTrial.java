@@ -19,8 +19,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
  */
 record ClusterTrial(ClusterProcess cluster, Turn turn) implements Figures {
   static final int SIZE = 3;
+  static final String MIN_IN_SYNC = "2";
 
-  private static final String MIN_IN_SYNC = "2";
   private static final long LIMIT_MS = 120_000;
   private static final long PAUSE_MS = 20;
 

@@ -21,13 +21,19 @@ final class FirstRecord {
   /** Waits until every partition of a topic has a leader that takes a record. */
   static void await(Endpoint broker, String topic, int partitions)
       throws IOException, InterruptedException {
+    awaitLeaders(broker, topic, partitions);
+    awaitAcknowledged(broker, topic, partitions);
+  }
+
+  /** Waits until every partition of a topic has a leader, and writes nothing. */
+  static void awaitLeaders(Endpoint broker, String topic, int partitions)
+      throws IOException, InterruptedException {
     try (RawConnection connection = new RawConnection(broker)) {
       long deadline = deadline();
       while (!allLed(connection, topic, partitions)) {
         pause(deadline, "no leaders for " + topic);
       }
     }
-    awaitAcknowledged(broker, topic, partitions);
   }
 
   /** Creates a topic of one partition and waits until it takes a record. */

@@ -37,6 +37,10 @@ interface Measure {
         new ClusterPacedMeasure(),
         new FailoverMeasure(),
         new ClusterRestartMeasure(),
-        new GroupsMeasure());
+        new GroupsMeasure(),
+        TransactionMeasure.ofLoads("transactions", /* isCluster= */ false),
+        TransactionMeasure.ofLoads("cluster-transactions", /* isCluster= */ true),
+        TransactionMeasure.ofIds("transactional-ids", /* isCluster= */ false),
+        TransactionMeasure.ofIds("cluster-transactional-ids", /* isCluster= */ true));
   }
 }

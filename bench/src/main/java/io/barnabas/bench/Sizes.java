@@ -16,6 +16,9 @@ package io.barnabas.bench;
  * @param steadySeconds how long clients are watched before a fault
  * @param faultLimitSeconds how long a fault lasts if nothing moves on in spite of it
  * @param pairedSeconds how long two nodes get short loads in turn, with their warm-up
+ * @param transactionSeconds how long each load of transactions lasts
+ * @param countedWords how many words Kafka Streams counts, after a warm-up of half as many
+ * @param transactionalIds how many transactions are open at once
  */
 record Sizes(
     int rawMiB,
@@ -30,11 +33,16 @@ record Sizes(
     int coldMiB,
     int steadySeconds,
     int faultLimitSeconds,
-    int pairedSeconds) {
+    int pairedSeconds,
+    int transactionSeconds,
+    int countedWords,
+    int transactionalIds) {
 
   static final Sizes FULL =
-      new Sizes(1024, 512, 20, 15, 5_000, 10, 1_000, 10_000, 5, 20_480, 1, 12, 70);
-  static final Sizes QUICK = new Sizes(128, 64, 4, 3, 500, 2, 1_000, 2_000, 2, 2_048, 1, 12, 6);
+      new Sizes(
+          1024, 512, 20, 15, 5_000, 10, 1_000, 10_000, 5, 20_480, 1, 12, 70, 5, 600_000, 10_000);
+  static final Sizes QUICK =
+      new Sizes(128, 64, 4, 3, 500, 2, 1_000, 2_000, 2, 2_048, 1, 12, 6, 1, 40_000, 1_000);
 
   long rawRecords(int recordBytes) {
     return (long) rawMiB * (1 << 20) / recordBytes;

@@ -72,6 +72,18 @@ record Trial(BrokerProcess broker, Turn turn, Protection protection)
   /** Creates a topic with the contender's settings and more, and waits until it takes records. */
   void createTopic(String name, int partitions, Map<String, String> settings)
       throws IOException, InterruptedException {
+    create(name, partitions, settings);
+    FirstRecord.await(client(), name, partitions);
+  }
+
+  /** Creates a topic with the contender's settings, and waits only until it has leaders. */
+  void createEmptyTopic(String name, int partitions) throws IOException, InterruptedException {
+    create(name, partitions, Map.of());
+    FirstRecord.awaitLeaders(client(), name, partitions);
+  }
+
+  private void create(String name, int partitions, Map<String, String> settings)
+      throws IOException, InterruptedException {
     Map<String, String> all = new HashMap<>(contender().topicSettings());
     all.putAll(settings);
     try (Admin admin = admin()) {
@@ -81,7 +93,6 @@ record Trial(BrokerProcess broker, Turn turn, Protection protection)
       throw new IOException("no topic " + name, e);
     }
     protection.allow(this, name);
-    FirstRecord.await(client(), name, partitions);
   }
 
   /** Deletes a topic, so that its data does not pile up. */

@@ -1,0 +1,55 @@
+package io.barnabas.bench;
+
+import io.barnabas.conformance.BrokerProcess;
+import io.barnabas.conformance.JavaProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The bytes of live objects in the heaps of nodes. The JVM's histogram of classes tells them after
+ * a full collection, in the same way for every collector.
+ */
+final class LiveHeap {
+  private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+
+  /** A collector leaves some gaps between live objects, and fills them with these. */
+  private static final Pattern FILLERS =
+      Pattern.compile("(\\d+) +(?:\\[L)?jdk\\.internal\\.vm\\.Filler");
+
+  private static final int LIMIT_SECONDS = 120;
+
+  private LiveHeap() {}
+
+  /** Of all nodes together. */
+  static long bytes(List<BrokerProcess> nodes, Path scratch)
+      throws IOException, InterruptedException {
+    long sum = 0;
+    for (BrokerProcess node : nodes) {
+      sum += bytes(histogram(node, scratch));
+    }
+    return sum;
+  }
+
+  private static long bytes(String histogram) throws IOException {
+    Matcher total = TOTAL.matcher(histogram);
+    if (!total.find()) {
+      throw new IOException("jcmd tells no size of the heap: " + histogram);
+    }
+    long gaps =
+        FILLERS.matcher(histogram).results().mapToLong(each -> Long.parseLong(each.group(1))).sum();
+    return Long.parseLong(total.group(1)) - gaps;
+  }
+
+  private static String histogram(BrokerProcess node, Path scratch)
+      throws IOException, InterruptedException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    return JavaProcess.run(
+            List.of(jcmd, Long.toString(node.pid()), "GC.class_histogram"),
+            LIMIT_SECONDS,
+            scratch.resolve("jcmd.log").toFile())
+        .output();
+  }
+}
