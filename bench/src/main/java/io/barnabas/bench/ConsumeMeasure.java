@@ -18,6 +18,11 @@ final class ConsumeMeasure implements NodeMeasure {
   private static final int LOAD_LIMIT_SECONDS = 120;
   private static final int RECORD_BYTES = 1_000;
 
+  /**
+   * One pass takes less than a second, and the broker's JVM still compiles during the first ones.
+   */
+  private static final int MORE_PASSES = 10;
+
   @Override
   public String name() {
     return "consume";
@@ -44,15 +49,20 @@ final class ConsumeMeasure implements NodeMeasure {
                 LOAD_LIMIT_SECONDS)
             .records();
     RawReader.read(trial.client(), TOPIC, PARTITIONS, records);
-    trial.metered("raw reader, 1000 B", () -> raw(trial, records));
+    trial.metered("raw reader, 1000 B", () -> raw(trial, "raw reader, 1000 B", records, 1));
     trial.metered("Java consumer, 1000 B", () -> java(trial, records));
+    String again = "raw reader, 1000 B, %s times more".formatted(MORE_PASSES);
+    trial.metered(again, () -> raw(trial, again, records, MORE_PASSES));
   }
 
-  private static long raw(Trial trial, long records) throws Exception {
+  private static long raw(Trial trial, String figure, long records, int passes) throws Exception {
     long startNanos = System.nanoTime();
-    long read = RawReader.read(trial.client(), TOPIC, PARTITIONS, records);
+    long read = 0;
+    for (int pass = 0; pass < passes; pass++) {
+      read += RawReader.read(trial.client(), TOPIC, PARTITIONS, records);
+    }
     double seconds = (System.nanoTime() - startNanos) / 1e9;
-    trial.add("raw reader, 1000 B: records/s", read / seconds);
+    trial.add(figure + ": records/s", read / seconds);
     return read * RECORD_BYTES;
   }
 
