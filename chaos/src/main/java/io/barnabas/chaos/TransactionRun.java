@@ -101,7 +101,15 @@ final class TransactionRun {
         });
     TransactionCheck.check(
         new TransactionHistory(transactions(), partitions, inputs, groupOffsets), work.findings());
+    requireCommits();
     return highWatermarks;
+  }
+
+  /** Without a commit, all checks would hold. */
+  private void requireCommits() {
+    if (transactions().stream().noneMatch(each -> each.end() == Transaction.End.COMMITTED)) {
+      work.findings().add(AnomalyKind.NOT_WELL, "no transaction was committed");
+    }
   }
 
   private Map<TopicPartition, Ends> readWhenStable(Admin admin, List<Part> parts)

@@ -1,8 +1,10 @@
 package io.barnabas.net;
 
 import io.barnabas.net.sasl.RefusedLoginException;
+import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -13,6 +15,12 @@ import java.util.concurrent.locks.ReentrantLock;
 final class LongTokens {
   /** A token of this length is checked within a few milliseconds. */
   static final int SHORT_BYTES = 16 * 1024;
+
+  /**
+   * A check that takes longer probably waits for an issuer's keys, so the next one may begin. Then
+   * 16 MiB of waiting tokens are through within ten seconds.
+   */
+  private static final long TURN_NANOS_PER_BYTE = 500;
 
   /** The check of one token. Returns the token for the client. */
   interface Check {
@@ -28,31 +36,43 @@ final class LongTokens {
     this.world = world;
   }
 
-  /** Waits for the check. That of a short token runs on the caller's thread. */
+  /** Returns the check's result. A short token is checked on the caller's thread. */
   byte[] check(int tokenBytes, Check check) throws RefusedLoginException {
     if (tokenBytes <= SHORT_BYTES) {
       return check.run();
     }
+    try {
+      return startInTurn(tokenBytes, check).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof RefusedLoginException refusal) {
+        throw refusal;
+      }
+      throw e;
+    }
+  }
+
+  /** Returns when the check has ended, or has used up its turn. */
+  private CompletableFuture<byte[]> startInTurn(int tokenBytes, Check check) {
     CompletableFuture<byte[]> result = new CompletableFuture<>();
+    CompletableFuture<Boolean> turnOver = new CompletableFuture<>();
+    var _ = result.whenComplete((_, _) -> turnOver.complete(true));
     turn.lock();
     try {
-      world.threads().startPlatform("barnabas-long-token", () -> run(check, result)).join();
+      world.threads().startPlatform("barnabas-long-token", () -> run(check, result));
+      Clock.Timer limit =
+          world.clock().schedule(tokenBytes * TURN_NANOS_PER_BYTE, () -> turnOver.complete(true));
+      var _ = turnOver.join();
+      limit.cancel();
     } finally {
       turn.unlock();
     }
-    if (!result.isCompletedExceptionally()) {
-      return result.resultNow();
-    }
-    if (result.exceptionNow() instanceof RefusedLoginException refusal) {
-      throw refusal;
-    }
-    throw new IllegalStateException("The check of a token has failed", result.exceptionNow());
+    return result;
   }
 
   private static void run(Check check, CompletableFuture<byte[]> result) {
     try {
       result.complete(check.run());
-    } catch (RefusedLoginException | RuntimeException e) {
+    } catch (RefusedLoginException | RuntimeException | LinkageError | StackOverflowError e) {
       result.completeExceptionally(e);
     }
   }

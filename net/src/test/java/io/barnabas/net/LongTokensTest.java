@@ -46,6 +46,20 @@ class LongTokensTest {
 
   @Test
   void longTokensWaitForEachOtherAndShortOnesDoNot() {
+    assertThat(eventsOfChecksOf(200))
+        .containsExactly(
+            "begins 500000", "begins 1", "ends 1", "ends 500000", "begins 500001", "ends 500001");
+  }
+
+  @Test
+  void aCheckThatWaitsForLongDoesNotHoldUpTheNextOne() {
+    assertThat(eventsOfChecksOf(5_000))
+        .containsExactly(
+            "begins 500000", "begins 1", "ends 1", "begins 500001", "ends 500000", "ends 500001");
+  }
+
+  /** Two long tokens and a short one arrive 50 ms apart. */
+  private static List<String> eventsOfChecksOf(long longCheckMs) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     List<String> events = new ArrayList<>();
     RunEnd end =
@@ -53,24 +67,22 @@ class LongTokensTest {
             () -> {
               LongTokens tokens = new LongTokens(world);
               List<WorldThread> clients = new ArrayList<>();
-              for (int bytes : List.of(LONG_BYTES, LONG_BYTES + 1, 1)) {
+              for (int bytes : List.of(500_000, 500_001, 1)) {
                 LongTokens.Check check =
                     () -> {
                       events.add("begins " + bytes);
-                      world.threads().sleep(bytes * 1_000_000L);
+                      world.threads().sleep(bytes == 1 ? 0 : longCheckMs * 1_000_000);
                       events.add("ends " + bytes);
                       return new byte[0];
                     };
                 clients.add(
                     world.threads().startVirtual("client", () -> pass(tokens, bytes, check)));
-                world.threads().sleep(100_000_000L);
+                world.threads().sleep(50_000_000);
               }
               clients.forEach(WorldThread::join);
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
-    assertThat(events)
-        .containsExactly(
-            "begins 16385", "begins 1", "ends 1", "ends 16385", "begins 16386", "ends 16386");
+    return events;
   }
 
   private static void pass(LongTokens tokens, int bytes, LongTokens.Check check) {

@@ -15,7 +15,16 @@ final class RealDiskFile implements DiskFile {
   /** Recently written bytes are in memory, so the system need not be asked. */
   private static final long RECENT_BYTES = 1 << 20;
 
+  /** For so long, bytes that were found in memory are taken to be there. */
+  private static final long TRUSTED_NANOS = 100_000_000L;
+
+  /** A mapping for each read would cost a quick reader a tenth of the node's work. */
+  private static final long LOOK_AHEAD_BYTES = 16 << 20;
+
   private static final int REWRITE_BYTES = 1 << 20;
+
+  /** Bytes that were in memory at some time. */
+  private record Found(long from, long to, long atNanos) {}
 
   private final Path path;
   private final FileChannel channel;
@@ -28,6 +37,8 @@ final class RealDiskFile implements DiskFile {
    * overwrites the remains.
    */
   private volatile long end;
+
+  private volatile @Nullable Found lastFound;
 
   private final ReentrantLock mapping = new ReentrantLock();
 
@@ -73,8 +84,26 @@ final class RealDiskFile implements DiskFile {
     if (length <= 0 || position >= Math.max(endWhenOpened, last - RECENT_BYTES)) {
       return true;
     }
+    Found found = lastFound;
+    if (found == null || System.nanoTime() - found.atNanos > TRUSTED_NANOS) {
+      return askSystem(position, length);
+    }
+    if (position >= found.from && position + length <= found.to) {
+      return true;
+    }
+    boolean goesOn = position >= found.from && position <= found.to;
+    long ahead = Math.min(LOOK_AHEAD_BYTES, last - position);
+    return (goesOn && ahead > length && askSystem(position, ahead)) || askSystem(position, length);
+  }
+
+  private boolean askSystem(long position, long length) {
     try (Arena arena = Arena.ofConfined()) {
-      return readOnly().map(FileChannel.MapMode.READ_ONLY, position, length, arena).isLoaded();
+      boolean isLoaded =
+          readOnly().map(FileChannel.MapMode.READ_ONLY, position, length, arena).isLoaded();
+      if (isLoaded) {
+        lastFound = new Found(position, position + length, System.nanoTime());
+      }
+      return isLoaded;
     } catch (IOException e) {
       // The file was cut or removed meanwhile; the read itself will report that.
       return true;

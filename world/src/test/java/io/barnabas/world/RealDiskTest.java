@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -94,6 +95,22 @@ class RealDiskTest {
         assertThat(file.isInMemory(1_000_000, 5_000)).isTrue();
         assertThat(disk.size(path)).isEqualTo(size);
       }
+    }
+  }
+
+  /** The hole of a sparse file is not in memory until it is read. */
+  @Test
+  void aQuickReaderLearnsWhereTheBytesInMemoryEnd() throws IOException {
+    int mib = 1 << 20;
+    Path path = write("file", "x".repeat(20 * mib));
+    try (RandomAccessFile sparse = new RandomAccessFile(path.toFile(), "rw")) {
+      sparse.setLength(64L * mib);
+    }
+    try (DiskFile file = disk.openForAppend(path)) {
+      for (long at = 0; at < 20; at++) {
+        assertThat(file.isInMemory(at * mib, mib)).isTrue();
+      }
+      assertThat(file.isInMemory(20L * mib, 4L * mib)).isFalse();
     }
   }
 

@@ -30,21 +30,32 @@ final class ClusterCounts {
   /** The partitions that their preferred replica does not lead. */
   long imbalanced;
 
-  ClusterCounts(Controller controller) {
+  private ClusterCounts(Controller controller, boolean withTopics) {
     isActive = controller.isActive();
     if (isActive) {
-      count(controller.image());
+      count(controller.image(), withTopics);
     }
   }
 
-  private void count(ClusterImage image) {
+  static ClusterCounts of(Controller controller) {
+    return new ClusterCounts(controller, true);
+  }
+
+  /** Does not go through the topics, so their counts are 0. */
+  static ClusterCounts ofBrokers(Controller controller) {
+    return new ClusterCounts(controller, false);
+  }
+
+  private void count(ClusterImage image, boolean withTopics) {
     for (BrokerImage broker : image.brokers().values()) {
       brokers.add(broker);
       activeBrokers += broker.fenced() ? 0 : 1;
       fencedBrokers += broker.fenced() ? 1 : 0;
     }
-    for (TopicImage topic : image.topics().values()) {
-      count(topic);
+    if (withTopics) {
+      for (TopicImage topic : image.topics().values()) {
+        count(topic);
+      }
     }
   }
 

@@ -75,7 +75,7 @@ public final class Metrics {
 
   private void write(NodeParts parts, MetricText text) throws IOException {
     PartitionMetrics partitions = new PartitionMetrics(settings.nodeId(), parts.replicas().all());
-    ClusterCounts cluster = new ClusterCounts(parts.controller());
+    ClusterCounts cluster = ClusterCounts.of(parts.controller());
     List<Row> topics = topics(parts.replicas().traffic(), parts.controller().image());
     for (NodeMetric each :
         NodeMetrics.ofPage(parts, world.counters(), partitions.counts(), cluster)) {

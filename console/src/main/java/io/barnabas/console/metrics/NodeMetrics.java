@@ -28,7 +28,7 @@ public final class NodeMetrics {
     NodeMetrics metrics = new NodeMetrics(parts, counters);
     metrics.traffic();
     metrics.replicas(() -> ReplicaCounts.of(parts.replicas().all()));
-    metrics.cluster(() -> new ClusterCounts(parts.controller()));
+    metrics.cluster(() -> ClusterCounts.of(parts.controller()));
     return List.copyOf(metrics.all);
   }
 
@@ -191,7 +191,7 @@ public final class NodeMetrics {
         type,
         "GlobalTopicCount",
         "Topics of the cluster.",
-        () -> counts.get().topics.size());
+        () -> parts.controller().isActive() ? parts.controller().image().topics().size() : 0);
     add(
         "controller",
         type,
@@ -203,13 +203,13 @@ public final class NodeMetrics {
         type,
         "ActiveBrokerCount",
         "Brokers that take part.",
-        () -> counts.get().activeBrokers);
+        () -> ClusterCounts.ofBrokers(parts.controller()).activeBrokers);
     add(
         "controller",
         type,
         "FencedBrokerCount",
         "Brokers that are away.",
-        () -> counts.get().fencedBrokers);
+        () -> ClusterCounts.ofBrokers(parts.controller()).fencedBrokers);
     addCounter(
         new KafkaName("controller", "ControllerStats", "UncleanLeaderElectionsPerSec"),
         "elections",

@@ -7,8 +7,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -303,25 +305,23 @@ public final class PeerLine implements AutoCloseable {
 
   /** Gives up the request that was sent at this time, unless its reply has begun to arrive. */
   private void giveUp(long askedNanos) {
-    lock.lock();
-    try {
-      if (!waits || comes || lastAskedNanos != askedNanos) {
-        return;
-      }
-    } finally {
-      lock.unlock();
-    }
-    cut(GIVEN_UP);
+    cutIf(() -> waits && !comes && lastAskedNanos == askedNanos, GIVEN_UP);
   }
 
-  private void cut(String why) {
+  /** Decides under the lock, so that no request can begin between the decision and the cut. */
+  private void cutIf(BooleanSupplier isDue, String why) {
+    Runnable ending;
     lock.lock();
     try {
+      if (!isDue.getAsBoolean()) {
+        return;
+      }
       brokenBy = why;
+      ending = detach();
     } finally {
       lock.unlock();
     }
-    end();
+    ending.run();
   }
 
   /** Gives up the current request and refuses all later ones. */
@@ -337,23 +337,26 @@ public final class PeerLine implements AutoCloseable {
   }
 
   private void end() {
-    Connection open;
-    Clock.Timer set;
+    Runnable ending;
     lock.lock();
     try {
-      open = connection;
-      connection = null;
-      set = timer;
-      timer = null;
+      ending = detach();
     } finally {
       lock.unlock();
     }
-    if (set != null) {
-      set.cancel();
-    }
-    if (open != null) {
-      open.close();
-    }
+    ending.run();
+  }
+
+  /** Under the lock. The result closes the connection, and is to be run without the lock. */
+  private Runnable detach() {
+    Optional<Connection> open = Optional.ofNullable(connection);
+    Optional<Clock.Timer> set = Optional.ofNullable(timer);
+    connection = null;
+    timer = null;
+    return () -> {
+      set.ifPresent(Clock.Timer::cancel);
+      open.ifPresent(Connection::close);
+    };
   }
 
   private long maxSilenceNanos() {
@@ -379,6 +382,6 @@ public final class PeerLine implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    cut("there was no reply in time");
+    cutIf(() -> true, "there was no reply in time");
   }
 }

@@ -62,9 +62,19 @@ final class AddressedHere<Q, A> extends ForwardingServerCallListener<Q> implemen
       refuse("No voter yet");
     } else {
       tellGate(message);
-      if (!gate.pass(() -> super.onMessage(committingOnlyWhatMatches(message)))) {
+      if (!gate.pass(() -> passOn(message))) {
         refuse("Not running any more");
       }
+    }
+  }
+
+  private void passOn(Q message) {
+    if (message instanceof AppendEntriesRequestProto append
+        && append.getEntriesCount() > 0
+        && !gate.awaitForced(append.getEntries(0).getIndex())) {
+      refuse("Not running any more");
+    } else {
+      super.onMessage(committingOnlyWhatMatches(message));
     }
   }
 

@@ -75,7 +75,7 @@ final class CheckedTransport implements RpcType {
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequestProto(
         FollowerInfo follower, List<LogEntryProto> entries, TermIndex previous, long callId) {
-      return leader.newAppendEntriesRequestProto(follower, entries, previous, callId);
+      return leader.newAppendEntriesRequestProto(follower, lost.toSend(entries), previous, callId);
     }
 
     /** The sender's thread calls this in each of its rounds. */

@@ -6,6 +6,7 @@ import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -286,6 +287,23 @@ record ClusterFile(
         SnapshotFiles.forceDirectory(raft);
       }
     }
+  }
+
+  /**
+   * Ratis confirms all entries that it finds at its start. A killed process may have left some that
+   * are not on disk yet.
+   */
+  void forceOpenSegment(Path directory) throws IOException {
+    if (!hasState(directory)) {
+      return;
+    }
+    Path log = raftDirectory(directory).resolve("current");
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(log, "log_inprogress_*")) {
+      for (Path segment : segments) {
+        SnapshotFiles.force(segment);
+      }
+    }
+    SnapshotFiles.forceDirectory(log);
   }
 
   /** Notes that a directory is a copy from a backup. Does nothing if it belongs to no cluster. */

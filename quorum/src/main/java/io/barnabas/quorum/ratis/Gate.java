@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 
 /**
  * Lets requests of other servers through to Ratis while its group runs. A close waits for the
@@ -14,6 +15,7 @@ import java.util.Set;
  */
 final class Gate {
   private static final long PATIENCE_NANOS = 2_000_000_000L;
+  private static final long LOOK_AGAIN_NANOS = 1_000_000L;
 
   /** A call of another server, which brings requests. */
   interface Call {
@@ -25,6 +27,7 @@ final class Gate {
   private final Monitor monitor;
   private volatile boolean open;
   private volatile long ledNanos;
+  private volatile LongPredicate isUnderWay = _ -> false;
   private final OfferedEntries entries;
 
   // Under the monitor.
@@ -54,6 +57,22 @@ final class Gate {
   void open() {
     ledNanos = world.clock().nanoTime();
     open = true;
+  }
+
+  /** From now on {@link #awaitForced} asks these {@link EntriesUnderWay}. */
+  void watch(LongPredicate entriesUnderWay) {
+    isUnderWay = entriesUnderWay;
+  }
+
+  /** Waits while an earlier request's entry of this index is written. False if the gate closes. */
+  boolean awaitForced(long index) {
+    while (isUnderWay.test(index)) {
+      if (!open) {
+        return false;
+      }
+      world.threads().sleep(LOOK_AGAIN_NANOS);
+    }
+    return true;
   }
 
   /** The entries that came with requests. */

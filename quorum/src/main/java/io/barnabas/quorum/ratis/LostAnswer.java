@@ -1,7 +1,9 @@
 package io.barnabas.quorum.ratis;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.LogAppenderBase;
@@ -14,14 +16,17 @@ import org.jspecify.annotations.Nullable;
  * entry. If the majority needs that follower, the entry is not committed before the next one comes.
  * After the first entry of a term, no next one can come.
  *
- * <p>The follower confirms the repeated entry only after its earlier writes are forced: see {@link
- * RatisSettings}.
+ * <p>The follower confirms the repeated entry only after its first copy is forced: see {@link
+ * EntriesUnderWay}.
  */
 final class LostAnswer {
   private final RaftLog log;
 
   /** The sender, if its latest answer was to a heartbeat and it expected no other answer. */
   private final AtomicReference<@Nullable LogAppenderBase> idle = new AtomicReference<>();
+
+  /** The index of the entry that was last to be sent again. For the sender's thread. */
+  private long repeatedIndex = RaftLog.INVALID_LOG_INDEX;
 
   LostAnswer(RaftLog log) {
     this.log = log;
@@ -44,6 +49,15 @@ final class LostAnswer {
     long last = log.getNextIndex() - 1;
     if (last > follower.getMatchIndex() && last > log.getLastCommittedIndex()) {
       follower.computeNextIndex(next -> Math.min(next, last));
+      repeatedIndex = last;
     }
+  }
+
+  /**
+   * The entries to send of those that are due. A repeated entry goes alone, because a follower of
+   * the first release would confirm those behind it without writing them. For the sender's thread.
+   */
+  List<LogEntryProto> toSend(List<LogEntryProto> due) {
+    return due.size() > 1 && due.getFirst().getIndex() == repeatedIndex ? due.subList(0, 1) : due;
   }
 }

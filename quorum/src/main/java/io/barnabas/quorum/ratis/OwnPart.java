@@ -33,7 +33,9 @@ final class OwnPart {
       return;
     }
     RoleInfoProto role = info.getRoleInfoProto();
-    if (role.hasFollowerInfo() && info.getLeaderId() != null && hasAppliedAll(division)) {
+    if (role.getFollowerInfo().getLeaderInfo().hasId()
+        && info.getLeaderId() != null
+        && hasAppliedAll(division)) {
       caughtUp(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs());
     }
   }

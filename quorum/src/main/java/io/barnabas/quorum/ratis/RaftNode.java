@@ -149,12 +149,15 @@ final class RaftNode {
   private void add(ClusterFile cluster, boolean votes) throws IOException {
     RatisSettings.setElectionTimeouts(properties, options.tuning(), votes);
     mayStand = votes;
+    cluster.forceOpenSegment(options.directory());
     RaftGroupId groupId = RaftGroupId.valueOf(cluster.generation().group());
     RaftGroup group = RaftGroup.valueOf(groupId, peers(cluster));
     await(
         server.groupManagementAsync(
             GroupManagementRequest.newAdd(ClientId.randomId(), id, 1, group, false)));
-    division = server.getDivision(groupId);
+    RaftServer.Division begun = server.getDivision(groupId);
+    division = begun;
+    gate.watch(new EntriesUnderWay(begun));
     gate.open();
   }
 

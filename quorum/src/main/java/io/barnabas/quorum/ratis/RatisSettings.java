@@ -122,8 +122,7 @@ final class RatisSettings {
 
   private static void log(RaftProperties properties, RatisTuning tuning) {
     int entryBytes = entryBytes(tuning);
-    // A follower takes one request with entries after the other. Otherwise it would confirm a
-    // repeated entry while the first copy is not forced yet.
+    // Ratis's default, without which it would not know its EntriesUnderWay.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
         properties, SizeInBytes.valueOf(entryBytes));

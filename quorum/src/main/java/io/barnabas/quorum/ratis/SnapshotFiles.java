@@ -147,7 +147,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     force(directory);
   }
 
-  private static void force(Path path) throws IOException {
+  static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }

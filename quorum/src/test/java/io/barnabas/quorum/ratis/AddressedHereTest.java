@@ -110,6 +110,29 @@ class AddressedHereTest {
         .build();
   }
 
+  @Test
+  void aRequestWaitsUntilTheEarlierCopyOfItsFirstEntryIsForced() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    AtomicLong passedNanos = new AtomicLong(Long.MIN_VALUE);
+    long forcedNanos = world.clock().nanoTime() + SECOND_NANOS;
+    world.run(
+        () -> {
+          Gate gate = new Gate(world);
+          gate.watch(index -> index == 0 && world.clock().nanoTime() < forcedNanos);
+          gate.open();
+          ServerCall.Listener<Object> ratis =
+              new ServerCall.Listener<>() {
+                @Override
+                public void onMessage(Object message) {
+                  passedNanos.set(world.clock().nanoTime());
+                }
+              };
+          new AddressedHere<>(RaftPeerId.valueOf("1"), gate, () -> true, new EndedCall<>(), ratis)
+              .onMessage(entriesFor("1"));
+        });
+    assertThat(passedNanos.get()).isGreaterThanOrEqualTo(forcedNanos);
+  }
+
   /** A stop that failed at it would end the node. */
   @Test
   void aCallThatHasEndedCanBeCut() {

@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LostAnswerTest {
   private static final String APPEND_ENTRIES = "RaftServerImpl.appendEntries";
+  private static final String APPEND_RECORD = "LogSegment.append";
 
   @TempDir Path root;
 
@@ -46,6 +52,33 @@ class LostAnswerTest {
       }
     } finally {
       CodeInjectionForTesting.remove(APPEND_ENTRIES);
+    }
+  }
+
+  @Test
+  void aFollowerKnowsTheEntriesThatItHasNotForcedYet() throws IOException {
+    AtomicBoolean seen = new AtomicBoolean();
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
+      nodes.start(1, 2);
+      List<RaftServer.Division> both =
+          Stream.of(1, 2)
+              .map(node -> Objects.requireNonNull(nodes.get(node).quorum().node().division()))
+              .toList();
+      CodeInjectionForTesting.put(
+          APPEND_RECORD,
+          (local, remote, none) -> {
+            for (RaftServer.Division division : both) {
+              if (LongStream.range(0, 1_000).anyMatch(new EntriesUnderWay(division))) {
+                seen.set(true);
+              }
+            }
+            return true;
+          });
+      nodes.commit("one");
+      assertThat(seen).isTrue();
+      assertThat(both).noneMatch(division -> new EntriesUnderWay(division).test(1_000_000));
+    } finally {
+      CodeInjectionForTesting.remove(APPEND_RECORD);
     }
   }
 
