@@ -105,7 +105,7 @@ final class TransactionRun {
     return highWatermarks;
   }
 
-  /** Without a commit, all checks would hold. */
+  /** A run without a committed transaction would pass every check. */
   private void requireCommits() {
     if (transactions().stream().noneMatch(each -> each.end() == Transaction.End.COMMITTED)) {
       work.findings().add(AnomalyKind.NOT_WELL, "no transaction was committed");

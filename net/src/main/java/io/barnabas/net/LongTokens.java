@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Checks long tokens of logins one at a time, on a platform thread. A token of 500 kB takes a tenth
+ * Checks long tokens of logins in turns, each on a platform thread. A token of 500 kB takes a tenth
  * of a second. A virtual thread would keep its carrier thread for so long, and a few clients
  * without a login could then stop all requests. Thread-safe.
  */
@@ -17,8 +17,8 @@ final class LongTokens {
   static final int SHORT_BYTES = 16 * 1024;
 
   /**
-   * A check that takes longer probably waits for an issuer's keys, so the next one may begin. Then
-   * 16 MiB of waiting tokens are through within ten seconds.
+   * The length of a turn, per byte of the token. A slower check probably waits for an issuer's
+   * keys, so the next one begins beside it.
    */
   private static final long TURN_NANOS_PER_BYTE = 500;
 

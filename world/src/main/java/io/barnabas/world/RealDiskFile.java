@@ -15,10 +15,10 @@ final class RealDiskFile implements DiskFile {
   /** Recently written bytes are in memory, so the system need not be asked. */
   private static final long RECENT_BYTES = 1 << 20;
 
-  /** For so long, bytes that were found in memory are taken to be there. */
+  /** How long the file trusts the system's answer that bytes are in memory. */
   private static final long TRUSTED_NANOS = 100_000_000L;
 
-  /** A mapping for each read would cost a quick reader a tenth of the node's work. */
+  /** How far one mapping looks ahead of a quick reader, to save a mapping for each read. */
   private static final long LOOK_AHEAD_BYTES = 16 << 20;
 
   private static final int REWRITE_BYTES = 1 << 20;
@@ -39,6 +39,9 @@ final class RealDiskFile implements DiskFile {
   private volatile long end;
 
   private volatile @Nullable Found lastFound;
+
+  /** No look ahead comes before this time, because the last one found bytes missing. */
+  private volatile long looksAheadNanos = System.nanoTime();
 
   private final ReentrantLock mapping = new ReentrantLock();
 
@@ -93,7 +96,13 @@ final class RealDiskFile implements DiskFile {
     }
     boolean goesOn = position >= found.from && position <= found.to;
     long ahead = Math.min(LOOK_AHEAD_BYTES, last - position);
-    return (goesOn && ahead > length && askSystem(position, ahead)) || askSystem(position, length);
+    if (goesOn && ahead > length && System.nanoTime() - looksAheadNanos >= 0) {
+      if (askSystem(position, ahead)) {
+        return true;
+      }
+      looksAheadNanos = System.nanoTime() + TRUSTED_NANOS;
+    }
+    return askSystem(position, length);
   }
 
   private boolean askSystem(long position, long length) {

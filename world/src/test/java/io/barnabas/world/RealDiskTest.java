@@ -108,7 +108,8 @@ class RealDiskTest {
     }
     try (DiskFile file = disk.openForAppend(path)) {
       for (long at = 0; at < 20; at++) {
-        assertThat(file.isInMemory(at * mib, mib)).isTrue();
+        Assumptions.assumeTrue(
+            file.isInMemory(at * mib, mib), "the system has dropped the bytes already");
       }
       assertThat(file.isInMemory(20L * mib, 4L * mib)).isFalse();
     }

@@ -347,7 +347,7 @@ public final class PeerLine implements AutoCloseable {
     ending.run();
   }
 
-  /** Under the lock. The result closes the connection, and is to be run without the lock. */
+  /** Call under the lock. Run the result after unlocking. It closes the connection. */
   private Runnable detach() {
     Optional<Connection> open = Optional.ofNullable(connection);
     Optional<Clock.Timer> set = Optional.ofNullable(timer);
@@ -369,19 +369,18 @@ public final class PeerLine implements AutoCloseable {
   }
 
   private void watch() {
-    lock.lock();
-    try {
-      if (connection == null) {
-        return;
-      }
-      long left = waits ? dueNanos - world.clock().nanoTime() : maxSilenceNanos();
-      if (left > 0) {
-        watchAfter(left);
-        return;
-      }
-    } finally {
-      lock.unlock();
+    cutIf(this::isOverdue, "there was no reply in time");
+  }
+
+  /** Under the lock. Sets the timer again if the connection goes on. */
+  private boolean isOverdue() {
+    if (connection == null) {
+      return false;
     }
-    cutIf(() -> true, "there was no reply in time");
+    long left = waits ? dueNanos - world.clock().nanoTime() : maxSilenceNanos();
+    if (left > 0) {
+      watchAfter(left);
+    }
+    return left <= 0;
   }
 }

@@ -69,12 +69,14 @@ final class AddressedHere<Q, A> extends ForwardingServerCallListener<Q> implemen
   }
 
   private void passOn(Q message) {
-    if (message instanceof AppendEntriesRequestProto append
-        && append.getEntriesCount() > 0
-        && !gate.awaitForced(append.getEntries(0).getIndex())) {
-      refuse("Not running any more");
+    Runnable request = () -> super.onMessage(committingOnlyWhatMatches(message));
+    if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0) {
+      long firstIndex = append.getEntries(0).getIndex();
+      if (!gate.handOver(firstIndex, firstIndex + append.getEntriesCount() - 1, request)) {
+        refuse("Not running any more");
+      }
     } else {
-      super.onMessage(committingOnlyWhatMatches(message));
+      request.run();
     }
   }
 

@@ -290,8 +290,8 @@ record ClusterFile(
   }
 
   /**
-   * Ratis confirms all entries that it finds at its start. A killed process may have left some that
-   * are not on disk yet.
+   * Forces the open segment of the log. Ratis confirms all entries that it finds at its start, and
+   * a killed process may have left some that are not on disk yet.
    */
   void forceOpenSegment(Path directory) throws IOException {
     if (!hasState(directory)) {

@@ -6,16 +6,16 @@ import java.util.function.LongPredicate;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Tells which entries a follower has taken from a leader and not forced yet. Ratis (3.3.0) takes a
- * request for a repetition if it begins at the same index as such a request. It then confirms all
- * its entries and writes none, also if they are more or of another term. So such a request must
- * wait at the {@link Gate}.
+ * Tells which entries a follower has taken from a leader and not forced yet. Ratis (3.3.0) drops a
+ * request if one of its terms starts at the same index as in an unforced request. Ratis still
+ * confirms the dropped entries. So the {@link Gate} holds back a request that overlaps these
+ * entries.
  */
 final class EntriesUnderWay implements LongPredicate {
   private final Object indices;
   private final Method termAt;
 
-  /** Ratis has no public way to them. */
+  /** Reads a private field of Ratis. */
   EntriesUnderWay(RaftServer.Division division) {
     try {
       Field field = division.getClass().getDeclaredField("appendLogTermIndices");

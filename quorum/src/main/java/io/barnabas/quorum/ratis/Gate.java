@@ -6,7 +6,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 
 /**
  * Lets requests of other servers through to Ratis while its group runs. A close waits for the
@@ -23,11 +25,18 @@ final class Gate {
     void cut();
   }
 
+  /**
+   * Belongs to one start of Raft, because a thread that hangs may keep the lock.
+   *
+   * @param turn held from the look at the entries under way until Ratis has the request
+   */
+  private record Writing(LongPredicate isUnderWay, ReentrantLock turn) {}
+
   private final World world;
   private final Monitor monitor;
   private volatile boolean open;
   private volatile long ledNanos;
-  private volatile LongPredicate isUnderWay = _ -> false;
+  private volatile Writing writing = new Writing(_ -> false, new ReentrantLock());
   private final OfferedEntries entries;
 
   // Under the monitor.
@@ -59,20 +68,42 @@ final class Gate {
     open = true;
   }
 
-  /** From now on {@link #awaitForced} asks these {@link EntriesUnderWay}. */
+  /** From now on {@link #handOver} asks these {@link EntriesUnderWay}. */
   void watch(LongPredicate entriesUnderWay) {
-    isUnderWay = entriesUnderWay;
+    writing = new Writing(entriesUnderWay, new ReentrantLock());
   }
 
-  /** Waits while an earlier request's entry of this index is written. False if the gate closes. */
-  boolean awaitForced(long index) {
-    while (isUnderWay.test(index)) {
+  /**
+   * Gives Ratis a request with entries, once no earlier request's entry at one of their indexes is
+   * under way. To be called within {@link #pass}, so that {@link HangCheck} ends a wait that is too
+   * long.
+   *
+   * @return false if the gate has closed before
+   */
+  boolean handOver(long firstIndex, long lastIndex, Runnable request) {
+    while (!tryHandOver(writing, firstIndex, lastIndex, request)) {
       if (!open) {
         return false;
       }
       world.threads().sleep(LOOK_AGAIN_NANOS);
     }
     return true;
+  }
+
+  private static boolean tryHandOver(
+      Writing now, long firstIndex, long lastIndex, Runnable request) {
+    if (!now.turn.tryLock()) {
+      return false;
+    }
+    try {
+      if (LongStream.rangeClosed(firstIndex, lastIndex).anyMatch(now.isUnderWay)) {
+        return false;
+      }
+      request.run();
+      return true;
+    } finally {
+      now.turn.unlock();
+    }
   }
 
   /** The entries that came with requests. */

@@ -25,7 +25,7 @@ final class LostAnswer {
   /** The sender, if its latest answer was to a heartbeat and it expected no other answer. */
   private final AtomicReference<@Nullable LogAppenderBase> idle = new AtomicReference<>();
 
-  /** The index of the entry that was last to be sent again. For the sender's thread. */
+  /** The index of the latest repeated entry. For the sender's thread. */
   private long repeatedIndex = RaftLog.INVALID_LOG_INDEX;
 
   LostAnswer(RaftLog log) {
@@ -54,8 +54,8 @@ final class LostAnswer {
   }
 
   /**
-   * The entries to send of those that are due. A repeated entry goes alone, because a follower of
-   * the first release would confirm those behind it without writing them. For the sender's thread.
+   * Returns the entries to send. A repeated entry goes alone. A follower of the first release would
+   * confirm later entries without writing them. For the sender's thread.
    */
   List<LogEntryProto> toSend(List<LogEntryProto> due) {
     return due.size() > 1 && due.getFirst().getIndex() == repeatedIndex ? due.subList(0, 1) : due;

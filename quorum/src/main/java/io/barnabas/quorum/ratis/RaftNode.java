@@ -136,6 +136,7 @@ final class RaftNode {
     }
     cluster.setEarlierAside(options.directory());
     cluster.repair(options.directory());
+    cluster.forceOpenSegment(options.directory());
     Path storage = cluster.makeStorage(options.directory());
     RatisSettings.setStorage(properties, storage);
     add(cluster, votes);
@@ -149,7 +150,6 @@ final class RaftNode {
   private void add(ClusterFile cluster, boolean votes) throws IOException {
     RatisSettings.setElectionTimeouts(properties, options.tuning(), votes);
     mayStand = votes;
-    cluster.forceOpenSegment(options.directory());
     RaftGroupId groupId = RaftGroupId.valueOf(cluster.generation().group());
     RaftGroup group = RaftGroup.valueOf(groupId, peers(cluster));
     await(

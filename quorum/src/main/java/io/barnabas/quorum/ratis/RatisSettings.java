@@ -122,7 +122,7 @@ final class RatisSettings {
 
   private static void log(RaftProperties properties, RatisTuning tuning) {
     int entryBytes = entryBytes(tuning);
-    // Ratis's default, without which it would not know its EntriesUnderWay.
+    // EntriesUnderWay needs this setting. It is Ratis's default.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
         properties, SizeInBytes.valueOf(entryBytes));

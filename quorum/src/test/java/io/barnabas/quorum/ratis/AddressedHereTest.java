@@ -2,10 +2,14 @@ package io.barnabas.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.barnabas.world.RealWorld;
+import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -22,6 +26,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AddressedHereTest {
   private static final long SECOND_NANOS = 1_000_000_000L;
@@ -110,15 +115,16 @@ class AddressedHereTest {
         .build();
   }
 
-  @Test
-  void aRequestWaitsUntilTheEarlierCopyOfItsFirstEntryIsForced() {
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1})
+  void aRequestWaitsUntilTheEarlierCopiesOfItsEntriesAreForced(long underWay) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     AtomicLong passedNanos = new AtomicLong(Long.MIN_VALUE);
     long forcedNanos = world.clock().nanoTime() + SECOND_NANOS;
     world.run(
         () -> {
           Gate gate = new Gate(world);
-          gate.watch(index -> index == 0 && world.clock().nanoTime() < forcedNanos);
+          gate.watch(index -> index == underWay && world.clock().nanoTime() < forcedNanos);
           gate.open();
           ServerCall.Listener<Object> ratis =
               new ServerCall.Listener<>() {
@@ -128,9 +134,40 @@ class AddressedHereTest {
                 }
               };
           new AddressedHere<>(RaftPeerId.valueOf("1"), gate, () -> true, new EndedCall<>(), ratis)
-              .onMessage(entriesFor("1"));
+              .onMessage(
+                  entriesFor("1").toBuilder()
+                      .addEntries(LogEntryProto.newBuilder().setIndex(1).setTerm(2))
+                      .build());
         });
     assertThat(passedNanos.get()).isGreaterThanOrEqualTo(forcedNanos);
+  }
+
+  @Test
+  void requestsOfTwoCallsReachRatisOneAfterTheOther() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    List<String> events = new ArrayList<>();
+    world.run(
+        () -> {
+          Gate gate = new Gate(world);
+          gate.open();
+          Runnable slow =
+              () -> {
+                events.add("begins");
+                world.threads().sleep(SECOND_NANOS);
+                events.add("ends");
+              };
+          WorldThread other = world.threads().startVirtual("call", () -> gate.handOver(5, 5, slow));
+          gate.handOver(5, 6, slow);
+          other.join();
+        });
+    assertThat(events).containsExactly("begins", "ends", "begins", "ends");
+  }
+
+  @Test
+  void aRequestDoesNotWaitAtAClosedGate() {
+    Gate gate = new Gate(RealWorld.create());
+    gate.watch(_ -> true);
+    assertThat(gate.handOver(5, 5, () -> fail("it has passed"))).isFalse();
   }
 
   /** A stop that failed at it would end the node. */

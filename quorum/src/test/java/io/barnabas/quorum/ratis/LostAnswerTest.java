@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,30 +54,32 @@ class LostAnswerTest {
   }
 
   @Test
-  void aFollowerKnowsTheEntriesThatItHasNotForcedYet() throws IOException {
+  void aFollowersEntriesAreUnderWayUntilTheyAreForced() throws IOException {
     AtomicBoolean seen = new AtomicBoolean();
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       nodes.start(1, 2);
-      List<RaftServer.Division> both =
-          Stream.of(1, 2)
-              .map(node -> Objects.requireNonNull(nodes.get(node).quorum().node().division()))
-              .toList();
       CodeInjectionForTesting.put(
           APPEND_RECORD,
           (local, remote, none) -> {
-            for (RaftServer.Division division : both) {
-              if (LongStream.range(0, 1_000).anyMatch(new EntriesUnderWay(division))) {
-                seen.set(true);
-              }
-            }
+            seen.compareAndSet(false, isAnyUnderWay(nodes));
             return true;
           });
       nodes.commit("one");
       assertThat(seen).isTrue();
-      assertThat(both).noneMatch(division -> new EntriesUnderWay(division).test(1_000_000));
+      while (isAnyUnderWay(nodes)) {
+        nodes.world.threads().sleep(1_000_000);
+      }
+      // The hook must not ask nodes that stop.
+      CodeInjectionForTesting.remove(APPEND_RECORD);
     } finally {
       CodeInjectionForTesting.remove(APPEND_RECORD);
     }
+  }
+
+  private static boolean isAnyUnderWay(TestNodes nodes) {
+    return Stream.of(1, 2)
+        .map(node -> Objects.requireNonNull(nodes.get(node).quorum().node().division()))
+        .anyMatch(division -> LongStream.range(0, 1_000).anyMatch(new EntriesUnderWay(division)));
   }
 
   private static boolean hasProposal(AppendEntriesRequestProto request) {
