@@ -2,10 +2,13 @@ package io.barnabas.cli;
 
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,12 +29,27 @@ public final class Sentences {
       case TimeoutException e ->
           sentence("The cluster did not answer in time: " + text)
               + " See 'barnabas cluster status'.";
+      case SslAuthenticationException e -> failedHandshake(e);
       case ApiException e -> sentence(text.strip().replaceAll("\\.$", "") + code(e));
       case KafkaException e -> sentence(text);
       case NoSuchFileException e -> "There is no file or directory " + text + ".";
       case AccessDeniedException e -> "This user may not use " + text + ".";
       default -> sentence(reason.getClass().getSimpleName() + ": " + text);
     };
+  }
+
+  /** Kafka's client says only that the handshake failed. */
+  private static String failedHandshake(SslAuthenticationException failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    String advice =
+        root instanceof CertPathBuilderException || root instanceof CertPathValidatorException
+            ? " Set ssl.truststore.location in --client-config to the certificate that signed the"
+                + " node's."
+            : "";
+    return sentence("The TLS handshake failed: " + root.getMessage()) + advice;
   }
 
   /** Kafka's name of the error. People search for that name. */

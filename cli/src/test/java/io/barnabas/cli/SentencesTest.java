@@ -2,6 +2,9 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.security.cert.CertPathBuilderException;
+import javax.net.ssl.SSLHandshakeException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.Test;
 
@@ -10,5 +13,12 @@ class SentencesTest {
   void theCodeOfAnErrorIsInsideItsSentence() {
     assertThat(Sentences.of(new TopicAuthorizationException("Topic authorization failed.")))
         .isEqualTo("Topic authorization failed (TOPIC_AUTHORIZATION_FAILED).");
+  }
+
+  @Test
+  void aCertificateThatIsNotTrustedIsNamedWithTheSetting() {
+    Exception cause = new SSLHandshakeException("PKIX", new CertPathBuilderException("no path"));
+    assertThat(Sentences.of(new SslAuthenticationException("SSL handshake failed", cause)))
+        .startsWith("The TLS handshake failed: no path. Set ssl.truststore.location ");
   }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
     name = "elect-leaders",
     description = {
       "Let the preferred leader of each partition lead now, such as after the restart of a node.",
-      "The exit code is 3 if some preferred leaders cannot lead, and 1 if no node answers."
+      "The exit code is 3 if some preferred leaders cannot lead, and 1 if the request fails."
     })
 final class ClusterElectLeaders extends ClusterCommand.WithAdmin {
   private static final int NOT_ALL = 3;

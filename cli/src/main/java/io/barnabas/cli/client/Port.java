@@ -28,7 +28,7 @@ enum Port {
   /** The quorum's port of a Barnabas controller, which speaks HTTP/2. */
   QUORUM("controllers agree on metadata at this port; clients have another one, see listeners"),
   /** The port expects TLS, but the clients are not set to use it. */
-  TLS("this port wants TLS: name a file with security.protocol=SSL in --client-config"),
+  TLS("this port wants TLS: name a file with security.protocol=SSL or SASL_SSL in --client-config"),
   /** A web server. */
   HTTP("a web server answers there"),
   /** The connection ends at once. */
