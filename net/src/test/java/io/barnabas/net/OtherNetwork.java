@@ -9,7 +9,7 @@ import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 
 /** A world whose network is replaced. */
-public record OtherNetwork(World real, Network network) implements World {
+record OtherNetwork(World real, Network network) implements World {
   @Override
   public Clock clock() {
     return real.clock();
