@@ -12,7 +12,7 @@ record Deadline(long nanos) {
     return new Deadline(System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS));
   }
 
-  /** Fails if the time is over, and says what is still wrong. */
+  /** Fails if the time is over, and names the unmet condition. */
   void check(String wrong) throws IOException {
     if (System.nanoTime() - nanos > 0) {
       throw new IOException("after " + LIMIT_SECONDS + " s: " + wrong);

@@ -6,7 +6,7 @@ import java.util.BitSet;
 import java.util.function.IntConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Records whose values begin with a number, so that a reader finds lost and repeated ones. */
+/** Each record's value begins with a number, so that a reader finds lost and repeated ones. */
 final class NumberedRecords {
   static final int VALUE_BYTES = 100;
 

@@ -16,7 +16,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * One contender's turn at transactions, on one node or on three.
  *
  * @param nodes the running nodes; the last one was the active controller after the start
- * @param turn whose turn it is, and where values go
+ * @param turn names the contender and takes the values
  */
 record TransactionTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) implements Figures {
   static final int PARTITIONS = ClusterMeasure.PARTITIONS;

@@ -43,7 +43,7 @@ final class Nemesis {
   /**
    * No fault has struck yet.
    *
-   * @param topics whose leaders and replicas the faults move
+   * @param topics the faults move the leaders and replicas of these topics
    */
   Nemesis(ClusterProcess cluster, Site site, Admin admin, Workload work, List<String> topics) {
     this.cluster = cluster;

@@ -152,7 +152,7 @@ final class TransactionRun {
     return ends;
   }
 
-  /** Until the group has passed the last input, or stands still. The check tells what is left. */
+  /** Until the group has passed the last input, or stands still. The check names the rest. */
   private void awaitTransformed(KafkaConsumer<?, ?> group) throws InterruptedException {
     Map<TopicPartition, Long> lastInputs = new HashMap<>();
     for (Part part : flow.inputs()) {

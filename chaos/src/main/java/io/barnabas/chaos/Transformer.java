@@ -41,7 +41,7 @@ final class Transformer implements Runnable {
   private final Random random;
   private final TransactionalProducer producer;
 
-  /** Whether the consumer may have passed records whose offsets were not committed. */
+  /** Whether the consumer may have passed records without a commit of their offsets. */
   private boolean mustRewind;
 
   /** The partitions that transformers read, and those that they write. */

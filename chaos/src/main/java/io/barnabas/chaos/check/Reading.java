@@ -9,7 +9,7 @@ public final class Reading {
   private final long[] sortedValues;
 
   /**
-   * A copy of what is known now.
+   * A copy of the records that were read so far.
    *
    * @param values by offset
    */

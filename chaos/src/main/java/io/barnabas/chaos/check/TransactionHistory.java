@@ -11,7 +11,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param transactions of writers and transformers
  * @param partitions all that the transactions wrote to
- * @param inputs the partitions whose records the transformers had to transform
+ * @param inputs the transformers had to transform the records of these partitions
  * @param groupOffsets the transformers' committed offsets, 0 where the group has none. Empty if the
  *     coordinator did not tell them.
  */

@@ -127,7 +127,7 @@ public final class Disks implements Closeable {
   }
 
   /**
-   * Takes away what was not forced to the disks of nodes that are dead.
+   * Drops the unforced writes from the disks of nodes that are dead.
    *
    * @throws StillShutDownException if a file system does not come back
    */

@@ -27,7 +27,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
  * of which it has no in-sync replica.
  */
 final class GroupMetrics {
-  /** A committed offset in a partition whose end another node has. */
+  /** A committed offset in a partition. Another node knows that partition's end. */
   private record Elsewhere(TopicIdPartition partition, Row row) {}
 
   // The columns of an offset.

@@ -55,7 +55,7 @@ final class Labels {
     return new Labels(all);
   }
 
-  /** These labels and one more, whose value is left open before the last two bytes. */
+  /** These labels and one more. Its value is left open before the last two bytes. */
   private byte[] withRoom(byte[] name, int valueBytes) {
     int kept = bytes.length == 0 ? 0 : bytes.length - 1;
     byte[] all = new byte[kept + name.length + valueBytes + MARKS];
