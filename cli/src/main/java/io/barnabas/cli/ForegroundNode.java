@@ -39,7 +39,7 @@ final class ForegroundNode {
     NodeSettings all = settings(arguments);
     World world = RealWorld.create();
     NodeWatch watch = new NodeWatch();
-    Node node = start(world, all, watch);
+    Node node = start(world, all, watch).node();
     stopWithTheProcess(node);
     if (Boolean.getBoolean("barnabas.stops.with.input")) {
       stopWithTheInput();
@@ -65,20 +65,23 @@ final class ForegroundNode {
     return StartSettings.of(arguments.file(), arguments.settings()).read();
   }
 
-  /** A node that answers clients. */
-  static Node start(NodeSettings settings) {
+  /** A node that answers clients, and its health and metrics. */
+  record Started(Node node, Console console) {}
+
+  /** Starts a node in this process. */
+  static Started start(NodeSettings settings) {
     return start(RealWorld.create(), settings, new NodeWatch());
   }
 
   /** The node's console answers from the first moment on. */
-  private static Node start(World world, NodeSettings settings, NodeWatch watch) {
+  private static Started start(World world, NodeSettings settings, NodeWatch watch) {
     try {
       Console console = Console.start(world, settings, watch);
       Node node = null;
       try {
         node = Node.start(world, settings, watch);
         console.started();
-        return node;
+        return new Started(node, console);
       } finally {
         if (node == null) {
           console.close();

@@ -4,7 +4,11 @@ import io.barnabas.server.Node;
 import io.barnabas.server.settings.NodeSettings;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -26,6 +30,7 @@ import picocli.CommandLine.Parameters;
     description = "Run each command once, to fill the JVM's cache.")
 final class RehearseCommand implements Callable<Integer> {
   private static final int CLUSTER_SIZE = 2;
+  private static final int PAGE_PART_BYTES = 64 * 1024;
 
   /** A free port, as a node of this machine may have the usual one. */
   private static final String HTTP = "http.listener=http://127.0.0.1:0";
@@ -64,7 +69,8 @@ final class RehearseCommand implements Callable<Integer> {
   private boolean rehearseAlone() throws IOException, InterruptedException {
     Path data = directory.resolve("data");
     NodeSettings settings = alone(data);
-    try (Node node = ForegroundNode.start(settings)) {
+    ForegroundNode.Started started = ForegroundNode.start(settings);
+    try (Node node = started.node()) {
       if (!node.awaitReady()) {
         return false;
       }
@@ -72,9 +78,21 @@ final class RehearseCommand implements Callable<Integer> {
       RehearsedClients clients = new RehearsedClients(bootstrap(node), directory);
       boolean isWell = kind == Kind.NODE ? clients.useNodeFromOutside() : clients.useNode();
       if (kind != Kind.COMMANDS) {
+        scrape(started.console().address().orElseThrow());
         copy(data, directory.resolve("crashed"));
       }
       return isWell;
+    }
+  }
+
+  /** Otherwise a node's first scrape would have to load and link all code of the metrics. */
+  private static void scrape(InetSocketAddress console) throws IOException {
+    try (SocketChannel channel = SocketChannel.open(console)) {
+      channel.write(StandardCharsets.US_ASCII.encode("GET /metrics HTTP/1.1\r\n\r\n"));
+      ByteBuffer page = ByteBuffer.allocate(PAGE_PART_BYTES);
+      while (channel.read(page) >= 0) {
+        page.clear();
+      }
     }
   }
 
@@ -86,7 +104,7 @@ final class RehearseCommand implements Callable<Integer> {
   }
 
   private static boolean starts(NodeSettings settings) {
-    try (Node node = ForegroundNode.start(settings)) {
+    try (Node node = ForegroundNode.start(settings).node()) {
       return node.awaitReady();
     }
   }
@@ -140,7 +158,7 @@ final class RehearseCommand implements Callable<Integer> {
               "controller.quorum.voters=" + String.join(",", voters),
               "log.dirs=" + directory.resolve("node" + id));
       // The nodes start at the same time, because founding the cluster needs both.
-      started.add(CompletableFuture.supplyAsync(() -> ForegroundNode.start(settings)));
+      started.add(CompletableFuture.supplyAsync(() -> ForegroundNode.start(settings).node()));
     }
     try {
       for (CompletableFuture<Node> node : started) {

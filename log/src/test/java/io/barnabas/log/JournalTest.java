@@ -267,6 +267,25 @@ class JournalTest {
     return new TopicIdPartition(new Uuid(1, 2), partition, "topic");
   }
 
+  @Test
+  void aBusyLogIsForcedAfterEachMebibyte() {
+    live(
+        RunEnd.FINISHED,
+        world -> {
+          // On a small disk the journal is so small that it asks for forces by itself.
+          disk.resize(1L << 40);
+          try (LogDirectory logs = open(world)) {
+            PartitionLog log = journalledLog(world, logs);
+            for (int i = 0; i < 30; i++) {
+              log.append(batch("x".repeat(50_000)), CLIENT);
+              flushed(log);
+            }
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            assertThat(log.durableEnd()).isBetween(22L, 29L);
+          }
+        });
+  }
+
   /** It must not hand over its leaderships: nobody waits for that. */
   @Test
   void aLongForceInTheBackgroundIsNoHungDisk() {

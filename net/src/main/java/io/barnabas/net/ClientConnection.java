@@ -56,7 +56,7 @@ final class ClientConnection {
     writer = new AnswerWriter(connection, shared.pool());
     answers = new AnswerQueue(shared.world().threads().newMonitor(), writer, new Answering());
     holds = new Holds(shared.world());
-    login = serving.newLogin(shared.longTokens()).orElse(null);
+    login = serving.newLogin(shared).orElse(null);
     session = new Session(client, answers, holds, shared.admission(), shared.counters());
     frames =
         new FrameReader(

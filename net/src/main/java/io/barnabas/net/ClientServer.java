@@ -87,6 +87,7 @@ public final class ClientServer implements Closeable {
             new RequestMemory(world, pool, limits),
             new HeavyRequests(world),
             new LongTokens(world),
+            new RefusalPace(world),
             new FailedHandshakes(world.clock()),
             places,
             admission,

@@ -25,14 +25,10 @@ import org.jspecify.annotations.Nullable;
  * a method says otherwise.
  */
 final class Login {
-  /**
-   * A client waits this long for a refusal, so that it cannot try passwords fast. Kafka's default.
-   */
-  private static final long REFUSAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
   private final World world;
   private final SaslServers servers;
   private final LongTokens longTokens;
+  private final RefusalPace refusals;
 
   /** The login under way. */
   private @Nullable SaslExchange exchange;
@@ -53,10 +49,11 @@ final class Login {
   /** The delegation token of the last login, if it had one. */
   private Optional<Delegation> delegation = Optional.empty();
 
-  Login(World world, SaslServers servers, LongTokens longTokens) {
+  Login(World world, SaslServers servers, LongTokens longTokens, RefusalPace refusals) {
     this.world = world;
     this.servers = servers;
     this.longTokens = longTokens;
+    this.refusals = refusals;
   }
 
   /** The identity that the client has proved; empty before its first login. For any thread. */
@@ -166,7 +163,7 @@ final class Login {
   }
 
   private void refuse(PendingCall call, ApiMessage answer, String reason) {
-    world.threads().sleep(REFUSAL_NANOS);
+    refusals.await(requestBytes);
     call.answerAndClose(answer, reason);
   }
 
@@ -188,7 +185,7 @@ final class Login {
     try {
       return answer(current, token);
     } catch (RefusedLoginException e) {
-      world.threads().sleep(REFUSAL_NANOS);
+      refusals.await(requestBytes);
       throw new CloseException(sentence(e));
     }
   }

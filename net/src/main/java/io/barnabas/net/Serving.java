@@ -47,8 +47,8 @@ final class Serving {
   }
 
   /** The login of a new connection; empty if the listener expects none. */
-  Optional<Login> newLogin(LongTokens longTokens) {
-    return sasl.map(servers -> new Login(world, servers, longTokens));
+  Optional<Login> newLogin(Shared shared) {
+    return sasl.map(servers -> new Login(world, servers, shared.longTokens(), shared.refusals()));
   }
 
   /** Serves all APIs from now on. */

@@ -17,6 +17,7 @@ record Shared(
     RequestMemory memory,
     HeavyRequests heavy,
     LongTokens longTokens,
+    RefusalPace refusals,
     FailedHandshakes failedHandshakes,
     Places places,
     Admission admission,

@@ -58,6 +58,7 @@ class ConnectionEndsTest {
             memory,
             new HeavyRequests(world),
             new LongTokens(world),
+            new RefusalPace(world),
             new FailedHandshakes(world.clock()),
             new Places(world, limits.maxConnections(), 0, Optional.empty()),
             Admission.UNLIMITED,

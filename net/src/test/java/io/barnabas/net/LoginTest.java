@@ -13,6 +13,7 @@ import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.sasl.ScramCredentials;
 import io.barnabas.world.Connection;
 import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.NodeLanguage;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -204,6 +206,31 @@ class LoginTest {
           assertThat(messages).hasSize(2);
           assertThat(messages.getFirst()).isEqualTo(messages.getLast());
         });
+  }
+
+  @Test
+  void manyRefusalsAtOnceTakeUpToASecondAndDelayNoOtherLogin() {
+    List<Long> refusedAfterMs = new ArrayList<>();
+    simulate(
+        server -> {
+          long began = world.clock().nanoTime();
+          Runnable guess =
+              () -> {
+                assertThatThrownBy(() -> logIn("PLAIN", "alice", "guess"))
+                    .isInstanceOf(SaslException.class);
+                refusedAfterMs.add((world.clock().nanoTime() - began) / 1_000_000);
+              };
+          var guessers =
+              Stream.generate(() -> world.threads().startVirtual("guess", guess))
+                  .limit(60)
+                  .toList();
+          world.threads().sleep(SECOND_NANOS / 5);
+          logIn("PLAIN", "alice", PASSWORD.value()).close();
+          assertThat(refusedAfterMs).as("refusals before the right login").hasSizeBetween(1, 9);
+          guessers.forEach(WorldThread::join);
+        });
+    assertThat(refusedAfterMs).hasSize(60);
+    assertThat(refusedAfterMs.getLast()).isBetween(1_000L, 1_100L);
   }
 
   /** The library runs out of stack, which is no defect of this node that its log must explain. */

@@ -9,7 +9,7 @@ import io.barnabas.world.Threads;
 import io.barnabas.world.World;
 
 /** A world whose network is replaced. */
-record OtherNetwork(World real, Network network) implements World {
+public record OtherNetwork(World real, Network network) implements World {
   @Override
   public Clock clock() {
     return real.clock();

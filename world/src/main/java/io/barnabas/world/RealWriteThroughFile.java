@@ -1,6 +1,5 @@
 package io.barnabas.world;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -16,7 +15,8 @@ import java.util.Optional;
 
 /** A file of fixed length on the machine's disks. */
 final class RealWriteThroughFile implements WriteThroughFile {
-  private static final int ZEROS_BYTES = 1 << 20;
+  /** Each such piece goes to the disk by itself, so that other writes get their turn between. */
+  private static final int ZEROS_BYTES = 512 << 10;
 
   /** Looked up by name, because the compiler warns about a class that some JDKs lack. */
   private static final Optional<OpenOption> DIRECT = direct();
@@ -47,8 +47,8 @@ final class RealWriteThroughFile implements WriteThroughFile {
     // A crash leaves no file that is too short: it has another name until it is complete.
     Path unfinished = path.resolveSibling(path.getFileName() + ".tmp");
     Files.deleteIfExists(unfinished);
-    try (FileChannel created = FileChannel.open(unfinished, CREATE_NEW, WRITE)) {
-      ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(ZEROS_BYTES, bytes));
+    try (FileChannel created = channel(Files.createFile(unfinished))) {
+      ByteBuffer zeros = WriteThroughFile.newBuffer(Math.min(ZEROS_BYTES, bytes));
       for (int left = bytes; left > 0; ) {
         left -= created.write(zeros.clear().limit(Math.min(zeros.capacity(), left)));
       }
@@ -64,10 +64,13 @@ final class RealWriteThroughFile implements WriteThroughFile {
    * Opens a file for direct writes, or for synchronous ones where its file system has no others.
    */
   static WriteThroughFile open(Path path) throws IOException {
-    return new RealWriteThroughFile(
-        canBeDirect(path, Files::getFileStore)
-            ? openDirect(path)
-            : FileChannel.open(path, WRITE, DSYNC));
+    return new RealWriteThroughFile(channel(path));
+  }
+
+  private static FileChannel channel(Path path) throws IOException {
+    return canBeDirect(path, Files::getFileStore)
+        ? openDirect(path)
+        : FileChannel.open(path, WRITE, DSYNC);
   }
 
   /** Whether the file system's blocks are known to fit. */

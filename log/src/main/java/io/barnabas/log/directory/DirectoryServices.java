@@ -62,8 +62,8 @@ public final class DirectoryServices {
     this.reserve = reserve;
     this.open = open;
     coldReads = new ColdReads(world);
-    flusher = new Flusher(world, "barnabas-flusher");
-    backgroundFlusher = new Flusher(world, "barnabas-background-flusher");
+    flusher = Flusher.awaited(world);
+    backgroundFlusher = Flusher.inBackground(world);
     this.journal = journal;
     housekeeper =
         new Housekeeper(world, directory.path(), failure::fail, "barnabas-log-housekeeper");

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Flusher {
   private static final int MAX_THREADS = 8;
 
+  /** In the background, so many waiting logs are still forced one after the other. */
+  private static final int FEW_LOGS = 8;
+
   /** A log's state in the flusher. */
   public enum Turn {
     /** Nothing is to be done. */
@@ -41,18 +44,35 @@ public final class Flusher {
 
   private final World world;
   private final String name;
+  private final int mostInTurn;
   private final Monitor monitor;
   private final Deque<Forced> queue = new ArrayDeque<>();
   private final List<WorldThread> threads = new ArrayList<>();
   private int idle;
+  private int forcing;
   private boolean stopped;
 
-  public Flusher(World world, String name) {
+  private Flusher(World world, String name, int mostInTurn) {
     this.world = world;
     this.name = name;
+    this.mostInTurn = mostInTurn;
     monitor = world.threads().newMonitor();
   }
 
+  /** For forces that producers wait for. Each begins as soon as a thread is free. */
+  public static Flusher awaited(World world) {
+    return new Flusher(world, "barnabas-flusher", 0);
+  }
+
+  /**
+   * For forces that no producer waits for. A write to the journal waits for all bytes that the disk
+   * was given before. So a few logs are forced in turn, and the journal writes between them.
+   */
+  public static Flusher inBackground(World world) {
+    return new Flusher(world, "barnabas-background-flusher", FEW_LOGS);
+  }
+
+  /** Has a log forced soon, with all that it has now. */
   public void add(Forced log) {
     while (true) {
       Turn turn = log.turn().get();
@@ -73,6 +93,9 @@ public final class Flusher {
     monitor.lock();
     try {
       queue.add(log);
+      if (!mayBegin()) {
+        return;
+      }
       if (queue.size() > idle && threads.size() < MAX_THREADS && !stopped) {
         threads.add(world.threads().startPlatform(name + "-" + threads.size(), this::run));
       } else {
@@ -83,8 +106,12 @@ public final class Flusher {
     }
   }
 
+  private boolean mayBegin() {
+    return queue.size() > (forcing == 0 ? 0 : mostInTurn);
+  }
+
   private void run() {
-    for (Forced log = take(); log != null; log = take()) {
+    for (Forced log = take(0); log != null; log = take(1)) {
       // Set before the flush, so that an append from here on is forced again.
       log.turn().set(Turn.FORCED);
       log.flush();
@@ -95,15 +122,24 @@ public final class Flusher {
     }
   }
 
-  /** The next to be forced; null once it was stopped and nothing waits. */
-  private @Nullable Forced take() {
+  /**
+   * The next to be forced; null once it was stopped and nothing is left for this thread.
+   *
+   * @param ended how many forces this thread has just ended
+   */
+  private @Nullable Forced take(int ended) {
     monitor.lock();
     try {
+      forcing -= ended;
       idle++;
-      while (queue.isEmpty() && !stopped) {
+      while (!mayBegin() && !stopped) {
         monitor.await();
       }
       idle--;
+      if (!mayBegin()) {
+        return null;
+      }
+      forcing++;
       return queue.poll();
     } finally {
       monitor.unlock();

@@ -18,7 +18,7 @@ final class ForcedPart {
    * The work of one force.
    *
    * @param journalled the journal's newest entry for these records
-   * @param bytes as {@link LogJournal#appendedBytes}
+   * @param bytes as {@link LogJournal#forceBegins}
    * @param isAwaited whether records count only once that is done
    */
   record Taken(
@@ -86,7 +86,7 @@ final class ForcedPart {
           core.state.endOffset(),
           core.cuts,
           journal.newestEntry(),
-          journal.appendedBytes(),
+          journal.forceBegins(),
           isAwaited.getAsBoolean());
     } catch (IOException e) {
       putOff(dirty, false);

@@ -20,7 +20,14 @@ final class LogJournal {
    */
   private static final int MOST_WAITING_BYTES = 96 << 10;
 
+  /**
+   * The log's file is forced in the background after so many journalled bytes. A write to the
+   * journal waits behind such a force, so each must be short.
+   */
+  private static final int MOST_UNFORCED_BYTES = 1 << 20;
+
   private final LogCore core;
+  private final Owner owner;
   private final Journal journal;
   private final JournalledLog log;
   private final boolean isCopy;
@@ -28,6 +35,7 @@ final class LogJournal {
   // Under the core's lock.
   private long appendedBytes;
   private long safeBytes;
+  private long unforcedBytes;
 
   /**
    * The journal of a log that has just been opened.
@@ -38,7 +46,8 @@ final class LogJournal {
     this.core = core;
     journal = core.directory.journal();
     isCopy = core.directory.isFuture(core.id, core.folder);
-    log = journal.open(core.id.topicId(), name(), new Owner(core, flushes));
+    owner = new Owner(core, flushes);
+    log = journal.open(core.id.topicId(), name(), owner);
   }
 
   private String name() {
@@ -88,6 +97,18 @@ final class LogJournal {
    */
   boolean add(ByteBuffer batches, int position, long endOffset, boolean soon) {
     appendedBytes += batches.remaining();
+    if (!offer(batches, position, endOffset, soon)) {
+      return false;
+    }
+    unforcedBytes += batches.remaining();
+    if (unforcedBytes >= MOST_UNFORCED_BYTES) {
+      unforcedBytes = 0;
+      owner.forceSoon();
+    }
+    return true;
+  }
+
+  private boolean offer(ByteBuffer batches, int position, long endOffset, boolean soon) {
     return !isCopy
         && core.config.flushMessages() == 1
         && appendedBytes - safeBytes <= MOST_WAITING_BYTES
@@ -100,8 +121,13 @@ final class LogJournal {
             soon);
   }
 
-  /** How many bytes were ever appended; under the core's lock. */
-  long appendedBytes() {
+  /**
+   * Notes that a force of the log's files begins; under the core's lock.
+   *
+   * @return how many bytes were ever appended
+   */
+  long forceBegins() {
+    unforcedBytes = 0;
     return appendedBytes;
   }
 

@@ -7,8 +7,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -32,6 +34,14 @@ public final class PeerLine implements AutoCloseable {
   /** A larger buffer is kept for this long after the last reply that needed it. */
   private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** A request that is given up waits for its reply at most for so long. */
+  private static final long MAX_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** A connection that opens in less time is not worth a wait. */
+  private static final long COSTLY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private static final String GIVEN_UP = "the request was given up";
+
   private final World world;
   private final String purpose;
   private final PeerLimits limits;
@@ -41,6 +51,12 @@ public final class PeerLine implements AutoCloseable {
   private @Nullable Connection connection;
   private Clock.@Nullable Timer timer;
   private boolean closed;
+
+  /** How long the connection took to open, at most {@link #MAX_GRACE_NANOS}; 0 if it was quick. */
+  private volatile long graceNanos;
+
+  /** Only the asking thread writes it, so that thread may read it without the lock. */
+  private long lastAskedNanos;
 
   /** The reason for giving up the current or next request. Written under the lock. */
   private volatile @Nullable String brokenBy;
@@ -59,7 +75,6 @@ public final class PeerLine implements AutoCloseable {
   private ByteBuffer memory = ByteBuffer.allocateDirect(SMALLEST_BYTES);
   private long lastLongNanos;
   private int lastCorrelationId;
-  private long lastAskedNanos;
 
   /**
    * Opens no connection yet.
@@ -80,8 +95,8 @@ public final class PeerLine implements AutoCloseable {
    * @param newest the newest version in which this node can write the request; the request is sent
    *     in the newest version that the peer knows too
    * @param waitMs the time for which the peer may delay its reply; the silence limit is added to it
-   * @throws IOException if there is no reply; the connection has ended then, and the next request
-   *     opens another one
+   * @throws IOException if there is no reply; the next request then opens another connection,
+   *     unless it was given up unsent on a connection that was slow to open
    */
   public ApiMessage ask(
       InetSocketAddress to, ApiKeys api, short newest, ApiMessage request, int waitMs)
@@ -92,9 +107,7 @@ public final class PeerLine implements AutoCloseable {
     try {
       Connection open = connected(to);
       exchange.fit(versions(open));
-      lastAskedNanos = world.clock().nanoTime();
-      dueNanos = lastAskedNanos + TimeUnit.MILLISECONDS.toNanos(waitMs) + maxSilenceNanos();
-      waits = true;
+      beginWait(TimeUnit.MILLISECONDS.toNanos(waitMs));
       open.write(exchange.frame());
       ApiMessage reply = exchange.read(receive(open, exchange));
       replied = true;
@@ -109,12 +122,30 @@ public final class PeerLine implements AutoCloseable {
           "%s:%s: a reply that cannot be read: %s".formatted(to.getHostString(), to.getPort(), e),
           e);
     } finally {
+      boolean givenUpUnsent = !waits && brokenBy != null;
+      if (!replied && !(givenUpUnsent && graceNanos > 0)) {
+        end();
+      }
       waits = false;
       comes = false;
-      if (!replied) {
-        end();
+      if (brokenBy != null) {
         heardOf();
       }
+    }
+  }
+
+  /** Comes just before a request is written. Throws if the request was given up already. */
+  private void beginWait(long delayNanos) throws IOException {
+    lock.lock();
+    try {
+      if (brokenBy != null) {
+        throw new IOException(brokenBy);
+      }
+      lastAskedNanos = world.clock().nanoTime();
+      dueNanos = lastAskedNanos + delayNanos + maxSilenceNanos();
+      waits = true;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -122,9 +153,9 @@ public final class PeerLine implements AutoCloseable {
   private PeerVersions versions(Connection open) throws IOException {
     PeerVersions known = versions;
     if (known == null) {
-      dueNanos = world.clock().nanoTime() + maxSilenceNanos();
-      waits = true;
+      beginWait(0);
       known = PeerVersions.ask(open, purpose);
+      waits = false;
       versions = known;
     }
     return known;
@@ -165,17 +196,21 @@ public final class PeerLine implements AutoCloseable {
       lock.unlock();
     }
     end();
+    long beganNanos = world.clock().nanoTime();
     Connection opened =
         world.network().connect(to, TimeUnit.MILLISECONDS.toNanos(limits.connectTimeoutMs()));
     address = to;
     versions = null;
     lock.lock();
     try {
-      connection = opened;
-      checkOpen();
-      if (brokenBy != null) {
-        throw new IOException(brokenBy);
+      if (closed) {
+        opened.close();
       }
+      checkOpen();
+      connection = opened;
+      lastAskedNanos = world.clock().nanoTime();
+      long tookNanos = lastAskedNanos - beganNanos;
+      graceNanos = tookNanos < COSTLY_NANOS ? 0 : Math.min(tookNanos, MAX_GRACE_NANOS);
       watchAfter(maxSilenceNanos());
       return opened;
     } finally {
@@ -247,25 +282,54 @@ public final class PeerLine implements AutoCloseable {
   /**
    * Gives up the current request, or the next one if there is none. Lets a reply that has begun to
    * arrive finish: with repeated calls a long reply would never arrive.
+   *
+   * <p>Giving up a request that was sent costs the connection, and with it a TLS handshake and a
+   * login. If the connection was slow to open, the reply gets as much time again.
    */
   public void breakIn() {
-    if (!comes) {
-      breakIn("the request was given up");
+    if (graceNanos == 0) {
+      cutIf(() -> !comes, GIVEN_UP);
+      return;
     }
-  }
-
-  private void breakIn(String why) {
-    Connection open;
+    long askedNanos;
+    long leftNanos;
     lock.lock();
     try {
-      brokenBy = why;
-      open = connection;
+      brokenBy = GIVEN_UP;
+      if (!waits) {
+        return;
+      }
+      askedNanos = lastAskedNanos;
+      leftNanos = askedNanos + graceNanos - world.clock().nanoTime();
     } finally {
       lock.unlock();
     }
-    if (open != null) {
-      open.close();
+    if (leftNanos > 0) {
+      world.clock().schedule(leftNanos, () -> giveUp(askedNanos));
+    } else {
+      giveUp(askedNanos);
     }
+  }
+
+  /** Gives up the request that was sent at this time, unless its reply has begun to arrive. */
+  private void giveUp(long askedNanos) {
+    cutIf(() -> waits && !comes && lastAskedNanos == askedNanos, GIVEN_UP);
+  }
+
+  /** Decides under the lock, so that no request can begin between the decision and the cut. */
+  private void cutIf(BooleanSupplier isDue, String why) {
+    Runnable ending;
+    lock.lock();
+    try {
+      if (!isDue.getAsBoolean()) {
+        return;
+      }
+      brokenBy = why;
+      ending = detach();
+    } finally {
+      lock.unlock();
+    }
+    ending.run();
   }
 
   /** Gives up the current request and refuses all later ones. */
@@ -281,23 +345,26 @@ public final class PeerLine implements AutoCloseable {
   }
 
   private void end() {
-    Connection open;
-    Clock.Timer set;
+    Runnable ending;
     lock.lock();
     try {
-      open = connection;
-      connection = null;
-      set = timer;
-      timer = null;
+      ending = detach();
     } finally {
       lock.unlock();
     }
-    if (set != null) {
-      set.cancel();
-    }
-    if (open != null) {
-      open.close();
-    }
+    ending.run();
+  }
+
+  /** Call under the lock. Run the result after unlocking. It closes the connection. */
+  private Runnable detach() {
+    Optional<Connection> open = Optional.ofNullable(connection);
+    Optional<Clock.Timer> set = Optional.ofNullable(timer);
+    connection = null;
+    timer = null;
+    return () -> {
+      set.ifPresent(Clock.Timer::cancel);
+      open.ifPresent(Connection::close);
+    };
   }
 
   private long maxSilenceNanos() {
@@ -310,19 +377,18 @@ public final class PeerLine implements AutoCloseable {
   }
 
   private void watch() {
-    lock.lock();
-    try {
-      if (connection == null) {
-        return;
-      }
-      long left = waits ? dueNanos - world.clock().nanoTime() : maxSilenceNanos();
-      if (left > 0) {
-        watchAfter(left);
-        return;
-      }
-    } finally {
-      lock.unlock();
+    cutIf(this::isOverdue, "there was no reply in time");
+  }
+
+  /** Under the lock. Sets the timer again if the connection goes on. */
+  private boolean isOverdue() {
+    if (connection == null) {
+      return false;
     }
-    breakIn("there was no reply in time");
+    long left = waits ? dueNanos - world.clock().nanoTime() : maxSilenceNanos();
+    if (left > 0) {
+      watchAfter(left);
+    }
+    return left <= 0;
   }
 }

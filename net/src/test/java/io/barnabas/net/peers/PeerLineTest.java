@@ -3,11 +3,18 @@ package io.barnabas.net.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.net.OtherNetwork;
+import io.barnabas.world.Connection;
+import io.barnabas.world.Listener;
+import io.barnabas.world.Network;
+import io.barnabas.world.World;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,15 +36,43 @@ class PeerLineTest {
     void run(PeerLine line) throws Exception;
   }
 
+  /** Each connection takes 100 ms longer to open. */
+  private record SlowLogins(World world) implements Network {
+    @Override
+    public Connection connect(InetSocketAddress remote, long timeoutNanos) throws IOException {
+      Connection open = world.network().connect(remote, timeoutNanos);
+      world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(100));
+      return open;
+    }
+
+    @Override
+    public Listener listen(InetSocketAddress local) throws IOException {
+      return world.network().listen(local);
+    }
+
+    @Override
+    public List<InetAddress> addresses(String host) throws UnknownHostException {
+      return world.network().addresses(host);
+    }
+  }
+
+  private void simulateSlowLogins(Body body) {
+    simulate(new OtherNetwork(world, new SlowLogins(world)), LIMITS, body);
+  }
+
   private void simulate(Body body) {
     simulate(LIMITS, body);
   }
 
   private void simulate(PeerLimits limits, Body body) {
+    simulate(world, limits, body);
+  }
+
+  private void simulate(World ofLine, PeerLimits limits, Body body) {
     RunEnd end =
         world.run(
             () -> {
-              try (PeerLine line = new PeerLine(world, "test", limits)) {
+              try (PeerLine line = new PeerLine(ofLine, "test", limits)) {
                 body.run(line);
               }
             });
@@ -169,6 +204,42 @@ class PeerLineTest {
           line.breakIn();
           assertThatThrownBy(() -> ask(line, peer.address(), "d")).isInstanceOf(IOException.class);
           assertThat(ask(line, peer.address(), "e")).isEqualTo("e");
+        });
+  }
+
+  @Test
+  void aRequestThatIsGivenUpBeforeItIsSentLeavesTheConnectionOpen() {
+    simulateSlowLogins(
+        line -> {
+          FakePeer peer = FakePeer.start(world.machine("n1"), FakePeer::echo);
+          later(50, line::breakIn);
+          assertThatThrownBy(() -> ask(line, peer.address(), "a"))
+              .hasMessageEndingWith("the request was given up");
+          assertThat(ask(line, peer.address(), "b")).isEqualTo("b");
+          assertThat(peer.received).hasSize(1);
+          assertThat(peer.connections).isEqualTo(1);
+        });
+  }
+
+  @Test
+  void aReplyGetsAsMuchTimeAsTheConnectionTookToOpen() {
+    simulateSlowLogins(
+        line -> {
+          FakePeer peer =
+              FakePeer.start(
+                  world.machine("n1"),
+                  (self, connection, header, asked) -> {
+                    self.sleepMillis(asked.equals("late") ? WAIT_MS : 20);
+                    self.echo(connection, header, asked);
+                  });
+          assertThat(ask(line, peer.address(), "first")).isEqualTo("first");
+          later(1, line::breakIn);
+          assertThat(ask(line, peer.address(), "soon")).isEqualTo("soon");
+          assertThat(ask(line, peer.address(), "next")).isEqualTo("next");
+          assertThat(peer.connections).isEqualTo(1);
+          later(1, line::breakIn);
+          assertThatThrownBy(() -> ask(line, peer.address(), "late"))
+              .hasMessageEndingWith("the request was given up");
         });
   }
 

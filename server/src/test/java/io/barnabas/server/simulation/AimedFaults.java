@@ -8,6 +8,7 @@ import io.barnabas.world.simulated.WorldEvent.DiskChanged;
 import io.barnabas.world.simulated.WorldEvent.Sent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -85,6 +86,10 @@ final class AimedFaults {
 
   private int hits;
   private int journalHits;
+  private boolean awaitsJoining;
+
+  /** How long a hit takes to do its harm. */
+  private int harmMs = LONGEST_MS;
 
   /** Aims from now on, until {@link Nodes#heal}. */
   AimedFaults(ClusterRun run, Moment moment) {
@@ -114,11 +119,16 @@ final class AimedFaults {
     }
     nodes.repair(clients);
     hits = 0;
+    if (moment == Moment.PROPOSAL && run.below(2) == 0) {
+      // After this restart the node's replicas have to join, whatever the other faults did.
+      nodes.crash(any(nodes.ids()), CrashMode.KEEP_ALL, 0);
+      awaitsJoining = true;
+    }
     for (int waited = 0; hits == 0 && waited < MOST_PATIENCE_MS; waited += 20) {
       run.sleep(20);
     }
     if (hits > 0) {
-      run.sleep(LONGEST_MS);
+      run.sleep(harmMs);
     }
   }
 
@@ -154,9 +164,25 @@ final class AimedFaults {
       if (hits > before && isJournalWrite(event)) {
         journalHits++;
       }
-    } else if (node(sent.to().getHostString()) != node) {
+    } else if (node(sent.to().getHostString()) != node && !hitJoining(node, sent)) {
       hitPerhaps(node, node, late -> sent.reply().accept(late * ClusterRun.MILLISECOND_NANOS));
     }
+  }
+
+  /** Hits the first proposal of the recovery that adds a replica, if this run aims at those. */
+  private boolean hitJoining(int node, Sent sent) {
+    if (!awaitsJoining || nodes.isHealed()) {
+      return false;
+    }
+    Optional<JoiningReplica> joining =
+        nodes.image(node).flatMap(image -> JoiningReplica.in(sent, image));
+    if (joining.isPresent()) {
+      awaitsJoining = false;
+      // Further hits would mostly spoil this one.
+      hits = MOST_HITS;
+      harmMs = joining.get().hit(run, sent);
+    }
+    return true;
   }
 
   /** If a topic has only one replica, a crash loses most there. */

@@ -121,11 +121,10 @@ final class SafetyRules {
             LOSS,
             Mutation.call(REPLICA + "LeaderState", "replicatedEnd", LIST, "iterator", none())),
         rule(
-                "The high watermark counts replicas that were proposed and may be in sync",
-                Moment.PROPOSAL,
-                LOSS,
-                Mutation.call(REPLICA + "LeaderState", "replicatedEnd", SET, "iterator", none()))
-            .lastFoundBy(1184),
+            "The high watermark counts replicas that were proposed and may be in sync",
+            Moment.PROPOSAL,
+            LOSS,
+            Mutation.call(REPLICA + "LeaderState", "replicatedEnd", SET, "iterator", none())),
         rule(
                 "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
                 Moment.PROPOSAL,

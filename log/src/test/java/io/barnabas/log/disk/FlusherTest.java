@@ -1,0 +1,68 @@
+package io.barnabas.log.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.world.World;
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+class FlusherTest {
+  private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+  private int forcing;
+  private int mostForcing;
+  private int forced;
+
+  private final class SlowLog implements Flusher.Forced {
+    private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
+
+    @Override
+    public AtomicReference<Flusher.Turn> turn() {
+      return turn;
+    }
+
+    @Override
+    public void flush() {
+      forcing++;
+      mostForcing = Math.max(mostForcing, forcing);
+      world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+      forcing--;
+      forced++;
+    }
+  }
+
+  /** Stops the flusher at once, which must still force all logs. */
+  private int mostForcesAtATime(Function<World, Flusher> kind, int logs) {
+    RunEnd end =
+        world.run(
+            () -> {
+              Flusher flusher = kind.apply(world);
+              for (int i = 0; i < logs; i++) {
+                flusher.add(new SlowLog());
+              }
+              flusher.stop();
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+    assertThat(forced).isEqualTo(logs);
+    return mostForcing;
+  }
+
+  @Test
+  void awaitedForcesRunSideBySide() {
+    assertThat(mostForcesAtATime(Flusher::awaited, 6)).isEqualTo(6);
+  }
+
+  @Test
+  void aFewForcesInTheBackgroundRunInTurn() {
+    assertThat(mostForcesAtATime(Flusher::inBackground, 6)).isEqualTo(1);
+  }
+
+  @Test
+  void manyForcesInTheBackgroundRunSideBySide() {
+    assertThat(mostForcesAtATime(Flusher::inBackground, 100)).isEqualTo(8);
+  }
+}
