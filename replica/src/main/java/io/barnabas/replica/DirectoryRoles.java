@@ -118,10 +118,21 @@ final class DirectoryRoles {
       int enough = minInsyncReplicas.orElseGet(replica.replication()::minInsyncReplicas);
       replica.changeRole(Role.of(partition, self.nodeId(), diff.isMember()), enough);
       fetchers.follow(replica);
+      fetchers.expect(replica, nextLeader(partition));
     } catch (RuntimeException e) {
       LOG.error("The role of {} cannot be changed; trying again", replica.id(), e);
       diff.lookAgainAt(topic.id());
     }
+  }
+
+  /** The preferred leader, if that is another broker that could take over now. */
+  private int nextLeader(PartitionImage partition) {
+    int preferred = partition.replicas().getFirst();
+    return preferred != self.nodeId()
+            && preferred != partition.leader()
+            && partition.isr().contains(preferred)
+        ? preferred
+        : PartitionImage.NO_LEADER;
   }
 
   /** Stops passing roles on. */

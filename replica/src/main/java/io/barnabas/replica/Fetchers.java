@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
 
-/** The fetchers of this node, one for each leader that it follows. Thread-safe. */
+/** The fetchers of this node, one for each leader that it follows or expects. Thread-safe. */
 final class Fetchers {
   private final World world;
   private final ReplicaLinks links;
@@ -20,6 +22,11 @@ final class Fetchers {
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<Integer, LeaderFetcher> byLeader = new HashMap<>();
   private final Map<TopicIdPartition, Integer> leaders = new HashMap<>();
+  private final Map<TopicIdPartition, Integer> nextLeaders = new HashMap<>();
+
+  /** How often each broker is in {@link #nextLeaders}. */
+  private final Map<Integer, Integer> expectations = new HashMap<>();
+
   private final List<CompletableFuture<Void>> ending = new ArrayList<>();
   private boolean stopped;
 
@@ -39,7 +46,7 @@ final class Fetchers {
           role instanceof Role.Follower follower ? follower.leader() : PartitionImage.NO_LEADER;
       Integer before = leaders.get(replica.id());
       if (before != null && before != leader) {
-        forget(replica.id());
+        unfollow(replica.id());
       }
       if (leader == PartitionImage.NO_LEADER || stopped) {
         return;
@@ -51,6 +58,37 @@ final class Fetchers {
     }
   }
 
+  /**
+   * Keeps a connection to the broker that is about to lead a partition. A TLS handshake and a login
+   * after the election would delay the new leader's acknowledgements.
+   *
+   * @param next {@link PartitionImage#NO_LEADER} if no other leader is expected
+   */
+  void expect(Replica replica, int next) {
+    lock.lock();
+    try {
+      boolean isServed =
+          !(replica.replication().role() instanceof Role.Follower follower)
+              || follower.leader() != PartitionImage.NO_LEADER;
+      if (next == PartitionImage.NO_LEADER || !isServed || stopped) {
+        release(nextLeaders.remove(replica.id()));
+        return;
+      }
+      expectations.merge(next, 1, Integer::sum);
+      byLeader.computeIfAbsent(next, this::start).expect();
+      release(nextLeaders.put(replica.id(), next));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void release(@Nullable Integer expected) {
+    if (expected != null) {
+      expectations.computeIfPresent(expected, (_, count) -> count == 1 ? null : count - 1);
+      endIfUnused(expected);
+    }
+  }
+
   /** Starts fetching newly followed partitions without waiting for the present fetches to end. */
   void hurry() {
     running().forEach(LeaderFetcher::hurry);
@@ -58,6 +96,7 @@ final class Fetchers {
 
   Following following() {
     return running().stream()
+        .filter(fetcher -> !fetcher.isIdle())
         .map(LeaderFetcher::following)
         .reduce(Following::worst)
         .orElse(Following.NOTHING);
@@ -80,17 +119,26 @@ final class Fetchers {
   void forget(TopicIdPartition id) {
     lock.lock();
     try {
-      Integer leader = leaders.remove(id);
-      LeaderFetcher fetcher = leader == null ? null : byLeader.get(leader);
-      if (fetcher != null) {
-        fetcher.forget(id);
-        if (fetcher.isIdle()) {
-          byLeader.remove(leader);
-          end(fetcher);
-        }
-      }
+      unfollow(id);
+      release(nextLeaders.remove(id));
     } finally {
       lock.unlock();
+    }
+  }
+
+  private void unfollow(TopicIdPartition id) {
+    Integer leader = leaders.remove(id);
+    if (leader != null) {
+      Objects.requireNonNull(byLeader.get(leader)).forget(id);
+      endIfUnused(leader);
+    }
+  }
+
+  private void endIfUnused(int leader) {
+    LeaderFetcher fetcher = byLeader.get(leader);
+    if (fetcher != null && fetcher.isIdle() && !expectations.containsKey(leader)) {
+      byLeader.remove(leader);
+      end(fetcher);
     }
   }
 
@@ -127,6 +175,8 @@ final class Fetchers {
       others = List.copyOf(ending);
       byLeader.clear();
       leaders.clear();
+      nextLeaders.clear();
+      expectations.clear();
     } finally {
       lock.unlock();
     }

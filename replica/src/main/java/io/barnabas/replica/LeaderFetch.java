@@ -24,6 +24,14 @@ public interface LeaderFetch {
      */
     List<Fetched> fetch(FetchOrder order) throws IOException;
 
+    /**
+     * Opens the connection, or keeps it open, while there is nothing to fetch. Counts as a fetch
+     * for the other methods.
+     *
+     * @throws IOException if the broker does not answer
+     */
+    void keepOpen() throws IOException;
+
     /** Makes the present fetch fail. The next one opens a new connection. */
     void reset();
 

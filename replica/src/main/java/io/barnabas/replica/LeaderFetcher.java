@@ -31,6 +31,9 @@ final class LeaderFetcher {
   /** Newly followed partitions interrupt a waiting fetch, at most once in this time. */
   private static final long RESET_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+  /** How often a fetcher without partitions uses its connection, so that it stays open. */
+  private static final long KEEP_OPEN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final World world;
   private final int leader;
   private final LeaderFetch.Line line;
@@ -46,6 +49,9 @@ final class LeaderFetcher {
   private boolean fetching;
   private boolean interrupted;
   private boolean stopped;
+
+  /** Whether the connection stays open while there is nothing to fetch. */
+  private boolean keepsOpen;
 
   /** Whether partitions were added during the present fetch, which does not include them. */
   private boolean missed;
@@ -63,6 +69,7 @@ final class LeaderFetcher {
 
   private int failures;
   private long notBeforeNanos;
+  private long keepOpenNanos;
 
   LeaderFetcher(
       World world, int leader, ReplicaLinks links, LongSupplier brokerEpoch, RaisedStarts starts) {
@@ -76,6 +83,7 @@ final class LeaderFetcher {
     line = links.leaders().line(leader);
     monitor = world.threads().newMonitor();
     notBeforeNanos = now();
+    keepOpenNanos = now();
     lastResetNanos = now() - RESET_NANOS;
     thread = world.threads().startPlatform("barnabas-follow-" + leader, this::run);
   }
@@ -140,6 +148,17 @@ final class LeaderFetcher {
     hurry();
   }
 
+  /** Opens the connection now, because the broker is about to lead. */
+  void expect() {
+    monitor.lock();
+    try {
+      keepsOpen = true;
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
   /** Stops following a partition. The answer to a present fetch is ignored for it. */
   void forget(TopicIdPartition id) {
     monitor.lock();
@@ -179,17 +198,33 @@ final class LeaderFetcher {
   }
 
   private void run() {
-    for (FetchOrder order = next(); order != null; order = next()) {
-      starts.persist(raised);
-      List<Fetched> answer = fetch(order);
-      if (answer != null) {
-        failures = 0;
-        List<PartitionLog> changed = new ArrayList<>(answer.size());
-        answer.forEach(fetched -> take(fetched, changed));
-        PartitionLog.makeSafe(changed);
-        troubles.lasting(this::isFollowed, now()).ifPresent(LOG::warn);
-      }
+    for (Runnable step = next(); step != null; step = next()) {
+      step.run();
     }
+  }
+
+  private void round(FetchOrder order) {
+    starts.persist(raised);
+    List<Fetched> answer = fetch(order);
+    if (answer != null) {
+      failures = 0;
+      List<PartitionLog> changed = new ArrayList<>(answer.size());
+      answer.forEach(fetched -> take(fetched, changed));
+      PartitionLog.makeSafe(changed);
+      troubles.lasting(this::isFollowed, now()).ifPresent(LOG::warn);
+    }
+  }
+
+  private void keepOpen() {
+    try {
+      line.keepOpen();
+      endFetch(false);
+    } catch (IOException e) {
+      endFetch(true);
+      // No partition needs this broker yet. The first fetch connects again, and warns if it fails.
+      LOG.debug("Node {} cannot be reached ahead of its election", leader, e);
+    }
+    keepOpenNanos = now() + KEEP_OPEN_NANOS;
   }
 
   /** The answer to a fetch; null if it failed. */
@@ -266,8 +301,8 @@ final class LeaderFetcher {
     }
   }
 
-  /** Waits for the next order; null at the end. */
-  private @Nullable FetchOrder next() {
+  /** Waits for the next use of the connection; null at the end. */
+  private @Nullable Runnable next() {
     monitor.lock();
     try {
       while (!stopped) {
@@ -281,13 +316,20 @@ final class LeaderFetcher {
             fetching = true;
             missed = false;
             raised = plan.takeRaised();
-            return plan.order(brokerEpoch.getAsLong());
+            FetchOrder order = plan.order(brokerEpoch.getAsLong());
+            return () -> round(order);
           }
           if (!plan.followsNothing()) {
             // All partitions are paused, held back, or on a failed disk.
             monitor.awaitUntil(now + TimeUnit.MILLISECONDS.toNanos(plan.waitMs()));
-          } else {
+          } else if (!keepsOpen) {
             monitor.await();
+          } else if (keepOpenNanos - now > 0) {
+            monitor.awaitUntil(keepOpenNanos);
+          } else {
+            fetching = true;
+            missed = false;
+            return this::keepOpen;
           }
         }
       }

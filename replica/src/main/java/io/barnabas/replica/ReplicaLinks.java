@@ -55,6 +55,11 @@ public record ReplicaLinks(
     }
 
     @Override
+    public void keepOpen() throws IOException {
+      throw alone();
+    }
+
+    @Override
     public void reset() {}
 
     @Override

@@ -67,6 +67,9 @@ class LeaderFetcherTest {
     }
 
     @Override
+    public void keepOpen() {}
+
+    @Override
     public void reset() {
       asked.completeExceptionally(new IOException("reset"));
     }

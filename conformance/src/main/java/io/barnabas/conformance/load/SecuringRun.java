@@ -56,8 +56,9 @@ final class SecuringRun {
       cluster.createUser(SecuringCluster.ADMIN);
       endStep("the nodes' user", late);
       restartEach("1, new listener", cluster::addListener, late);
-      moveProducers();
-      endStep("users, rules, producers move", late);
+      admitUser();
+      endStep("users and rules", late);
+      moveProducers(late);
       ways.tryOldWays();
       moveReaders(late);
       restartEach("2, nodes move", (_, settings) -> cluster.moveNode(settings), late);
@@ -106,22 +107,30 @@ final class SecuringRun {
     }
   }
 
-  /**
-   * New producers log in, and the old ones end once the new ones write. So a new producer's wait
-   * for its first acknowledgement is no pause.
-   */
-  private void moveProducers() throws IOException, InterruptedException {
+  private void admitUser() throws IOException, InterruptedException {
     cluster.moveOperator();
     cluster.createUser(USER);
     cluster.createUser(WaysIn.USER_WITHOUT_RIGHTS);
     cluster.command("", "acls create --user app --topic " + TOPIC + " read write");
     cluster.command("", "acls create --user app --group readers- --prefix read");
+  }
+
+  /**
+   * New producers log in, and the old ones end once the new ones write. So a new producer's wait
+   * for its first acknowledgement is no pause. Its first records are older by that wait when they
+   * are read, so only the gaps of the readers count here.
+   */
+  private void moveProducers(LateThread late) throws IOException, InterruptedException {
     List<NumberedProducer> old = atWork();
     startProducers(cluster.secured(USER));
     awaitProgress();
     for (NumberedProducer producer : old) {
       producer.finish();
     }
+    awaitProgress();
+    Waits waits = takeWaits();
+    tell("producers move (no limit until a record is read)", waits, late);
+    judge("producers move", Math.max(waits.ofProducersMs(), waits.pollGapMs()));
   }
 
   /** A member does not read while it restarts. That pause is its own, so it has no limit. */

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -58,8 +59,7 @@ final class LeaderLine implements LeaderFetch.Line {
     wanted.take(order);
     boolean answered = false;
     try {
-      InetSocketAddress to =
-          endpoint.get().orElseThrow(() -> new IOException("its address is not known"));
+      InetSocketAddress to = address();
       FetchResponseData answer =
           (FetchResponseData)
               line.ask(to, ApiKeys.FETCH, VERSION, session.request(order), order.maxWaitMs());
@@ -72,6 +72,15 @@ final class LeaderLine implements LeaderFetch.Line {
         session.forget();
       }
     }
+  }
+
+  @Override
+  public void keepOpen() throws IOException {
+    var _ = line.ask(address(), ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData(), 0);
+  }
+
+  private InetSocketAddress address() throws IOException {
+    return endpoint.get().orElseThrow(() -> new IOException("its address is not known"));
   }
 
   private List<Fetched> take(FetchResponseData answer) throws IOException {
