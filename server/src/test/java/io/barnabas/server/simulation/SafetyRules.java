@@ -144,7 +144,7 @@ final class SafetyRules {
         .and(
             Mutation.call(
                 REPLICA + "LeaderFetcher",
-                "run",
+                "round",
                 LOG,
                 "makeSafe",
                 code ->
@@ -187,7 +187,7 @@ final class SafetyRules {
                 Moment.EPOCH,
                 "stale-end|end-back",
                 Mutation.body(REPLICA + "Replication", "isSettled", returning(1)))
-            .lastFoundBy(27),
+            .lastFoundBy(153),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
             new SafetyRule.Guard(
@@ -274,7 +274,7 @@ final class SafetyRules {
                 "groups are settled|lost: |went back|two in one epoch|refused, and there"
                     + "|but since then",
                 coordinatorThatRemembersTooMuch())
-            .lastFoundBy(1641),
+            .lastFoundBy(1683),
         ofGroups(
             "A member commits only in the present generation of its group",
             Moment.NONE,
