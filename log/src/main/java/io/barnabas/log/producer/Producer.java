@@ -1,15 +1,23 @@
 package io.barnabas.log.producer;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.barnabas.log.producer.ProducerStates.Written;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** A log's state for one producer. Under the log's lock. */
+/**
+ * A log's state for one producer. Under the log's lock. Each replica has one for each of its
+ * producers, so a producer with one batch needs no other object.
+ */
 final class Producer {
   /** How many of its last batches are remembered. */
   static final int KEPT_BATCHES = 5;
 
+  private static final Written[] NO_BATCHES = {};
+
+  final long id;
   short epoch = -1;
-  final Deque<ProducerStates.Written> batches = new ArrayDeque<>(KEPT_BATCHES);
   long lastTimestamp = -1;
 
   /** By this node's clock, because records can have old timestamps. */
@@ -23,12 +31,88 @@ final class Producer {
   /** The offset of its last marker since the log was opened. */
   long markerOffset = -1;
 
-  int lastSequence() {
-    return batches.isEmpty() ? -1 : batches.getLast().lastSequence();
+  // Its neighbours in OpenTransactions.
+  @Nullable Producer older;
+  @Nullable Producer newer;
+
+  // The last batch. There is none while its last offset is -1.
+  private int firstSequence;
+  private int lastSequence = -1;
+  private int offsetDelta;
+  private long lastOffset = -1;
+
+  /** The batches before the last one, the oldest first. */
+  private Written[] earlier = NO_BATCHES;
+
+  Producer(long id) {
+    this.id = id;
   }
 
+  /** The last sequence of its last batch, or -1. */
+  int lastSequence() {
+    return lastSequence;
+  }
+
+  /** The last offset of its last batch, or -1. */
   long lastOffset() {
-    return batches.isEmpty() ? -1 : batches.getLast().lastOffset();
+    return lastOffset;
+  }
+
+  /** The distance from the first to the last offset of its last batch, or 0. */
+  int offsetDelta() {
+    return offsetDelta;
+  }
+
+  /** The remembered batches before the last one, the oldest first. */
+  List<Written> earlierBatches() {
+    return List.of(earlier);
+  }
+
+  private Written lastBatch() {
+    return new Written(firstSequence, lastSequence, lastOffset - offsetDelta, lastOffset);
+  }
+
+  /** The remembered batch with these sequences; null if there is none. */
+  @Nullable Written batch(int first, int last) {
+    for (Written written : earlier) {
+      if (written.firstSequence() == first && written.lastSequence() == last) {
+        return written;
+      }
+    }
+    return lastOffset >= 0 && firstSequence == first && lastSequence == last ? lastBatch() : null;
+  }
+
+  /** Remembers the next batch, if need be in place of the oldest one. */
+  void add(Written next) {
+    if (lastOffset >= 0) {
+      if (earlier.length < KEPT_BATCHES - 1) {
+        earlier = Arrays.copyOf(earlier, earlier.length + 1);
+      } else {
+        System.arraycopy(earlier, 1, earlier, 0, earlier.length - 1);
+      }
+      earlier[earlier.length - 1] = lastBatch();
+    }
+    firstSequence = next.firstSequence();
+    lastSequence = next.lastSequence();
+    offsetDelta = (int) (next.lastOffset() - next.firstOffset());
+    lastOffset = next.lastOffset();
+  }
+
+  /** Remembers batches that came before the last one, the oldest first. */
+  void addEarlier(List<Written> batches) {
+    List<Written> all = new ArrayList<>(batches);
+    if (lastOffset >= 0) {
+      all.add(lastBatch());
+    }
+    forgetBatches();
+    all.forEach(this::add);
+  }
+
+  void forgetBatches() {
+    lastSequence = -1;
+    offsetDelta = 0;
+    lastOffset = -1;
+    earlier = NO_BATCHES;
   }
 
   /** Whether a transaction of this epoch is open. */
@@ -38,7 +122,6 @@ final class Producer {
 
   /** Its open transaction, seen at the moment of the guard. */
   SilentTransaction silent(VerificationGuard guard) {
-    return new SilentTransaction(
-        guard.start.producerId(), epoch, Math.max(0, coordinatorEpoch), transactionStart, guard);
+    return new SilentTransaction(id, epoch, Math.max(0, coordinatorEpoch), transactionStart, guard);
   }
 }

@@ -1,21 +1,15 @@
 package io.barnabas.log.producer;
 
 import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.producer.UnstableTransactions.Unstable;
 import io.barnabas.log.segment.AbortedTransaction;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
@@ -42,21 +36,14 @@ public final class ProducerStates {
   private static final int BODY_START = 6;
   private static final short VERSION = 1;
 
-  private final Map<Long, Producer> producers = new HashMap<>();
+  private final ProducersById producers = new ProducersById();
 
   /**
    * The lowest sequences with which transactions were to begin here, by producers that are unknown.
    */
   private final Map<Long, Integer> firstSequences = new HashMap<>();
 
-  /** As in {@link UnstableTransactions}, by their first offsets. */
-  private final NavigableMap<Long, Unstable> unstable = new TreeMap<>();
-
-  /** The first offsets of the open ones. */
-  private final NavigableSet<Long> open = new TreeSet<>();
-
-  /** The copy that readers have; null if a transaction has changed since. */
-  private @Nullable UnstableTransactions published = UnstableTransactions.NONE;
+  private OpenTransactions open = new OpenTransactions();
 
   /** A batch that a producer wrote. */
   public record Written(int firstSequence, int lastSequence, long firstOffset, long lastOffset) {}
@@ -75,13 +62,7 @@ public final class ProducerStates {
       return null;
     }
     int first = buffer.getInt(at + BatchFormat.BASE_SEQUENCE);
-    int last = BatchFormat.lastSequence(buffer, at);
-    for (Written written : producer.batches) {
-      if (written.firstSequence == first && written.lastSequence == last) {
-        return written;
-      }
-    }
-    return null;
+    return producer.batch(first, BatchFormat.lastSequence(buffer, at));
   }
 
   /** As {@code PartitionLog.guard}. */
@@ -235,46 +216,35 @@ public final class ProducerStates {
     if (id < 0) {
       return null;
     }
-    Producer producer = producers.computeIfAbsent(id, k -> new Producer());
+    Producer producer = producers.getOrAdd(id);
     firstSequences.remove(id);
     short epoch = buffer.getShort(at + BatchFormat.PRODUCER_EPOCH);
     if (epoch != producer.epoch) {
-      producer.batches.clear();
+      producer.forgetBatches();
       producer.epoch = epoch;
     }
     producer.lastSeenMs = nowMs;
     producer.lastTimestamp = buffer.getLong(at + BatchFormat.MAX_TIMESTAMP);
     int attributes = BatchFormat.attributes(buffer, at);
     if ((attributes & BatchFormat.CONTROL) != 0) {
-      return end(id, producer, marker(buffer, at), BatchFormat.lastOffset(buffer, at));
-    }
-    if (producer.batches.size() == Producer.KEPT_BATCHES) {
-      producer.batches.removeFirst();
+      return end(producer, marker(buffer, at), BatchFormat.lastOffset(buffer, at));
     }
     long firstOffset = BatchFormat.baseOffset(buffer, at);
-    producer.batches.addLast(
+    producer.add(
         new Written(
             buffer.getInt(at + BatchFormat.BASE_SEQUENCE),
             BatchFormat.lastSequence(buffer, at),
             firstOffset,
             BatchFormat.lastOffset(buffer, at)));
     if ((attributes & BatchFormat.TRANSACTIONAL) != 0 && producer.transactionStart < 0) {
-      producer.transactionStart = firstOffset;
-      begun(id, firstOffset);
+      open.begin(producer, firstOffset);
     }
     return null;
   }
 
-  private void begun(long id, long firstOffset) {
-    unstable.put(firstOffset, new Unstable(id, firstOffset, Long.MAX_VALUE));
-    open.add(firstOffset);
-    published = null;
-  }
-
   private @Nullable AbortedTransaction end(
-      long id, Producer producer, @Nullable EndTransactionMarker marker, long offset) {
+      Producer producer, @Nullable EndTransactionMarker marker, long offset) {
     long start = producer.transactionStart;
-    producer.transactionStart = -1;
     producer.markerOffset = offset;
     if (marker != null) {
       producer.coordinatorEpoch = marker.coordinatorEpoch();
@@ -282,24 +252,21 @@ public final class ProducerStates {
     if (start < 0) {
       return null;
     }
-    unstable.put(start, new Unstable(id, start, offset));
-    open.remove(start);
-    published = null;
+    open.end(producer, offset);
     return marker != null && marker.controlType() == ControlRecordType.ABORT
-        ? new AbortedTransaction(id, start, offset, Math.min(firstOpenTransaction(), offset + 1))
+        ? new AbortedTransaction(
+            producer.id, start, offset, Math.min(firstOpenTransaction(), offset + 1))
         : null;
   }
 
   public void clear() {
-    producers.clear();
+    producers.replaceAll(List.of());
     firstSequences.clear();
-    unstable.clear();
-    open.clear();
-    published = UnstableTransactions.NONE;
+    open = new OpenTransactions();
   }
 
   public boolean hasUnstable() {
-    return !unstable.isEmpty();
+    return open.hasUnstable();
   }
 
   /**
@@ -307,46 +274,37 @@ public final class ProducerStates {
    * others.
    */
   public UnstableTransactions unstable(long replicatedEnd) {
-    boolean changed = unstable.values().removeIf(one -> one.lastOffset() < replicatedEnd);
-    UnstableTransactions now = published;
-    if (changed || now == null) {
-      now = new UnstableTransactions(List.copyOf(unstable.values()));
-      published = now;
-    }
-    return now;
+    return open.unstable(replicatedEnd);
   }
 
   public void expire(long nowMs, long expirationMs) {
-    producers
-        .values()
-        .removeIf(p -> p.transactionStart < 0 && nowMs - p.lastSeenMs >= expirationMs);
+    producers.removeIf(p -> p.transactionStart < 0 && nowMs - p.lastSeenMs >= expirationMs);
   }
 
   public List<ActiveProducer> active() {
-    List<ActiveProducer> active = new ArrayList<>(producers.size());
-    producers.forEach(
-        (id, p) ->
-            active.add(
-                new ActiveProducer(
-                    id,
-                    p.epoch,
-                    p.lastSequence(),
-                    p.lastTimestamp,
-                    p.coordinatorEpoch,
-                    p.transactionStart)));
+    List<ActiveProducer> active = new ArrayList<>();
+    for (Producer p : producers.all()) {
+      active.add(
+          new ActiveProducer(
+              p.id,
+              p.epoch,
+              p.lastSequence(),
+              p.lastTimestamp,
+              p.coordinatorEpoch,
+              p.transactionStart));
+    }
     return active;
   }
 
   /** The open transactions whose producers have written nothing since a time. */
   public List<SilentTransaction> silent(long sinceMs, int leaderEpoch, long endOffset) {
     List<SilentTransaction> silent = new ArrayList<>();
-    producers.forEach(
-        (id, p) -> {
-          if (p.transactionStart >= 0 && p.lastSeenMs <= sinceMs) {
-            TransactionStart start = new TransactionStart(id, p.epoch, 0, false);
-            silent.add(p.silent(new VerificationGuard(start, this, leaderEpoch, endOffset, true)));
-          }
-        });
+    for (Producer p : producers.all()) {
+      if (p.transactionStart >= 0 && p.lastSeenMs <= sinceMs) {
+        TransactionStart start = new TransactionStart(p.id, p.epoch, 0, false);
+        silent.add(p.silent(new VerificationGuard(start, this, leaderEpoch, endOffset, true)));
+      }
+    }
     return silent;
   }
 
@@ -369,17 +327,13 @@ public final class ProducerStates {
   /** The end of each producer's records. */
   public Map<Long, Last> last() {
     Map<Long, Last> last = new HashMap<>();
-    producers.forEach(
-        (id, p) -> {
-          Written written = p.batches.peekLast();
-          last.put(id, new Last(p.epoch, written == null ? -1 : written.lastOffset));
-        });
+    producers.all().forEach(p -> last.put(p.id, new Last(p.epoch, p.lastOffset())));
     return last;
   }
 
   /** The first offset of a transaction that has not ended; Long.MAX_VALUE if there is none. */
   public long firstOpenTransaction() {
-    return open.isEmpty() ? Long.MAX_VALUE : open.first();
+    return open.firstOffset();
   }
 
   /**
@@ -388,35 +342,24 @@ public final class ProducerStates {
    * restart lost their acknowledgements. Kafka's readers stop after Kafka's entries.
    */
   public ByteBuffer snapshot() {
-    int earlier =
-        producers.values().stream().mapToInt(p -> Math.max(0, p.batches.size() - 1)).sum();
+    List<Producer> all = producers.all();
+    int earlier = all.stream().mapToInt(p -> p.earlierBatches().size()).sum();
     ByteBuffer file =
         ByteBuffer.allocate(
-            HEADER_BYTES
-                + ENTRY_BYTES * producers.size()
-                + Integer.BYTES
-                + EARLIER_BYTES * earlier);
-    file.putShort(VERSION).putInt(0).putInt(producers.size());
-    producers.forEach(
-        (id, p) -> {
-          Written last = p.batches.peekLast();
-          file.putLong(id).putShort(p.epoch).putInt(p.lastSequence());
-          file.putLong(last == null ? -1 : last.lastOffset);
-          file.putInt(last == null ? 0 : (int) (last.lastOffset - last.firstOffset));
-          file.putLong(p.lastTimestamp).putInt(p.coordinatorEpoch).putLong(p.transactionStart);
-        });
+            HEADER_BYTES + ENTRY_BYTES * all.size() + Integer.BYTES + EARLIER_BYTES * earlier);
+    file.putShort(VERSION).putInt(0).putInt(all.size());
+    for (Producer p : all) {
+      file.putLong(p.id).putShort(p.epoch).putInt(p.lastSequence());
+      file.putLong(p.lastOffset()).putInt(p.offsetDelta());
+      file.putLong(p.lastTimestamp).putInt(p.coordinatorEpoch).putLong(p.transactionStart);
+    }
     file.putInt(earlier);
-    producers.forEach(
-        (id, p) ->
-            p.batches.stream()
-                .limit(Math.max(0, p.batches.size() - 1))
-                .forEach(
-                    written ->
-                        file.putLong(id)
-                            .putInt(written.firstSequence)
-                            .putInt(written.lastSequence)
-                            .putLong(written.firstOffset)
-                            .putLong(written.lastOffset)));
+    for (Producer p : all) {
+      for (Written written : p.earlierBatches()) {
+        file.putLong(p.id).putInt(written.firstSequence).putInt(written.lastSequence);
+        file.putLong(written.firstOffset).putLong(written.lastOffset);
+      }
+    }
     file.flip();
     file.putInt(2, bodyCrc(file));
     return file;
@@ -440,27 +383,34 @@ public final class ProducerStates {
     if (entries < 0 || entries > file.remaining() / ENTRY_BYTES) {
       return false;
     }
+    List<Producer> loaded = new ArrayList<>(entries);
     for (int i = 0; i < entries; i++) {
-      long id = file.getLong();
-      Producer p = new Producer();
-      p.epoch = file.getShort();
-      int lastSequence = file.getInt();
-      long lastOffset = file.getLong();
-      int delta = file.getInt();
-      p.lastTimestamp = file.getLong();
-      p.lastSeenMs = nowMs;
-      p.coordinatorEpoch = file.getInt();
-      p.transactionStart = file.getLong();
-      if (lastOffset >= 0) {
-        int first = decrement(lastSequence, delta);
-        p.batches.add(new Written(first, lastSequence, lastOffset - delta, lastOffset));
-      }
-      producers.put(id, p);
-      if (p.transactionStart >= 0) {
-        begun(id, p.transactionStart);
-      }
+      loaded.add(readEntry(file, nowMs));
     }
+    producers.replaceAll(loaded);
+    loaded.stream()
+        .filter(p -> p.transactionStart >= 0)
+        .sorted(Comparator.comparingLong(p -> p.transactionStart))
+        .forEachOrdered(p -> open.begin(p, p.transactionStart));
     return loadEarlierBatches(file);
+  }
+
+  private static Producer readEntry(ByteBuffer file, long nowMs) {
+    Producer p = new Producer(file.getLong());
+    p.epoch = file.getShort();
+    int lastSequence = file.getInt();
+    long lastOffset = file.getLong();
+    int delta = file.getInt();
+    p.lastTimestamp = file.getLong();
+    p.lastSeenMs = nowMs;
+    p.coordinatorEpoch = file.getInt();
+    p.transactionStart = file.getLong();
+    if (lastOffset >= 0) {
+      p.add(
+          new Written(
+              decrement(lastSequence, delta), lastSequence, lastOffset - delta, lastOffset));
+    }
+    return p;
   }
 
   /** Loads the batches behind Kafka's entries. A file that Kafka wrote has none. */
@@ -473,18 +423,18 @@ public final class ProducerStates {
         || file.remaining() % EARLIER_BYTES != 0) {
       return false;
     }
-    Map<Long, Deque<Written>> earlier = new HashMap<>();
+    Map<Long, List<Written>> earlier = new HashMap<>();
     while (file.hasRemaining()) {
       earlier
-          .computeIfAbsent(file.getLong(), id -> new ArrayDeque<>(Producer.KEPT_BATCHES))
-          .addFirst(new Written(file.getInt(), file.getInt(), file.getLong(), file.getLong()));
+          .computeIfAbsent(file.getLong(), id -> new ArrayList<>(Producer.KEPT_BATCHES))
+          .add(new Written(file.getInt(), file.getInt(), file.getLong(), file.getLong()));
     }
-    for (Map.Entry<Long, Deque<Written>> latestFirst : earlier.entrySet()) {
-      Producer producer = producers.get(latestFirst.getKey());
-      if (producer == null || latestFirst.getValue().size() >= Producer.KEPT_BATCHES) {
+    for (Map.Entry<Long, List<Written>> batches : earlier.entrySet()) {
+      Producer producer = producers.get(batches.getKey());
+      if (producer == null || batches.getValue().size() >= Producer.KEPT_BATCHES) {
         return false;
       }
-      latestFirst.getValue().forEach(producer.batches::addFirst);
+      producer.addEarlier(batches.getValue());
     }
     return true;
   }

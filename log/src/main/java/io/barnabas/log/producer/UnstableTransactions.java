@@ -1,28 +1,37 @@
 package io.barnabas.log.producer;
 
-import java.util.List;
+import java.util.Arrays;
 
 /**
  * The transactions of a log that are open, or whose markers may not be replicated yet. Immutable.
- *
- * @param inOrder by their first offsets
  */
-public record UnstableTransactions(List<Unstable> inOrder) {
-  static final UnstableTransactions NONE = new UnstableTransactions(List.of());
+public final class UnstableTransactions {
+  static final UnstableTransactions NONE =
+      new UnstableTransactions(Long.MAX_VALUE, new long[0], new long[0], 0, 0);
+
+  private final long firstOpen;
+  private final long[] markers;
+  private final long[] starts;
+  private final int from;
+  private final int to;
 
   /**
-   * A transaction.
+   * Shares a range of two arrays, which must not change any more.
    *
-   * @param lastOffset of its marker; Long.MAX_VALUE if there is none
+   * @param firstOpen the first offset of the oldest open transaction, or Long.MAX_VALUE
+   * @param markers the rising offsets of the markers that ended the oldest open transaction
+   * @param starts the first offsets of these transactions
    */
-  record Unstable(long producerId, long firstOffset, long lastOffset) {}
-
-  public UnstableTransactions {
-    inOrder = List.copyOf(inOrder);
+  UnstableTransactions(long firstOpen, long[] markers, long[] starts, int from, int to) {
+    this.firstOpen = firstOpen;
+    this.markers = markers;
+    this.starts = starts;
+    this.from = from;
+    this.to = to;
   }
 
   public boolean isEmpty() {
-    return inOrder.isEmpty();
+    return firstOpen == Long.MAX_VALUE && from == to;
   }
 
   /**
@@ -30,11 +39,8 @@ public record UnstableTransactions(List<Unstable> inOrder) {
    * if there is none.
    */
   public long firstOffset(long replicatedEnd) {
-    for (Unstable one : inOrder) {
-      if (one.lastOffset >= replicatedEnd) {
-        return one.firstOffset;
-      }
-    }
-    return Long.MAX_VALUE;
+    int found = Arrays.binarySearch(markers, from, to, replicatedEnd);
+    int next = found >= 0 ? found : -found - 1;
+    return next < to ? starts[next] : firstOpen;
   }
 }
