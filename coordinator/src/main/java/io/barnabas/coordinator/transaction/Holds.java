@@ -13,13 +13,21 @@ final class Holds {
   /** How long after the decision commands wait for its markers. */
   static final long HOLD_MS = 100;
 
+  /**
+   * The same for a broker's command. It is shorter, because a broker asks for many producers on one
+   * connection, and asks again by itself.
+   */
+  static final long BROKER_HOLD_MS = 20;
+
   /** The limit for each transactional id. An honest client has one or two waiting commands. */
   private static final int MAX_HELD = 16;
 
   private Holds() {}
 
   static void hold(Step step, Transaction ending, Held asked) {
-    long leftMs = HOLD_MS - Math.max(0, step.nowMs() - ending.changedMs());
+    boolean isOfBroker = asked.command() instanceof TransactionCommand.Add add && !add.isOfClient();
+    long holdMs = isOfBroker ? BROKER_HOLD_MS : HOLD_MS;
+    long leftMs = holdMs - Math.max(0, step.nowMs() - ending.changedMs());
     if (leftMs <= 0 || step.state().heldFor(ending.id()).size() >= MAX_HELD) {
       refuse(step, asked);
     } else {

@@ -19,7 +19,7 @@ final class Openings {
     }
     Transaction transaction = known.orElseThrow();
     boolean isOpen = transaction.status() == TransactionStatus.ONGOING;
-    if (transaction.status().isEnding() && asked.waits()) {
+    if (transaction.status().isEnding() && !asked.onlyVerifies()) {
       Holds.hold(step, transaction, held);
     } else if (transaction.status().isEnding()) {
       step.answer(held.waiter(), PartitionsAnswer.refusal(Errors.CONCURRENT_TRANSACTIONS));

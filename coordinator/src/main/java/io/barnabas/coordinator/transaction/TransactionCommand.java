@@ -28,8 +28,8 @@ public sealed interface TransactionCommand {
    * PartitionsAnswer}.
    *
    * @param onlyVerifies whether it only asks which partitions were not added
-   * @param waits whether it waits for the end of the last transaction. Brokers ask for many
-   *     producers at once, and ask again by themselves
+   * @param isOfClient false if a broker asks. Its command waits less long for the end of the last
+   *     transaction
    * @param version the client's {@code transaction.version}
    */
   record Add(
@@ -37,7 +37,7 @@ public sealed interface TransactionCommand {
       Producer producer,
       Partitions partitions,
       boolean onlyVerifies,
-      boolean waits,
+      boolean isOfClient,
       short version)
       implements TransactionCommand {}
 

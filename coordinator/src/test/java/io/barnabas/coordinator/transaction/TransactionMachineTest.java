@@ -164,6 +164,36 @@ class TransactionMachineTest {
     assertThat(driver.transaction().partitions()).isEqualTo(partitions(1));
   }
 
+  private static TransactionCommand addOfBroker(Producer producer) {
+    return new TransactionCommand.Add(
+        TransactionDriver.ID, producer, partitions(1), false, false, (short) OWN_EPOCHS);
+  }
+
+  @Test
+  void aBrokerIsAnsweredWithTheMarkersOfTheLastTransaction() {
+    Producer producer = initialised(Optional.empty());
+    opened(producer, 0);
+    long added = driver.begin(addOfBroker(ended(producer, true)));
+    driver.advance(19);
+    assertThat(driver.answer(added, PartitionsAnswer.class)).isEmpty();
+    driver.mark();
+    assertThat(driver.answer(added, PartitionsAnswer.class)).contains(PartitionsAnswer.ALL);
+    assertThat(driver.transaction().partitions()).isEqualTo(partitions(1));
+  }
+
+  @Test
+  void slowMarkersHoldABrokerUpOnlyBrieflyAndOnce() {
+    Producer producer = initialised(Optional.empty());
+    opened(producer, 0);
+    Producer next = ended(producer, true);
+    PartitionsAnswer refusal = PartitionsAnswer.refusal(Errors.CONCURRENT_TRANSACTIONS);
+    long first = driver.begin(addOfBroker(next));
+    driver.advance(20);
+    assertThat(driver.answer(first, PartitionsAnswer.class)).contains(refusal);
+    long second = driver.begin(addOfBroker(next));
+    assertThat(driver.answer(second, PartitionsAnswer.class)).contains(refusal);
+  }
+
   @Test
   void markersThatTakeLongHoldNoRequestsUp() {
     Producer producer = initialised(Optional.empty());

@@ -19,14 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The questions to one node. While a request is under way, further questions wait and go together
- * in the next one. Each connection of a client has one question at most, so they are few.
+ * The questions to one node. A coordinator keeps a question while the producer's last transaction
+ * ends, so several requests may be under way. Further questions wait, and go together in the next
+ * request. Each connection of a client has one question at most, so they are few.
  */
 final class NodeQuestions {
   private static final Logger LOG = LoggerFactory.getLogger(NodeQuestions.class);
 
   /** The most questions in one request. Each must have another transactional id. */
   private static final int MOST_IN_REQUEST = 1_000;
+
+  /** Half of the requests that a node reads from a connection before it has answered one. */
+  private static final int MOST_UNDER_WAY = 16;
 
   private record Asked(Question question, CompletableFuture<Map<TopicPartition, Errors>> answer) {}
 
@@ -36,7 +40,7 @@ final class NodeQuestions {
 
   // Under the lock.
   private final List<Asked> waiting = new ArrayList<>();
-  private boolean underWay;
+  private int underWay;
 
   NodeQuestions(int node, CoordinatorLink link) {
     this.node = node;
@@ -57,19 +61,19 @@ final class NodeQuestions {
   }
 
   /**
-   * Sends the questions that wait, unless a request is under way.
+   * Sends the questions that wait, unless too many requests are under way.
    *
-   * @param done whether the request under way has ended
+   * @param done whether a request has ended
    */
   private void sendNext(boolean done) {
     Map<String, Asked> next = new LinkedHashMap<>();
     lock.lock();
     try {
-      underWay &= !done;
-      if (underWay || waiting.isEmpty()) {
+      underWay -= done ? 1 : 0;
+      if (underWay == MOST_UNDER_WAY || waiting.isEmpty()) {
         return;
       }
-      underWay = true;
+      underWay++;
       for (Iterator<Asked> each = waiting.iterator();
           each.hasNext() && next.size() < MOST_IN_REQUEST; ) {
         Asked asked = each.next();

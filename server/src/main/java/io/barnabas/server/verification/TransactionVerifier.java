@@ -17,7 +17,8 @@ import org.apache.kafka.common.utils.Utils;
 public final class TransactionVerifier {
   /**
    * The first pause before asking again while the coordinator still ends the producer's previous
-   * transaction. It doubles with each try.
+   * transaction. It doubles with each try. As a rule there is no pause: the coordinator keeps the
+   * question until the markers are written, unless they are slow.
    */
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 

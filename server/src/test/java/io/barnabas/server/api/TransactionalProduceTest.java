@@ -298,22 +298,24 @@ class TransactionalProduceTest {
   }
 
   @Test
-  void questionsThatWaitAreAskedTogether() {
+  void questionsWaitOnlyBehindManyRequestsAndAreAskedTogetherThen() {
     run(
         node -> {
           CompletableFuture<Void> reply = new CompletableFuture<>();
           node.coordinator.replies = reply;
           List<FakeCall> calls = new ArrayList<>();
-          for (int i = 0; i < 5; i++) {
+          for (int i = 0; i < 20; i++) {
             FakeCall call = new FakeCall(NEW);
             node.produce.handle(request("id" + i, i % 2, batch(i, 0, 0)), call);
             calls.add(call);
           }
+          assertThat(node.coordinator.requests).hasSize(16);
           reply.complete(null);
           for (FakeCall call : calls) {
             assertThat(only(call.await(ProduceResponseData.class)).errorCode()).isZero();
           }
-          assertThat(node.coordinator.requests).extracting(List::size).containsExactly(1, 4);
+          assertThat(node.coordinator.requests).hasSize(17);
+          assertThat(node.coordinator.requests.getLast()).hasSize(4);
         });
   }
 
