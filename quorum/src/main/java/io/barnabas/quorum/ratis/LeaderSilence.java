@@ -1,5 +1,6 @@
 package io.barnabas.quorum.ratis;
 
+import io.barnabas.quorum.QuorumMember;
 import io.barnabas.world.Clock;
 import java.util.OptionalLong;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -15,6 +16,9 @@ final class LeaderSilence {
 
   /** Longer than a controller takes to start again. */
   static final long ABANDONED_MS = 60_000;
+
+  /** The former address may still lead to this node. A leader is heard within this time then. */
+  private static final long MOVED_MS = 1_000;
 
   private static final long MILLISECOND_NANOS = 1_000_000L;
 
@@ -44,10 +48,19 @@ final class LeaderSilence {
         && clock.nanoTime() - leaderlessNanos.getAsLong() > ms * MILLISECOND_NANOS;
   }
 
-  /** Whether a member without a vote was dropped by the quorum: its leader would send to it. */
-  boolean isForgotten(RaftServer.Division division) {
+  /**
+   * Whether the leader sends nothing to this member without a vote. The quorum has dropped the
+   * member then, or knows it at another address.
+   */
+  boolean isForgotten(RaftServer.Division division, QuorumMember self) {
     return division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER
-        && (isLeaderless(FORGOTTEN_MS) || isSilent(division, FORGOTTEN_MS));
+        && (isLeaderless(hasMoved(division, self) ? MOVED_MS : FORGOTTEN_MS)
+            || isSilent(division, FORGOTTEN_MS));
+  }
+
+  private static boolean hasMoved(RaftServer.Division division, QuorumMember self) {
+    return PeerNames.members(division.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER)).stream()
+        .anyMatch(known -> PeerNames.same(known, self) && !known.equals(self));
   }
 
   /** Whether the last request of this member's own leader came so long ago. */

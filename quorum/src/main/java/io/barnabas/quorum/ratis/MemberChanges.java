@@ -90,7 +90,8 @@ final class MemberChanges {
 
   /**
    * Has a node as a member: it follows, or, if it is to vote and was a voter with another
-   * directory, takes that one's place as soon as it has caught up.
+   * directory, takes that one's place as soon as it has caught up. A member without a vote may come
+   * back at another address.
    *
    * @param invited whether it was promised a vote, so that it needs no former voter's place
    */
@@ -102,18 +103,31 @@ final class MemberChanges {
         return;
       }
       checkNotRunning(now, member);
-      if (!now.hasListener(member)) {
-        // What the same node was before, with another disk, is no more.
-        List<QuorumMember> listeners =
-            new ArrayList<>(without(now.listeners(), other -> other.nodeId() == member.nodeId()));
-        listeners.add(member);
-        change(now, new Configuration(now.voters(), listeners));
+      if (!now.listeners().contains(member)) {
+        addListener(now, member);
       } else if (vote && (invited || now.voter(member.nodeId()).isPresent())) {
         promote(now, member);
       }
     } finally {
       changing.unlock();
     }
+  }
+
+  /** Replaces the listener that the same node was before, with another disk or address. */
+  private void addListener(Configuration now, QuorumMember member) throws IOException {
+    Configuration others =
+        new Configuration(
+            now.voters(), without(now.listeners(), other -> other.nodeId() == member.nodeId()));
+    boolean hasMoved = now.hasListener(member);
+    if (hasMoved) {
+      // Ratis takes a new address alone for no change, so the member leaves first.
+      LOG.info("Node {} has the new address {}:{}", member.nodeId(), member.host(), member.port());
+      change(now, others);
+    }
+    PeerAddresses.use(node, PeerNames.peer(member, RaftPeerRole.LISTENER));
+    List<QuorumMember> listeners = new ArrayList<>(others.listeners());
+    listeners.add(member);
+    change(hasMoved ? others : now, new Configuration(now.voters(), listeners));
   }
 
   /**
@@ -128,6 +142,12 @@ final class MemberChanges {
                     other.nodeId() == member.nodeId()
                         && (other.port() != member.port() || !other.host().equals(member.host())));
     Optional<QuorumMember> running = sameNode.filter(progress::isReachable).findFirst();
+    if (running.isPresent() && PeerNames.same(running.get(), member)) {
+      throw new MembershipException(
+          Reason.NOT_NOW,
+          "node %s gets its new address when %s:%s has been silent for some seconds"
+              .formatted(member.nodeId(), running.get().host(), running.get().port()));
+    }
     if (running.isPresent()) {
       throw new MembershipException(
           Reason.NOT_NOW,

@@ -279,6 +279,7 @@ final class QuorumSupervisor {
       disk.forget();
     }
     watch.look(kept, division);
+    PeerAddresses.follow(kept.node(), kept.cluster());
     boolean led = kept.leadership().leaderId().isPresent();
     if (!led || kept.cluster().generation().number() > 0) {
       Optional<String> obstacle =
@@ -356,7 +357,7 @@ final class QuorumSupervisor {
       LOG.info("No leader is there to begin with: this node votes for one");
       kept.call(kept.node()::takePart);
     } else if (stoppedByOthers
-        || silence.isForgotten(division)
+        || silence.isForgotten(division, self)
         || (votes
             && silence.isLeaderless(LeaderSilence.FORGOTTEN_MS)
             && !PeerNames.contains(members.getCurrentPeers(), self))

@@ -91,6 +91,11 @@ final class TestNodes implements AutoCloseable {
     voters.replaceAll(v -> v.nodeId() == node ? new Voter(node, host, v.port()) : v);
   }
 
+  /** The node's next start is at another port, with the same disk. */
+  void changePort(int node) {
+    ports.put(node, FreePorts.one());
+  }
+
   void useTls(RatisTls used) {
     tls = used;
   }
