@@ -9,7 +9,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Passes each call on to the newest trusted certificates, because Ratis takes its trust manager
- * only once. Thread-safe.
+ * only once. A handshake that resumes a session checks no certificate, so no session of the quorum
+ * may be resumed. Thread-safe.
  */
 final class CurrentTrust extends X509ExtendedTrustManager {
   private final Supplier<X509ExtendedTrustManager> newest;
@@ -33,6 +34,7 @@ final class CurrentTrust extends X509ExtendedTrustManager {
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
     newest.get().checkClientTrusted(chain, type, engine);
+    engine.getHandshakeSession().invalidate();
   }
 
   @Override
@@ -50,6 +52,7 @@ final class CurrentTrust extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
     newest.get().checkServerTrusted(chain, type, engine);
+    engine.getHandshakeSession().invalidate();
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.barnabas.world.simulated.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
@@ -26,10 +27,7 @@ class QuorumTlsTest {
   void validNewFilesCountWithoutARestart() throws Exception {
     Certificates certificates = new Certificates(directory);
     Map<String, String> settings = certificates.inPemFiles("old", "old");
-    settings.put("listeners", "PLAINTEXT://h:9092,CONTROLLER://h:9093");
-    settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
-    settings.put("controller.quorum.voters", "1@h:9093");
-    QuorumTls tls = QuorumTls.load(RealWorld.create(), NodeSettings.parse(settings));
+    QuorumTls tls = load(settings);
     RatisTls.Managers managers = (RatisTls.Managers) tls.forRatis();
 
     TlsClientTest.replace(file(settings, KEYS), "no key");
@@ -41,6 +39,15 @@ class QuorumTlsTest {
     copy(renewed, settings, TRUSTED);
     tls.renew();
     assertShowsAndTrusts(managers, "CN=renewed");
+  }
+
+  /** The quorum's TLS of a node with these key and trust stores. */
+  static QuorumTls load(Map<String, String> stores) throws Exception {
+    Map<String, String> settings = new HashMap<>(stores);
+    settings.put("listeners", "PLAINTEXT://h:9092,CONTROLLER://h:9093");
+    settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
+    settings.put("controller.quorum.voters", "1@h:9093");
+    return QuorumTls.load(RealWorld.create(), NodeSettings.parse(settings));
   }
 
   private static void assertShowsAndTrusts(RatisTls.Managers managers, String name) {

@@ -2,7 +2,12 @@ package io.barnabas.quorum.ratis;
 
 import java.util.List;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -37,11 +42,28 @@ final class CheckedTransport implements RpcType {
   }
 
   private static final class Factory extends GrpcFactory {
+    private final Parameters parameters;
     private final LeadershipCheck check;
 
     Factory(Parameters parameters, LeadershipCheck check) {
       super(parameters);
+      this.parameters = parameters;
       this.check = check;
+    }
+
+    /** Ratis's own context for the connections that it opens would resume TLS sessions. */
+    @Override
+    public GrpcServices newRaftServerRpc(RaftServer server) {
+      GrpcTlsConfig tls = GrpcConfigKeys.TLS.conf(parameters);
+      if (tls == null) {
+        return super.newRaftServerRpc(server);
+      }
+      return GrpcServicesImpl.newBuilder()
+          .setServer(server)
+          .setCustomizer(GrpcConfigKeys.Server.servicesCustomizer(parameters))
+          .setServerSslContextForServer(GrpcUtil.buildSslContextForServer(tls))
+          .setServerSslContextForClient(RatisSettings.connectingContext(tls))
+          .build();
     }
 
     @Override

@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -387,8 +386,7 @@ final class MembershipRpc implements Closeable {
             .maxInboundMessageSize(MAX_MESSAGE_BYTES);
     RatisSettings.connectingTls(options)
         .ifPresentOrElse(
-            tls ->
-                builder.useTransportSecurity().sslContext(GrpcUtil.buildSslContextForClient(tls)),
+            tls -> builder.useTransportSecurity().sslContext(RatisSettings.connectingContext(tls)),
             () -> builder.negotiationType(NegotiationType.PLAINTEXT));
     return builder.build();
   }

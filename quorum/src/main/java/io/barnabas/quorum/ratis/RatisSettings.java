@@ -12,9 +12,11 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.security.TlsConf;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.SizeInBytes;
@@ -198,6 +200,17 @@ final class RatisSettings {
   /** The TLS of the connections that this node opens; empty for plain text. */
   static Optional<GrpcTlsConfig> connectingTls(RatisOptions options) {
     return options.tls().filter(RatisTls::connectsWithTls).map(RatisSettings::tlsConfig);
+  }
+
+  /**
+   * The context of the connections that this node opens. It keeps no tickets of TLS 1.3, because a
+   * handshake with a ticket checks no certificate. The JDK has no switch for that. It drops all
+   * tickets if sessions may last longer than the seven days that TLS 1.3 allows.
+   */
+  static SslContext connectingContext(GrpcTlsConfig tls) {
+    SslContext context = GrpcUtil.buildSslContextForClient(tls);
+    context.sessionContext().setSessionTimeout((int) TimeUnit.DAYS.toSeconds(8));
+    return context;
   }
 
   private static GrpcTlsConfig tlsConfig(RatisTls tls) {
