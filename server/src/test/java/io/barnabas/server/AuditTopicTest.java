@@ -10,9 +10,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -144,6 +158,64 @@ class AuditTopicTest {
                   cluster.newest().configsOf(new ConfigResource(ConfigResource.Type.TOPIC, NAME)))
               .containsEntry("retention.ms", "31536000000");
         });
+  }
+
+  @Test
+  void changesOfRecordsGroupsAndDirectoriesAreInTheTopic() {
+    SimulatedCluster.run(
+        1,
+        3,
+        true,
+        SETTINGS,
+        cluster -> {
+          try (TestClient admin = cluster.peer(1)) {
+            var _ = Requests.createTopicOn(admin, "orders", List.of(1));
+            awaitRecord(cluster, "topic orders");
+            deleteRecords(admin);
+            deleteOffsetAndGroup(admin);
+            moveToAnotherDirectory(admin);
+          }
+          awaitRecord(cluster, "AlterReplicaLogDirs");
+          assertThat(String.join("\n", records(cluster)).replace("\"", ""))
+              .contains(
+                  "DeleteRecords,operation:DELETE_RECORDS,resource:partition orders-0,"
+                      + "outcome:DONE,detail:before offset 0",
+                  "OffsetDelete,operation:DELETE_OFFSET,resource:group billing,",
+                  "DeleteGroups,operation:DELETE,resource:group billing,",
+                  "AlterReplicaLogDirs,operation:MOVE,resource:partition orders-0,"
+                      + "outcome:LOG_DIR_NOT_FOUND,detail:to the directory /other");
+        });
+  }
+
+  private static void deleteRecords(TestClient client) throws Exception {
+    DeleteRecordsRequestData request = new DeleteRecordsRequestData().setTimeoutMs(10_000);
+    DeleteRecordsTopic topic = new DeleteRecordsTopic().setName("orders");
+    topic.partitions().add(new DeleteRecordsPartition().setOffset(-1));
+    request.topics().add(topic);
+    var _ = client.call(ApiKeys.DELETE_RECORDS, 2, request, DeleteRecordsResponseData.class);
+  }
+
+  private static void deleteOffsetAndGroup(TestClient client) throws Exception {
+    OffsetDeleteRequestData offsets = new OffsetDeleteRequestData().setGroupId("billing");
+    OffsetDeleteRequestTopic topic = new OffsetDeleteRequestTopic().setName("orders");
+    topic.partitions().add(new OffsetDeleteRequestPartition());
+    offsets.topics().add(topic);
+    var _ = client.call(ApiKeys.OFFSET_DELETE, 0, offsets, OffsetDeleteResponseData.class);
+    DeleteGroupsRequestData group =
+        new DeleteGroupsRequestData().setGroupsNames(List.of("billing"));
+    var _ = client.call(ApiKeys.DELETE_GROUPS, 2, group, DeleteGroupsResponseData.class);
+  }
+
+  private static void moveToAnotherDirectory(TestClient client) throws Exception {
+    AlterReplicaLogDir directory = new AlterReplicaLogDir().setPath("/other");
+    directory
+        .topics()
+        .add(new AlterReplicaLogDirTopic().setName("orders").setPartitions(List.of(0)));
+    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
+    request.dirs().add(directory);
+    var _ =
+        client.call(
+            ApiKeys.ALTER_REPLICA_LOG_DIRS, 2, request, AlterReplicaLogDirsResponseData.class);
   }
 
   @Test

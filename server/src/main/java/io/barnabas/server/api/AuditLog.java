@@ -2,6 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.net.Client;
 import io.barnabas.server.audit.AuditRecord;
+import io.barnabas.server.audit.AuditShare;
 import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.world.Clock;
 import java.util.Comparator;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class AuditLog {
   static final int MAX_LINES = 1_000;
   static final int MAX_LINES_OF_TOKENS = 100;
+  static final int MAX_LINES_OF_STREAMS = 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
   private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -37,6 +39,7 @@ final class AuditLog {
 
   private final AuditTrail trail;
   private final Budget ofTokens;
+  private final Budget ofStreams;
   private final Budget ofOthers;
 
   /**
@@ -47,6 +50,7 @@ final class AuditLog {
   AuditLog(Clock clock, AuditTrail trail) {
     this.trail = trail;
     ofTokens = new Budget(clock, MAX_LINES_OF_TOKENS);
+    ofStreams = new Budget(clock, MAX_LINES_OF_STREAMS);
     ofOthers = new Budget(clock, MAX_LINES);
   }
 
@@ -88,7 +92,7 @@ final class AuditLog {
     if (changes.stream().allMatch(Change::isRefused)) {
       return Optional.empty();
     }
-    OptionalLong before = (AuditRecord.isOfTokens(api) ? ofTokens : ofOthers).take();
+    OptionalLong before = budget(api, changes).take();
     if (before.isEmpty()) {
       return Optional.empty();
     }
@@ -101,6 +105,17 @@ final class AuditLog {
             ? safe
             : "%s. Before that, %s requests with changes have no line."
                 .formatted(safe, before.getAsLong()));
+  }
+
+  /** A request cannot hide a change among those of a smaller share. */
+  private Budget budget(ApiKeys api, List<Change> changes) {
+    List<AuditShare> shares =
+        changes.stream().map(change -> AuditShare.of(api, change.what())).distinct().toList();
+    return switch (shares.size() == 1 ? shares.getFirst() : AuditShare.OTHERS) {
+      case TOKENS -> ofTokens;
+      case STREAMS -> ofStreams;
+      case OTHERS -> ofOthers;
+    };
   }
 
   /** Lists the changes, the refused ones last. */

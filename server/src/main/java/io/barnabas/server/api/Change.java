@@ -14,8 +14,12 @@ record Change(Deed deed, String what, String detail, Errors error) {
   enum Deed {
     /** Creates a topic, an access rule or a delegation token. */
     CREATE("create the", "created the"),
-    /** Deletes a topic or an access rule. */
+    /** Deletes a topic, a group or an access rule. */
     DELETE("delete the", "deleted the"),
+    /** Deletes the oldest records of a partition. */
+    DELETE_RECORDS("delete the records of the", "deleted the records of the"),
+    /** Deletes an offset that a group has committed. */
+    DELETE_OFFSET("delete the offset of the", "deleted the offset of the"),
     /** Gives a topic more partitions. */
     EXTEND("extend the", "extended the"),
     /** Changes settings. */
@@ -64,7 +68,9 @@ record Change(Deed deed, String what, String detail, Errors error) {
 
   /** Whether the answer came before the outcome. The change may still be made. */
   private boolean isUnknown() {
-    return error == Errors.REQUEST_TIMED_OUT || error == Errors.UNKNOWN_SERVER_ERROR;
+    return error == Errors.REQUEST_TIMED_OUT
+        || error == Errors.UNKNOWN_SERVER_ERROR
+        || error == Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
   }
 
   /** The change and its outcome, in words that follow the client's name. */

@@ -236,7 +236,7 @@ final class Changes {
                   Deed.REMOVE,
                   "voter " + ((RemoveRaftVoterRequestData) request).voterId(),
                   it.errorCode()));
-      default -> UserChanges.of(request, answer);
+      default -> Stream.concat(UserChanges.of(request, answer), DataChanges.of(request, answer));
     };
   }
 }

@@ -103,6 +103,8 @@ public record Handlers(
     List<ApiHandler<?>> decided =
         new ArrayList<>(ControllerApis.ofClients(context, parts.members()));
     AuditLog audit = new AuditLog(context.world().clock(), parts.audit());
+    handlers.replaceAll(
+        each -> DataChanges.APIS.contains(each.api()) ? new AuditedHandler<>(each, audit) : each);
     for (ApiHandler<?> handler : decided) {
       handlers.add(new AuditedHandler<>(forwarding(context, handler), audit));
     }

@@ -22,21 +22,6 @@ public record AuditRecord(
   /** Names and reasons may be as long as a request. */
   private static final int MAX_LENGTH = 500;
 
-  /**
-   * Whether an API is about delegation tokens. Each user may use those without any right. So they
-   * have limits of their own in the audit, and cannot crowd out other changes.
-   */
-  public static boolean isOfTokens(ApiKeys api) {
-    return switch (api) {
-      case CREATE_DELEGATION_TOKEN,
-          RENEW_DELEGATION_TOKEN,
-          EXPIRE_DELEGATION_TOKEN,
-          DESCRIBE_DELEGATION_TOKEN ->
-          true;
-      default -> false;
-    };
-  }
-
   /** The fields as JSON, without the braces around them. */
   String fields() {
     StringBuilder out = new StringBuilder(200);

@@ -19,14 +19,15 @@ import java.util.concurrent.TimeUnit;
 public final class AuditTrail {
   static final int MAX_PER_MINUTE = 5_000;
   static final int MAX_OF_TOKENS_PER_MINUTE = 500;
+  private static final int MAX_OF_STREAMS_PER_MINUTE = 500;
 
   /** Further kinds of refusals within a minute share one record. */
   private static final int MAX_KINDS = 300;
 
   private static final int MAX_WAITING_CHARACTERS = 4 << 20;
 
-  /** Records about delegation tokens are omitted while so much waits. The rest is for others. */
-  private static final int MAX_WAITING_CHARACTERS_FOR_TOKENS = MAX_WAITING_CHARACTERS / 8;
+  /** Records of tokens and of Streams are omitted while so much waits. The rest is for others. */
+  private static final int SMALL_SHARE_CHARACTERS = MAX_WAITING_CHARACTERS / 8;
 
   private static final int MAX_BATCH_CHARACTERS = 256 << 10;
   private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -35,6 +36,7 @@ public final class AuditTrail {
   private final int nodeId;
   private final boolean isOn;
   private final Budget ofTokens;
+  private final Budget ofStreams;
   private final Budget ofOthers;
   private final Monitor monitor;
 
@@ -73,8 +75,8 @@ public final class AuditTrail {
     this.world = world;
     this.nodeId = nodeId;
     this.isOn = isOn;
-    ofTokens =
-        new Budget(world.clock(), MAX_OF_TOKENS_PER_MINUTE, MAX_WAITING_CHARACTERS_FOR_TOKENS);
+    ofTokens = new Budget(world.clock(), MAX_OF_TOKENS_PER_MINUTE, SMALL_SHARE_CHARACTERS);
+    ofStreams = new Budget(world.clock(), MAX_OF_STREAMS_PER_MINUTE, SMALL_SHARE_CHARACTERS);
     ofOthers = new Budget(world.clock(), MAX_PER_MINUTE, MAX_WAITING_CHARACTERS);
     monitor = world.threads().newMonitor();
     countedNanos = world.clock().nanoTime();
@@ -106,7 +108,11 @@ public final class AuditTrail {
   }
 
   private Budget budget(AuditRecord record) {
-    return AuditRecord.isOfTokens(record.api()) ? ofTokens : ofOthers;
+    return switch (AuditShare.of(record.api(), record.resource())) {
+      case TOKENS -> ofTokens;
+      case STREAMS -> ofStreams;
+      case OTHERS -> ofOthers;
+    };
   }
 
   private void add(Budget budget, String fields) {

@@ -1,11 +1,13 @@
 package io.barnabas.server.api;
 
 import static org.apache.kafka.common.protocol.ApiKeys.CREATE_TOPICS;
+import static org.apache.kafka.common.protocol.ApiKeys.DELETE_RECORDS;
 import static org.apache.kafka.common.protocol.ApiKeys.RENEW_DELEGATION_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.net.Client;
 import io.barnabas.server.audit.AuditTrail;
+import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.net.InetAddress;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
@@ -31,6 +34,12 @@ import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
@@ -40,6 +49,10 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
+import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
@@ -246,6 +259,59 @@ class AuditLogTest {
           assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE)).orElseThrow())
               .endsWith(" x");
         });
+  }
+
+  private static List<Change> deletedRecords(Errors error, String... topics) {
+    DeleteRecordsRequestData request = new DeleteRecordsRequestData();
+    DeleteRecordsResponseData answer = new DeleteRecordsResponseData();
+    for (String topic : topics) {
+      DeleteRecordsPartition asked = new DeleteRecordsPartition().setOffset(7);
+      request.topics().add(new DeleteRecordsTopic().setName(topic).setPartitions(List.of(asked)));
+      DeleteRecordsTopicResult result = new DeleteRecordsTopicResult().setName(topic);
+      result.partitions().add(new DeleteRecordsPartitionResult().setErrorCode(error.code()));
+      answer.topics().add(result);
+    }
+    return Changes.of(request, answer);
+  }
+
+  /** The leader has deleted the records, also if too few replicas are in sync. */
+  @Test
+  void deletedRecordsAreNamedWithTheirOffset() {
+    assertThat(
+            Stream.of(Errors.NONE, Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
+                .map(error -> deletedRecords(error, "a").getFirst().toString()))
+        .containsExactly(
+            "deleted the records of the partition a-0 before offset 7",
+            "may have deleted the records of the partition a-0 before offset 7"
+                + " (NOT_ENOUGH_REPLICAS_AFTER_APPEND)");
+  }
+
+  @Test
+  void aDeletedOffsetIsNamedWithItsGroupAndPartition() {
+    OffsetDeleteResponseTopic topic = new OffsetDeleteResponseTopic().setName("a");
+    topic.partitions().add(new OffsetDeleteResponsePartition().setPartitionIndex(3));
+    OffsetDeleteResponseData answer = new OffsetDeleteResponseData();
+    answer.topics().add(topic);
+    assertThat(told(new OffsetDeleteRequestData().setGroupId("g"), answer))
+        .containsExactly("deleted the offset of the group g for the partition a-3");
+  }
+
+  @Test
+  void kafkaStreamsLeavesTheLinesOfOtherChanges() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    RunEnd end =
+        world.run(
+            () -> {
+              AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
+              List<Change> purged = deletedRecords(Errors.NONE, "app-a-repartition");
+              for (int i = 0; i < AuditLog.MAX_LINES; i++) {
+                assertThat(log.line(ALICE, DELETE_RECORDS, purged).isPresent())
+                    .isEqualTo(i < AuditLog.MAX_LINES_OF_STREAMS);
+              }
+              List<Change> mixed = deletedRecords(Errors.NONE, "app-a-repartition", "orders");
+              assertThat(log.line(ALICE, DELETE_RECORDS, mixed)).isPresent();
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bounds of the records that wait for the audit's topic. */
 class AuditTrailTest {
@@ -109,6 +111,34 @@ class AuditTrailTest {
               .isEqualTo(AuditTrail.MAX_PER_MINUTE);
           assertThat(kept.stream().filter(line -> line.contains("token")).count())
               .isEqualTo(AuditTrail.MAX_OF_TOKENS_PER_MINUTE);
+        });
+  }
+
+  private static AuditRecord deletedRecords(String topic) {
+    return new AuditRecord(
+        CLIENT, ApiKeys.DELETE_RECORDS, "", "partition " + topic + "-12", AuditRecord.DONE, "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "app-counts-repartition",
+        "app-join-subscription-response-topic",
+        "app-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic"
+      })
+  void kafkaStreamsLeavesTheRecordsOfOtherChanges(String repartitionTopic) {
+    run(
+        trail -> {
+          for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
+            trail.changed(deletedRecords(repartitionTopic));
+          }
+          for (int i = 0; i < AuditTrail.MAX_PER_MINUTE; i++) {
+            trail.changed(deletedRecords("orders"));
+          }
+          List<String> kept = rest(trail);
+          assertThat(kept.stream().filter(line -> line.contains("orders")).count())
+              .isEqualTo(AuditTrail.MAX_PER_MINUTE);
+          assertThat(kept).anyMatch(line -> line.contains(repartitionTopic));
         });
   }
 
