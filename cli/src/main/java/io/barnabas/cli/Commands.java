@@ -154,7 +154,8 @@ final class Commands implements Callable<Integer> {
   private static int explain(
       Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
     PrintWriter err = command.getErr();
-    String sentence = Sentences.of(failure);
+    String sentence =
+        Sentences.of(failure) + MissingRights.advice(command.getCommandSpec(), failure);
     boolean isForPrograms = command.getParseResult().hasMatchedOption("--json");
     err.println(isForPrograms ? Json.of(Map.of("error", sentence)) : sentence);
     boolean isWrongUsage = failure instanceof WrongUsageException;

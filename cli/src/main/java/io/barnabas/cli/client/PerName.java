@@ -5,6 +5,7 @@ import io.barnabas.cli.Sentences;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
@@ -30,6 +31,7 @@ final class PerName {
    */
   static void run(List<String> names, Consumer<String> action, Runnable then) {
     List<String> failures = new ArrayList<>();
+    List<AuthorizationException> refusals = new ArrayList<>();
     for (String name : names) {
       try {
         action.accept(name);
@@ -39,11 +41,18 @@ final class PerName {
         failures.add("There is no topic " + name + ".");
       } catch (RuntimeException e) {
         failures.add(name + ": " + Sentences.of(e));
+        if (e instanceof AuthorizationException refusal) {
+          refusals.add(refusal);
+        }
       }
     }
     then.run();
     if (!failures.isEmpty()) {
-      throw new CliException(String.join("\n", failures));
+      String lines = String.join("\n", failures);
+      // The advice about missing rights follows from the cause.
+      throw refusals.isEmpty()
+          ? new CliException(lines)
+          : new CliException(lines, refusals.getFirst());
     }
   }
 }

@@ -118,7 +118,7 @@ public final class ProduceCommand extends ClusterCommand {
     Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
     WritableTopic target = new WritableTopic(cluster, topic);
     Progress progress;
-    Optional<String> found;
+    Optional<CliException> found;
     try (InputStream in = open()) {
       Producer<byte[], byte[]> producer = cluster.producer(settings());
       progress = Progress.onTerminal();
@@ -128,9 +128,12 @@ public final class ProduceCommand extends ClusterCommand {
     } catch (IOException e) {
       throw new CliException(unreadable(e), e);
     }
-    Optional<String> problem = done.failure().map(target::sentence).or(() -> found);
+    Optional<CliException> problem =
+        done.failure()
+            .map(line -> new CliException(target.sentence(line), line.reason()))
+            .or(() -> found);
     if (problem.isPresent()) {
-      throw new CliException(problem.get() + " " + done.sentence());
+      throw new CliException(problem.get().getMessage() + " " + done.sentence(), problem.get());
     }
     if (!quiet) {
       print(out, progress, done);
@@ -178,20 +181,20 @@ public final class ProduceCommand extends ClusterCommand {
   }
 
   /** Writes the lines. Returns the reason if a line or the topic cannot be used. */
-  private Optional<String> write(
+  private Optional<CliException> write(
       Producer<byte[], byte[]> producer,
       LineReader lines,
       WritableTopic target,
       Progress progress,
       Acknowledgements done) {
-    Optional<String> problem = Optional.empty();
+    Optional<CliException> problem = Optional.empty();
     try {
       target.check(producer, partition, keySeparator != null);
       send(producer, lines, progress, done);
     } catch (IOException e) {
-      problem = Optional.of(unreadable(e));
+      problem = Optional.of(new CliException(unreadable(e), e));
     } catch (RuntimeException e) {
-      problem = Optional.of(Sentences.of(e));
+      problem = Optional.of(new CliException(Sentences.of(e), e));
     }
     if (done.failure().isEmpty()) {
       producer.flush();

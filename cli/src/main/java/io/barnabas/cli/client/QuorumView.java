@@ -80,7 +80,8 @@ record QuorumView(
     if (answer.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
       throw new CliException(
           "The access rules do not let this user describe the cluster. Log in as one that may, with"
-              + " --client-config.");
+              + " --client-config.",
+          Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
     }
     if (answer.topics().isEmpty() || answer.topics().getFirst().partitions().isEmpty()) {
       return without(State.UNKNOWN);

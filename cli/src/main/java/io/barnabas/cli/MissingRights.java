@@ -1,0 +1,146 @@
+package io.barnabas.cli;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * Says which rights a command needs, after the access rules have refused it. Kafka's errors name
+ * only the kind of the resource.
+ */
+final class MissingRights {
+  /** The kinds of resources. A kind's name is also the label of the arguments that name one. */
+  private enum Kind {
+    TOPIC("topic"),
+    GROUP("group"),
+    TRANSACTION("transactional-id"),
+    CLUSTER("cluster");
+
+    private final String option;
+
+    Kind(String option) {
+      this.option = option;
+    }
+
+    Need needs(String... operations) {
+      return new Need(this, List.of(operations));
+    }
+  }
+
+  /** Operations on one kind of resources, in the words of {@code acls test}. */
+  private record Need(Kind kind, List<String> operations) {}
+
+  private MissingRights() {}
+
+  /** Lines to follow the failure's sentence; empty if the access rules did not cause it. */
+  static String advice(CommandSpec command, Throwable failure) {
+    Optional<Throwable> refusal =
+        Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
+            .filter(AuthorizationException.class::isInstance)
+            .findFirst();
+    if (refusal.isEmpty()) {
+      return "";
+    }
+    List<Need> all = needs(command.qualifiedName(" ").replaceFirst("^barnabas ", ""));
+    // A producer that may write to no topic is refused for the cluster.
+    return all.stream()
+        .filter(need -> need.kind() == kind(refusal.get()))
+        .findFirst()
+        .or(() -> all.stream().findFirst())
+        .map(need -> lines(need, name(need.kind(), command, refusal.get())))
+        .orElse("");
+  }
+
+  private static List<Need> needs(String command) {
+    return switch (command) {
+      case "produce" -> List.of(Kind.TOPIC.needs("write"));
+      case "consume" -> List.of(Kind.TOPIC.needs("read"));
+      case "topics create" -> List.of(Kind.TOPIC.needs("create"));
+      case "topics delete" -> List.of(Kind.TOPIC.needs("delete"));
+      case "topics list" -> List.of(Kind.TOPIC.needs("describe"));
+      case "topics add-partitions" -> List.of(Kind.TOPIC.needs("alter"));
+      case "topics config get" -> List.of(Kind.TOPIC.needs("describe-configs"));
+      case "topics config set", "topics config unset" -> List.of(Kind.TOPIC.needs("alter-configs"));
+      case "topics describe", "cluster ready-to-stop" ->
+          List.of(Kind.TOPIC.needs("describe", "describe-configs"), Kind.CLUSTER.needs("describe"));
+      case "topics replicas", "cluster balance" ->
+          List.of(
+              Kind.TOPIC.needs("describe", "alter-configs"),
+              Kind.CLUSTER.needs("alter", "alter-configs"));
+      case "groups list", "groups describe" ->
+          List.of(Kind.GROUP.needs("describe"), Kind.TOPIC.needs("describe"));
+      case "groups delete" -> List.of(Kind.GROUP.needs("delete"));
+      case "groups reset" -> List.of(Kind.GROUP.needs("read"), Kind.TOPIC.needs("read"));
+      case "transactions list", "transactions describe" ->
+          List.of(Kind.TRANSACTION.needs("describe"), Kind.TOPIC.needs("read"));
+      case "transactions abort" ->
+          List.of(
+              Kind.TRANSACTION.needs("write"),
+              Kind.TOPIC.needs("read"),
+              Kind.CLUSTER.needs("alter"));
+      case "users list", "acls list", "cluster status", "cluster disks" ->
+          List.of(Kind.CLUSTER.needs("describe"));
+      case "acls test" -> List.of(Kind.CLUSTER.needs("describe", "describe-configs"));
+      case "users create",
+          "users delete",
+          "acls create",
+          "acls delete",
+          "acls grant",
+          "cluster elect-leaders",
+          "cluster remove-broker" ->
+          List.of(Kind.CLUSTER.needs("alter"));
+      default -> List.of();
+    };
+  }
+
+  private static Kind kind(Throwable refusal) {
+    return switch (refusal) {
+      case TopicAuthorizationException _ -> Kind.TOPIC;
+      case GroupAuthorizationException _ -> Kind.GROUP;
+      case TransactionalIdAuthorizationException _ -> Kind.TRANSACTION;
+      default -> Kind.CLUSTER;
+    };
+  }
+
+  /** The resource's name, if the error or the arguments name exactly one. */
+  private static Optional<String> name(Kind kind, CommandSpec command, Throwable refusal) {
+    List<String> names =
+        refusal instanceof TopicAuthorizationException topics
+                && !topics.unauthorizedTopics().isEmpty()
+            ? List.copyOf(topics.unauthorizedTopics())
+            : command.positionalParameters().stream()
+                .filter(argument -> argument.paramLabel().equals(kind.name()))
+                .flatMap(argument -> argument.originalStringValues().stream())
+                .toList();
+    return names.size() == 1 ? Optional.of(names.getFirst()) : Optional.empty();
+  }
+
+  private static String lines(Need need, Optional<String> name) {
+    String option = need.kind().option;
+    boolean isCluster = need.kind() == Kind.CLUSTER;
+    String resource =
+        isCluster
+            ? "the cluster"
+            : name.map(it -> "the %s %s".formatted(option, it))
+                .orElse("each %s that it uses".formatted(option));
+    String options = isCluster ? option : option + " " + name.orElse(need.kind().name());
+    String tests =
+        need.operations().stream()
+            .map(
+                operation ->
+                    "'barnabas acls test --user NAME --%s %s'".formatted(options, operation))
+            .collect(Collectors.joining(" and "));
+    return "\nThe command needs the %s %s on %s.\nAn administrator sees which rule decides with %s."
+        .formatted(
+            need.operations().size() == 1 ? "right" : "rights",
+            String.join(" and ", need.operations()),
+            resource,
+            tests);
+  }
+}

@@ -1,0 +1,88 @@
+package io.barnabas.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.server.Node;
+import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.world.RealWorld;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What commands say to a user without any right. */
+@Timeout(600)
+class RefusedCommandsTest {
+  private static Node node;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    node =
+        Node.start(
+            RealWorld.create(),
+            NodeSettings.parse(
+                Map.of(
+                    "listeners", "PLAINTEXT://127.0.0.1:0",
+                    "log.dirs", directory.toString(),
+                    "authorizer.class.name",
+                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                    "super.users", "User:admin")));
+    assertThat(node.awaitReady()).isTrue();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static String refusal(String command) {
+    PrintStream usual = System.err;
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
+    try {
+      String line = command + " -b 127.0.0.1:" + node.addresses().getFirst().getPort();
+      assertThat(Commands.run(line.split(" ", -1))).isEqualTo(1);
+    } finally {
+      System.setErr(usual);
+    }
+    return err.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void theRightAndTheTestFollowTheError() {
+    assertThat(refusal("topics delete orders"))
+        .contains(
+            """
+            orders: Topic authorization failed (TOPIC_AUTHORIZATION_FAILED).
+            The command needs the right delete on the topic orders.
+            An administrator sees which rule decides with \
+            'barnabas acls test --user NAME --topic orders delete'.
+            """);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "topics create orders, --topic orders create",
+    "topics create orders bills, --topic TOPIC create",
+    "topics config set orders retention.ms=1, --topic orders alter-configs",
+    "produce orders pom.xml, --topic orders write",
+    "consume orders, --topic orders read",
+    "groups delete billing, --group billing delete",
+    "transactions describe payments, --transactional-id payments describe",
+    "users list, --cluster describe",
+    "acls list --json, --cluster describe",
+    "cluster status, --cluster describe",
+    "cluster elect-leaders, --cluster alter"
+  })
+  void eachCommandNamesItsRight(String command, String question) {
+    assertThat(refusal(command)).contains("'barnabas acls test --user NAME " + question + "'");
+  }
+}
