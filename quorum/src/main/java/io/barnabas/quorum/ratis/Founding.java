@@ -44,8 +44,17 @@ final class Founding {
     this.rpc = rpc;
   }
 
-  /** What one round of questions brought: a cluster, or why there is none yet. */
-  record Round(Optional<ClusterFile> cluster, String obstacle) {}
+  /**
+   * What one round of questions brought: a cluster, or why there is none yet.
+   *
+   * @param afterLongWait replaces the obstacle once the wait is longer than a healthy restart
+   */
+  record Round(Optional<ClusterFile> cluster, String obstacle, Optional<String> afterLongWait) {
+    /** A round whose obstacle has the same words after any wait. */
+    Round(Optional<ClusterFile> cluster, String obstacle) {
+      this(cluster, obstacle, Optional.empty());
+    }
+  }
 
   /** What is on disk, once it is checked against the settings. */
   Optional<ClusterFile> remembered() throws IOException {

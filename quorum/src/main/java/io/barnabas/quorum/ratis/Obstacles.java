@@ -1,7 +1,7 @@
 package io.barnabas.quorum.ratis;
 
 import io.barnabas.world.Clock;
-import org.slf4j.Logger;
+import java.util.function.BiConsumer;
 import org.slf4j.event.Level;
 
 /**
@@ -9,22 +9,48 @@ import org.slf4j.event.Level;
  * moment: only what stays is a warning, and is repeated. For one thread.
  */
 final class Obstacles {
-  private static final Logger LOG = QuorumLog.LOG;
   private static final long AGAIN_NANOS = 5_000_000_000L;
+  private static final long LONG_WAIT_NANOS = LeaderSilence.ABANDONED_MS * 1_000_000L;
 
   private final Clock clock;
+  private final BiConsumer<Level, String> log;
+  private final long startedNanos;
   private long toldNanos;
   private String told = "";
 
   Obstacles(Clock clock) {
+    this(clock, (level, line) -> QuorumLog.LOG.atLevel(level).log(line));
+  }
+
+  Obstacles(Clock clock, BiConsumer<Level, String> log) {
     this.clock = clock;
+    this.log = log;
+    startedNanos = clock.nanoTime();
   }
 
   void tell(String what, String obstacle) {
+    tell(what, obstacle, Level.INFO, Level.WARN);
+  }
+
+  /**
+   * Tells why a node has not found its cluster. A round with other words for a long wait is usual
+   * in a restart. It becomes a warning only when the wait is longer than a restart.
+   */
+  void tell(String what, Founding.Round round) {
+    if (round.afterLongWait().isEmpty()) {
+      tell(what, round.obstacle());
+    } else if (clock.nanoTime() - startedNanos > LONG_WAIT_NANOS) {
+      tell(what, round.afterLongWait().get(), Level.WARN, Level.WARN);
+    } else {
+      tell(what, round.obstacle(), Level.INFO, Level.INFO);
+    }
+  }
+
+  private void tell(String what, String obstacle, Level first, Level again) {
     long nowNanos = clock.nanoTime();
     boolean isNew = !obstacle.equals(told);
     if (isNew || nowNanos - toldNanos > AGAIN_NANOS) {
-      LOG.atLevel(isNew ? Level.INFO : Level.WARN).log("{}: {}", what, obstacle);
+      log.accept(isNew ? first : again, what + ": " + obstacle);
       told = obstacle;
       toldNanos = nowNanos;
     }

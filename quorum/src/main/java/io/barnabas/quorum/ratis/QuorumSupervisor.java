@@ -192,7 +192,7 @@ final class QuorumSupervisor {
           remembered = round.cluster();
           cluster.complete(found);
         } else {
-          obstacles.tell("Waiting for the cluster", round.obstacle());
+          obstacles.tell("Waiting for the cluster", round);
           pause();
         }
       } catch (IOException | RuntimeException e) {

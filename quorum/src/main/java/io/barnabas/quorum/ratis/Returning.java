@@ -175,7 +175,7 @@ final class Returning {
     List<Voter> silent =
         controllers(own).stream().filter(each -> !isHeard(each, voters, answers)).toList();
     if (!silent.isEmpty()) {
-      return waiting(missing(silent, restored));
+      return missing(silent, restored);
     }
     return votes
         ? compareCopies(own, answers)
@@ -202,17 +202,23 @@ final class Returning {
                     || voters.stream().noneMatch(voter -> voter.nodeId() == each.nodeId()));
   }
 
-  private static String missing(List<Voter> silent, boolean restored) {
+  private static Round missing(List<Voter> silent, boolean restored) {
     String named = silent.stream().map(Voter::toString).collect(Collectors.joining(", "));
-    return restored
-        ? "this node's metadata is a copy from a backup, or others went on without it: of the"
-            + " controllers, these did not tell theirs: "
-            + named
-            + "; start them with their data or a copy of it, or give them up with ./barnabas"
-            + " cluster recover"
-        : "of its controllers, these cannot be reached, or have lost their metadata: "
-            + named
-            + "; if their disks are lost, see ./barnabas cluster recover --help";
+    if (restored) {
+      return waiting(
+          "this node's metadata is a copy from a backup, or others went on without it: of the"
+              + " controllers, these did not tell theirs: "
+              + named
+              + "; start them with their data or a copy of it, or give them up with ./barnabas"
+              + " cluster recover");
+    }
+    return new Round(
+        Optional.empty(),
+        "of its controllers, these are not ready yet: " + named,
+        Optional.of(
+            "of its controllers, these cannot be reached, or have lost their metadata: "
+                + named
+                + "; if their disks are lost, see ./barnabas cluster recover --help"));
   }
 
   /** Every voter was heard, and too few of them can go on: the newest metadata counts. */

@@ -1,0 +1,53 @@
+package io.barnabas.quorum.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node logs while it waits for the other voters after a restart. */
+@Timeout(600)
+class WaitingForVotersTest {
+  @TempDir Path root;
+
+  @Test
+  void lostDisksAreMentionedOnlyAfterALongWait() throws IOException {
+    Founding.Round round = roundWithoutTheOtherVoter();
+    ManualClock clock = new ManualClock();
+    List<String> lines = new ArrayList<>();
+    Obstacles obstacles = new Obstacles(clock, (level, line) -> lines.add(level + " " + line));
+    for (int second = 0; second <= 60; second++) {
+      obstacles.tell("Waiting", round);
+      clock.advance(TimeUnit.SECONDS.toNanos(1));
+    }
+    assertThat(lines)
+        .hasSizeGreaterThan(1)
+        .allSatisfy(
+            line ->
+                assertThat(line).startsWith("INFO").contains("2@127.0.0.1").doesNotContain("lost"));
+    obstacles.tell("Waiting", round);
+    assertThat(lines.getLast()).startsWith("WARN").contains("2@127.0.0.1", "disks are lost");
+  }
+
+  private Founding.Round roundWithoutTheOtherVoter() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
+      nodes.start(1, 2);
+      nodes.commit("first");
+      nodes.stop(1, 2);
+      RatisOptions options = nodes.options(1);
+      try (MembershipRpc rpc = new MembershipRpc(options)) {
+        Founding founding = new Founding(options, options.self(), rpc);
+        ClusterFile own = founding.remembered().orElseThrow();
+        Returning returning = new Returning(options, options.self(), rpc, founding);
+        returning.recall(own);
+        return returning.ask(own);
+      }
+    }
+  }
+}
