@@ -87,13 +87,6 @@ public sealed interface GroupCommand {
   record DeleteGroup(String group) implements GroupCommand {}
 
   /**
-   * Shows that this node still coordinates the partition; answered with {@code Errors.NONE}. It
-   * writes a record that changes nothing. The answer waits until all in-sync replicas have that
-   * record, and a replica that knows a newer leader does not fetch it.
-   */
-  record ConfirmLeadership() implements GroupCommand {}
-
-  /**
    * The sender of a request.
    *
    * @param id the client's name for itself

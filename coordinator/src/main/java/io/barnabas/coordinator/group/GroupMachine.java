@@ -169,7 +169,6 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       case GroupCommand.Commit commit -> offsets.commit(step, commit, image, waiter);
       case GroupCommand.DeleteOffsets delete -> offsets.delete(step, delete.request(), waiter);
       case GroupCommand.DeleteGroup delete -> offsets.deleteGroup(step, delete.group(), waiter);
-      case GroupCommand.ConfirmLeadership _ -> Offsets.confirmLeadership(step, waiter);
     }
     return step.decision();
   }

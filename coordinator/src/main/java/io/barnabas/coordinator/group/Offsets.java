@@ -111,15 +111,6 @@ final class Offsets {
     return Errors.NONE;
   }
 
-  /**
-   * Deletes an offset that cannot exist, because no topic has an empty name. Every release and
-   * Kafka's tools can read this record, and compaction removes it.
-   */
-  static void confirmLeadership(Step step, long waiter) {
-    step.forget("", new TopicPartition("", 0));
-    step.answer(waiter, Errors.NONE);
-  }
-
   // --- deleting
 
   void delete(Step step, OffsetDeleteRequestData request, long waiter) {

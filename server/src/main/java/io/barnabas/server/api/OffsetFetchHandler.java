@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -40,7 +39,7 @@ import org.apache.kafka.common.resource.ResourceType;
  *   <li>5: leader epochs
  *   <li>6: compact encoding
  *   <li>7: a client may ask for stable offsets. UNSTABLE_OFFSET_COMMIT is the answer for partitions
- *       that an open transaction may change. The answer waits for {@link LeadershipChecks}
+ *       that an open transaction may change
  *   <li>8: many groups in one request
  *   <li>9: members of groups of the consumer protocol, with their epochs
  *   <li>10: topic ids instead of names
@@ -61,41 +60,21 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   public void handle(OffsetFetchRequestData request, Call call) {
     List<OffsetFetchRequestGroup> asked =
         call.version() >= FIRST_WITH_MANY ? request.groups() : List.of(onlyGroup(request));
-    LeadershipChecks checks = new LeadershipChecks(groups);
-    List<CompletableFuture<Errors>> refusals = new ArrayList<>();
+    List<OffsetFetchResponseGroup> answers = new ArrayList<>();
     for (OffsetFetchRequestGroup group : asked) {
       if (!Rights.allowsGroup(call, AclOperation.DESCRIBE, group.groupId())) {
-        refusals.add(CompletableFuture.completedFuture(Errors.GROUP_AUTHORIZATION_FAILED));
-      } else if (request.requireStable()) {
-        refusals.add(checks.of(group.groupId()));
-      } else {
-        refusals.add(CompletableFuture.completedFuture(Errors.NONE));
+        answers.add(
+            OffsetFetchResponse.groupError(
+                group, Errors.GROUP_AUTHORIZATION_FAILED, call.version()));
+        continue;
+      }
+      try {
+        answers.add(read(group, call, request.requireStable()));
+      } catch (ApiException e) {
+        answers.add(OffsetFetchResponse.groupError(group, Errors.forException(e), call.version()));
       }
     }
-    Later.answer(
-        call,
-        CompletableFuture.allOf(refusals.toArray(CompletableFuture[]::new))
-            .thenApply(
-                _ -> {
-                  List<OffsetFetchResponseGroup> answers = new ArrayList<>();
-                  for (int i = 0; i < asked.size(); i++) {
-                    Errors refusal = refusals.get(i).join();
-                    answers.add(readOrRefuse(asked.get(i), refusal, call, request.requireStable()));
-                  }
-                  return new OffsetFetchResponse.Builder(answers).build(call.version()).data();
-                }));
-  }
-
-  private OffsetFetchResponseGroup readOrRefuse(
-      OffsetFetchRequestGroup group, Errors refusal, Call call, boolean requireStable) {
-    if (refusal != Errors.NONE) {
-      return OffsetFetchResponse.groupError(group, refusal, call.version());
-    }
-    try {
-      return read(group, call, requireStable);
-    } catch (ApiException e) {
-      return OffsetFetchResponse.groupError(group, Errors.forException(e), call.version());
-    }
+    call.answer(new OffsetFetchResponse.Builder(answers).build(call.version()).data());
   }
 
   /**
