@@ -52,7 +52,7 @@ final class MissingRights {
     return all.stream()
         .filter(need -> need.kind() == kind(refusal.get()))
         .findFirst()
-        .or(() -> all.stream().findFirst())
+        .or(() -> all.stream().filter(_ -> kind(refusal.get()) == Kind.CLUSTER).findFirst())
         .map(need -> lines(need, name(need.kind(), command, refusal.get())))
         .orElse("");
   }
@@ -60,7 +60,7 @@ final class MissingRights {
   private static List<Need> needs(String command) {
     return switch (command) {
       case "produce" -> List.of(Kind.TOPIC.needs("write"));
-      case "consume" -> List.of(Kind.TOPIC.needs("read"));
+      case "consume" -> List.of(Kind.TOPIC.needs("read"), Kind.GROUP.needs("read"));
       case "topics create" -> List.of(Kind.TOPIC.needs("create"));
       case "topics delete" -> List.of(Kind.TOPIC.needs("delete"));
       case "topics list" -> List.of(Kind.TOPIC.needs("describe"));
@@ -69,7 +69,7 @@ final class MissingRights {
       case "topics config set", "topics config unset" -> List.of(Kind.TOPIC.needs("alter-configs"));
       case "topics describe", "cluster ready-to-stop" ->
           List.of(Kind.TOPIC.needs("describe", "describe-configs"), Kind.CLUSTER.needs("describe"));
-      case "topics replicas", "cluster balance" ->
+      case "topics replicas", "cluster balance", "cluster remove-broker" ->
           List.of(
               Kind.TOPIC.needs("describe", "alter-configs"),
               Kind.CLUSTER.needs("alter", "alter-configs"));
@@ -92,8 +92,7 @@ final class MissingRights {
           "acls create",
           "acls delete",
           "acls grant",
-          "cluster elect-leaders",
-          "cluster remove-broker" ->
+          "cluster elect-leaders" ->
           List.of(Kind.CLUSTER.needs("alter"));
       default -> List.of();
     };

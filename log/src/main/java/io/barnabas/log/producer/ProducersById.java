@@ -3,7 +3,9 @@ package io.barnabas.log.producer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -12,19 +14,45 @@ import org.jspecify.annotations.Nullable;
  * A cluster gives out rising ids, so a new producer's place is near the end. Under the log's lock.
  */
 final class ProducersById {
+  private static final Comparator<Producer> BY_ID = Comparator.comparingLong(each -> each.id);
+
+  /** A new producer moves at most so many others. */
+  private static final int MOST_MOVED = 1_024;
+
   private final ArrayList<Producer> sorted = new ArrayList<>();
+
+  /** Producers with low ids, which clients may choose. They join the others all at once. */
+  private Map<Long, Producer> late = Map.of();
 
   @Nullable Producer get(long id) {
     int place = placeOf(id);
-    return isAt(place, id) ? sorted.get(place) : null;
+    return isAt(place, id) ? sorted.get(place) : late.get(id);
   }
 
   Producer getOrAdd(long id) {
-    int place = placeOf(id);
-    if (!isAt(place, id)) {
-      sorted.add(place, new Producer(id));
+    Producer known = get(id);
+    if (known != null) {
+      return known;
     }
-    return sorted.get(place);
+    Producer added = new Producer(id);
+    int place = placeOf(id);
+    if (sorted.size() - place <= MOST_MOVED) {
+      sorted.add(place, added);
+    } else {
+      if (late.isEmpty()) {
+        late = new HashMap<>();
+      }
+      late.put(id, added);
+    }
+    return added;
+  }
+
+  private void sortInLate() {
+    if (!late.isEmpty()) {
+      sorted.addAll(late.values());
+      late = Map.of();
+      sorted.sort(BY_ID);
+    }
   }
 
   private boolean isAt(int place, long id) {
@@ -47,18 +75,21 @@ final class ProducersById {
   }
 
   List<Producer> all() {
+    sortInLate();
     return Collections.unmodifiableList(sorted);
   }
 
   /** Forgets all producers, and takes these. They may come in any order. */
   void replaceAll(List<Producer> producers) {
+    late = Map.of();
     sorted.clear();
     sorted.addAll(producers);
-    sorted.sort(Comparator.comparingLong(producer -> producer.id));
+    sorted.sort(BY_ID);
     sorted.trimToSize();
   }
 
   void removeIf(Predicate<Producer> isGone) {
+    sortInLate();
     if (sorted.removeIf(isGone)) {
       sorted.trimToSize();
     }

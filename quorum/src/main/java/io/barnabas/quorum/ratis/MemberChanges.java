@@ -6,6 +6,7 @@ import io.barnabas.quorum.NotLeadingException;
 import io.barnabas.quorum.Quorum;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.world.Clock;
+import io.barnabas.world.World;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,7 @@ final class MemberChanges {
    */
   private static final long CHANGE_LIMIT_NANOS = 60_000_000_000L;
 
+  private final World world;
   private final RaftNode node;
   private final Progress progress;
   private final Supplier<RatisGroup> group;
@@ -68,7 +70,8 @@ final class MemberChanges {
    *
    * @param group exists once changes are asked for
    */
-  MemberChanges(RaftNode node, Progress progress, Supplier<RatisGroup> group) {
+  MemberChanges(World world, RaftNode node, Progress progress, Supplier<RatisGroup> group) {
+    this.world = world;
     this.node = node;
     this.progress = progress;
     this.group = group;
@@ -124,7 +127,7 @@ final class MemberChanges {
       LOG.info("Node {} has the new address {}:{}", member.nodeId(), member.host(), member.port());
       change(now, others);
     }
-    PeerAddresses.use(node, PeerNames.peer(member, RaftPeerRole.LISTENER));
+    PeerAddresses.use(world, node, PeerNames.peer(member, RaftPeerRole.LISTENER));
     List<QuorumMember> listeners = new ArrayList<>(others.listeners());
     listeners.add(member);
     change(hasMoved ? others : now, new Configuration(now.voters(), listeners));

@@ -1,6 +1,7 @@
 package io.barnabas.quorum.ratis;
 
 import io.barnabas.quorum.QuorumMember;
+import io.barnabas.world.World;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -24,18 +25,18 @@ final class PeerAddresses {
    * Has Ratis send to the addresses in the newest list of members. A voter in the cluster file
    * keeps its address, because each node may reach such a voter in its own way.
    */
-  static void follow(RaftNode node, ClusterFile cluster) {
+  static void follow(World world, RaftNode node, ClusterFile cluster) {
     RaftConfiguration members = Objects.requireNonNull(node.configuration());
-    members.getCurrentPeers(RaftPeerRole.LISTENER).forEach(observer -> use(node, observer));
+    members.getCurrentPeers(RaftPeerRole.LISTENER).forEach(observer -> use(world, node, observer));
     for (QuorumMember voter : PeerNames.members(members.getCurrentPeers())) {
       if (!PeerNames.isIn(cluster.voters(), voter)) {
-        use(node, PeerNames.peer(voter, RaftPeerRole.FOLLOWER));
+        use(world, node, PeerNames.peer(voter, RaftPeerRole.FOLLOWER));
       }
     }
   }
 
   /** Has Ratis send to this address of a member. A sender connects anew after its next failure. */
-  static void use(RaftNode node, RaftPeer member) {
+  static void use(World world, RaftNode node, RaftPeer member) {
     PeerProxyMap<?> connections = ((GrpcServicesImpl) node.server().getServerRpc()).getProxies();
     CheckedSupplier<? extends Closeable, IOException> former;
     synchronized (field(connections, "resetLock")) {
@@ -49,6 +50,11 @@ final class PeerAddresses {
       byId.remove(member.getId());
       connections.addRaftPeers(member);
     }
+    // If the former address is silent, Ratis waits for seconds.
+    world.threads().startPlatform("barnabas-former-address", () -> close(former));
+  }
+
+  private static void close(CheckedSupplier<? extends Closeable, IOException> former) {
     try {
       former.get().close();
     } catch (IOException e) {

@@ -279,7 +279,7 @@ final class QuorumSupervisor {
       disk.forget();
     }
     watch.look(kept, division);
-    PeerAddresses.follow(kept.node(), kept.cluster());
+    PeerAddresses.follow(world, kept.node(), kept.cluster());
     boolean led = kept.leadership().leaderId().isPresent();
     if (!led || kept.cluster().generation().number() > 0) {
       Optional<String> obstacle =

@@ -139,7 +139,7 @@ public final class RatisQuorum implements Quorum {
     node = listening;
     progress =
         new Progress(listening, self, world.clock(), options.tuning().electionTimeoutMaxMs());
-    members = new MemberChanges(listening, progress, this::existingGroup);
+    members = new MemberChanges(world, listening, progress, this::existingGroup);
   }
 
   RatisGroup existingGroup() {

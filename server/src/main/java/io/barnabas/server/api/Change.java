@@ -10,6 +10,8 @@ import org.apache.kafka.common.protocol.Errors;
  * @param error NONE if it was changed
  */
 record Change(Deed deed, String what, String detail, Errors error) {
+  private static final int MAX_NAME_LENGTH = 249;
+
   /** The kinds of changes. */
   enum Deed {
     /** Creates a topic, an access rule or a delegation token. */
@@ -68,9 +70,26 @@ record Change(Deed deed, String what, String detail, Errors error) {
 
   /** Whether the answer came before the outcome. The change may still be made. */
   private boolean isUnknown() {
-    return error == Errors.REQUEST_TIMED_OUT
-        || error == Errors.UNKNOWN_SERVER_ERROR
-        || error == Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+    return switch (error) {
+      case REQUEST_TIMED_OUT,
+          UNKNOWN_SERVER_ERROR,
+          NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+          COORDINATOR_NOT_AVAILABLE ->
+          true;
+      // The leader may have deleted the records, and lost its role while it waited for others.
+      case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> deed == Deed.DELETE_RECORDS;
+      default -> false;
+    };
+  }
+
+  /** Names a partition. */
+  static String partition(String topic, int number) {
+    return "partition " + shortened(topic) + "-" + number;
+  }
+
+  /** Cuts a client's text that is copied for each partition. No topic has a longer name. */
+  static String shortened(String text) {
+    return text.length() <= MAX_NAME_LENGTH ? text : text.substring(0, MAX_NAME_LENGTH) + "...";
   }
 
   /** The change and its outcome, in words that follow the client's name. */

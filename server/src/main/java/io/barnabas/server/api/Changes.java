@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
@@ -43,11 +44,24 @@ final class Changes {
   /** Further settings of a resource are not named. */
   private static final int MAX_SETTINGS = 20;
 
+  private static final int MAX_CHANGES = 100_000;
+  private static final int MAX_REFUSED = 5_000;
+
   private Changes() {}
 
-  /** The changes of a request; none if the request only validates. */
+  /**
+   * The changes of a request; none if the request only validates. Refused changes have a limit of
+   * their own, so that they cannot hide one that was made.
+   */
   static List<Change> of(ApiMessage request, ApiMessage answer) {
-    return isTrial(request) ? List.of() : ofTopics(request, answer).toList();
+    if (isTrial(request)) {
+      return List.of();
+    }
+    AtomicInteger refused = new AtomicInteger();
+    return ofTopics(request, answer)
+        .filter(change -> !change.isRefused() || refused.incrementAndGet() <= MAX_REFUSED)
+        .limit(MAX_CHANGES)
+        .toList();
   }
 
   private static boolean isTrial(ApiMessage request) {
@@ -100,31 +114,32 @@ final class Changes {
   private static Stream<Change> moved(
       AlterPartitionReassignmentsRequestData request,
       AlterPartitionReassignmentsResponseData answer) {
-    Map<String, ReassignablePartition> asked = new HashMap<>();
-    request
-        .topics()
-        .forEach(
-            topic ->
-                topic
-                    .partitions()
-                    .forEach(each -> asked.put(topic.name() + "-" + each.partitionIndex(), each)));
+    Map<String, Map<Integer, ReassignablePartition>> asked = new HashMap<>();
+    for (var topic : request.topics()) {
+      var wishes = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
+      topic.partitions().forEach(each -> wishes.put(each.partitionIndex(), each));
+    }
     return answer.responses().stream()
         .flatMap(
-            topic ->
-                topic.partitions().stream()
-                    .map(
-                        each -> {
-                          String name = topic.name() + "-" + each.partitionIndex();
-                          short code =
-                              answer.errorCode() == 0 ? each.errorCode() : answer.errorCode();
-                          return moved(name, asked.get(name), Errors.forCode(code));
-                        }));
+            topic -> {
+              var wishes = asked.getOrDefault(topic.name(), Map.of());
+              return topic.partitions().stream()
+                  .map(
+                      each ->
+                          moved(
+                              Change.partition(topic.name(), each.partitionIndex()),
+                              wishes.get(each.partitionIndex()),
+                              Errors.forCode(
+                                  answer.errorCode() == 0
+                                      ? each.errorCode()
+                                      : answer.errorCode())));
+            });
   }
 
-  private static Change moved(String name, @Nullable ReassignablePartition asked, Errors error) {
+  private static Change moved(String what, @Nullable ReassignablePartition asked, Errors error) {
     return asked == null || asked.replicas() == null
-        ? new Change(Deed.CANCEL_MOVE, "partition " + name, "", error)
-        : new Change(Deed.MOVE, "partition " + name, " to the brokers " + asked.replicas(), error);
+        ? new Change(Deed.CANCEL_MOVE, what, "", error)
+        : new Change(Deed.MOVE, what, " to the brokers " + asked.replicas(), error);
   }
 
   private static Stream<Change> elected(
@@ -142,7 +157,7 @@ final class Changes {
                         each ->
                             new Change(
                                 Deed.ELECT_LEADER,
-                                "partition %s-%s".formatted(topic.topic(), each.partitionId()),
+                                Change.partition(topic.topic(), each.partitionId()),
                                 way,
                                 Errors.forCode(each.errorCode()))));
   }

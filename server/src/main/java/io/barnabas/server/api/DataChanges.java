@@ -1,9 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.server.api.Change.Deed;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -12,6 +10,7 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -29,87 +28,91 @@ final class DataChanges {
           ApiKeys.OFFSET_DELETE,
           ApiKeys.ALTER_REPLICA_LOG_DIRS);
 
+  private static final String ELSEWHERE = " to another directory";
+
   private DataChanges() {}
 
   static Stream<Change> of(ApiMessage request, ApiMessage answer) {
     return switch (answer) {
-      case DeleteRecordsResponseData it -> records((DeleteRecordsRequestData) request, it).stream();
+      case DeleteRecordsResponseData it -> records((DeleteRecordsRequestData) request, it);
       case DeleteGroupsResponseData it ->
           it.results().stream()
               .map(each -> new Change(Deed.DELETE, "group " + each.groupId(), each.errorCode()));
-      case OffsetDeleteResponseData it -> offsets((OffsetDeleteRequestData) request, it).stream();
+      case OffsetDeleteResponseData it -> offsets((OffsetDeleteRequestData) request, it);
       case AlterReplicaLogDirsResponseData it ->
-          moves((AlterReplicaLogDirsRequestData) request, it).stream();
+          moves((AlterReplicaLogDirsRequestData) request, it);
       default -> Stream.empty();
     };
   }
 
-  private static List<Change> records(
+  private static Stream<Change> records(
       DeleteRecordsRequestData request, DeleteRecordsResponseData answer) {
-    Map<String, Long> asked = new HashMap<>();
+    Map<String, Map<Integer, Long>> asked = new HashMap<>();
     for (var topic : request.topics()) {
-      for (var each : topic.partitions()) {
-        asked.put(partition(topic.name(), each.partitionIndex()), each.offset());
-      }
+      Map<Integer, Long> offsets = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
+      topic.partitions().forEach(each -> offsets.put(each.partitionIndex(), each.offset()));
     }
-    List<Change> changes = new ArrayList<>();
-    for (var topic : answer.topics()) {
-      for (var each : topic.partitions()) {
-        String name = partition(topic.name(), each.partitionIndex());
-        long wanted = asked.getOrDefault(name, DeleteRecordsRequest.HIGH_WATERMARK);
-        long offset = wanted == DeleteRecordsRequest.HIGH_WATERMARK ? each.lowWatermark() : wanted;
-        String detail = offset < 0 ? "" : " before offset " + offset;
-        changes.add(
-            new Change(Deed.DELETE_RECORDS, name, detail, Errors.forCode(each.errorCode())));
-      }
-    }
-    return changes;
+    return answer.topics().stream()
+        .flatMap(
+            topic -> {
+              Map<Integer, Long> offsets = asked.getOrDefault(topic.name(), Map.of());
+              return topic.partitions().stream().map(each -> records(topic.name(), each, offsets));
+            });
   }
 
-  private static List<Change> offsets(
+  private static Change records(
+      String topic, DeleteRecordsPartitionResult result, Map<Integer, Long> asked) {
+    long wanted = asked.getOrDefault(result.partitionIndex(), DeleteRecordsRequest.HIGH_WATERMARK);
+    long offset = wanted == DeleteRecordsRequest.HIGH_WATERMARK ? result.lowWatermark() : wanted;
+    return new Change(
+        Deed.DELETE_RECORDS,
+        Change.partition(topic, result.partitionIndex()),
+        offset < 0 ? "" : " before offset " + offset,
+        Errors.forCode(result.errorCode()));
+  }
+
+  private static Stream<Change> offsets(
       OffsetDeleteRequestData request, OffsetDeleteResponseData answer) {
-    String group = "group " + request.groupId();
+    String group = "group " + Change.shortened(request.groupId());
     if (answer.errorCode() != Errors.NONE.code()) {
-      return List.of(new Change(Deed.DELETE_OFFSET, group, answer.errorCode()));
+      return Stream.of(new Change(Deed.DELETE_OFFSET, group, answer.errorCode()));
     }
-    List<Change> changes = new ArrayList<>();
-    for (var topic : answer.topics()) {
-      for (var each : topic.partitions()) {
-        String detail = " for the " + partition(topic.name(), each.partitionIndex());
-        changes.add(
-            new Change(Deed.DELETE_OFFSET, group, detail, Errors.forCode(each.errorCode())));
-      }
-    }
-    return changes;
+    return answer.topics().stream()
+        .flatMap(
+            topic ->
+                topic.partitions().stream()
+                    .map(
+                        each ->
+                            new Change(
+                                Deed.DELETE_OFFSET,
+                                group,
+                                " for the " + Change.partition(topic.name(), each.partitionIndex()),
+                                Errors.forCode(each.errorCode()))));
   }
 
-  private static List<Change> moves(
+  private static Stream<Change> moves(
       AlterReplicaLogDirsRequestData request, AlterReplicaLogDirsResponseData answer) {
-    Map<String, List<String>> asked = new HashMap<>();
+    Map<String, Map<Integer, String>> asked = new HashMap<>();
     for (var directory : request.dirs()) {
+      String detail = " to the directory " + Change.shortened(directory.path());
       for (var topic : directory.topics()) {
-        for (int number : topic.partitions()) {
-          asked
-              .computeIfAbsent(partition(topic.name(), number), _ -> new ArrayList<>())
-              .add(directory.path());
-        }
-      }
-    }
-    List<Change> changes = new ArrayList<>();
-    for (var topic : answer.results()) {
-      for (var each : topic.partitions()) {
-        String name = partition(topic.topicName(), each.partitionIndex());
-        List<String> paths = asked.getOrDefault(name, List.of());
+        Map<Integer, String> details = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
         // The answer does not say which of several directories counts.
-        String detail =
-            paths.size() == 1 ? " to the directory " + paths.getFirst() : " to another directory";
-        changes.add(new Change(Deed.MOVE, name, detail, Errors.forCode(each.errorCode())));
+        topic.partitions().forEach(number -> details.merge(number, detail, (_, _) -> ELSEWHERE));
       }
     }
-    return changes;
-  }
-
-  private static String partition(String topic, int number) {
-    return "partition " + topic + "-" + number;
+    return answer.results().stream()
+        .flatMap(
+            topic -> {
+              Map<Integer, String> details = asked.getOrDefault(topic.topicName(), Map.of());
+              return topic.partitions().stream()
+                  .map(
+                      each ->
+                          new Change(
+                              Deed.MOVE,
+                              Change.partition(topic.topicName(), each.partitionIndex()),
+                              details.getOrDefault(each.partitionIndex(), ELSEWHERE),
+                              Errors.forCode(each.errorCode())));
+            });
   }
 }

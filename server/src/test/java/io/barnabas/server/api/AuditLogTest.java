@@ -77,6 +77,31 @@ class AuditLogTest {
   }
 
   @Test
+  void manyRefusedPartitionsWithALongNameTakeLittleMemoryAndHideNoDeletion() {
+    DeleteRecordsTopicResult unknown = new DeleteRecordsTopicResult().setName("x".repeat(32_000));
+    for (int i = 0; i < 6_000; i++) {
+      unknown
+          .partitions()
+          .add(new DeleteRecordsPartitionResult().setPartitionIndex(i).setErrorCode(REFUSED));
+    }
+    DeleteRecordsTopicResult known = new DeleteRecordsTopicResult().setName("orders");
+    known.partitions().add(new DeleteRecordsPartitionResult().setLowWatermark(7));
+    DeleteRecordsResponseData answer = new DeleteRecordsResponseData();
+    answer.topics().addAll(List.of(unknown, known));
+    List<String> told = told(new DeleteRecordsRequestData(), answer);
+    assertThat(told.size()).isEqualTo(5_001);
+    assertThat(told.getFirst().length()).isLessThan(400);
+    assertThat(told.getLast())
+        .isEqualTo("deleted the records of the partition orders-0 before offset 7");
+  }
+
+  @Test
+  void aDeletionThatWasNotReplicatedInTimeMayHaveHappened() {
+    assertThat(new Change(Change.Deed.DELETE, "group g", Errors.COORDINATOR_NOT_AVAILABLE.code()))
+        .hasToString("may have deleted the group g (COORDINATOR_NOT_AVAILABLE)");
+  }
+
+  @Test
   void eachTopicIsNamedWithItsOutcome() {
     CreateTopicsResponseData answer = new CreateTopicsResponseData();
     answer.topics().add(new CreatableTopicResult().setName("a"));
