@@ -62,7 +62,7 @@ public final class SecuringLoad implements Callable<Integer> {
     return report.conclude(
         "Every acknowledged record and commit is there, no node logged an error, and no way in is"
             + " open. No client waited for more than %s ms.".formatted(longestWaitMs)
-            + " Two waits have no limit: that of a new producer for its first acknowledgement, and"
-            + " that of the consumers while they restart to move.");
+            + " Two waits have no limit: that of a new producer's first records, and that of the"
+            + " consumers while they restart to move.");
   }
 }
