@@ -48,7 +48,7 @@ final class MissingRights {
       return "";
     }
     List<Need> all = needs(command.qualifiedName(" ").replaceFirst("^barnabas ", ""));
-    // A producer that may write to no topic is refused for the cluster.
+    // A node answers CLUSTER_AUTHORIZATION_FAILED if a producer may write to no topic.
     return all.stream()
         .filter(need -> need.kind() == kind(refusal.get()))
         .findFirst()

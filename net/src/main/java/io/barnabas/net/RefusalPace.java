@@ -16,7 +16,7 @@ final class RefusalPace {
   /** Clients must still get the refusal before they give up, and a stop waits for it. */
   private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The time between two refusals of the node, as far as the longest wait allows. */
+  /** The time between two refusals of the node. The longest wait may shorten it. */
   private static final long BETWEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private final World world;

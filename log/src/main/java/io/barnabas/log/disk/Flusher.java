@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Flusher {
   private static final int MAX_THREADS = 8;
 
-  /** In the background, so many waiting logs are still forced one after the other. */
+  /** One background thread forces up to this many waiting logs in turn. */
   private static final int FEW_LOGS = 8;
 
   /** A log's state in the flusher. */
@@ -72,7 +72,7 @@ public final class Flusher {
     return new Flusher(world, "barnabas-background-flusher", FEW_LOGS);
   }
 
-  /** Has a log forced soon, with all that it has now. */
+  /** Has all appended bytes of a log forced soon. */
   public void add(Forced log) {
     while (true) {
       Turn turn = log.turn().get();

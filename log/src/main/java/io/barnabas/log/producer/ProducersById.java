@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class ProducersById {
   private static final Comparator<Producer> BY_ID = Comparator.comparingLong(each -> each.id);
 
-  /** A new producer moves at most so many others. */
+  /** An insertion shifts at most this many producers. */
   private static final int MOST_MOVED = 1_024;
 
   private final ArrayList<Producer> sorted = new ArrayList<>();
 
-  /** Producers with low ids, which clients may choose. They join the others all at once. */
+  /**
+   * Producers whose insertion would shift too many. {@link #sortInLate} merges them into the list.
+   */
   private Map<Long, Producer> late = Map.of();
 
   @Nullable Producer get(long id) {

@@ -37,7 +37,7 @@ public final class PeerLine implements AutoCloseable {
   /** A request that is given up waits for its reply at most for so long. */
   private static final long MAX_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** A connection that opens in less time is not worth a wait. */
+  /** If a connection opened faster than this, an abandoned request does not wait for its reply. */
   private static final long COSTLY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final String GIVEN_UP = "the request was given up";

@@ -50,7 +50,7 @@ final class Founding {
    * @param afterLongWait replaces the obstacle once the wait is longer than a healthy restart
    */
   record Round(Optional<ClusterFile> cluster, String obstacle, Optional<String> afterLongWait) {
-    /** A round whose obstacle has the same words after any wait. */
+    /** A round with the same message after a long wait. */
     Round(Optional<ClusterFile> cluster, String obstacle) {
       this(cluster, obstacle, Optional.empty());
     }

@@ -17,7 +17,7 @@ final class LeaderSilence {
   /** Longer than a controller takes to start again. */
   static final long ABANDONED_MS = 60_000;
 
-  /** The former address may still lead to this node. A leader is heard within this time then. */
+  /** If its former address still reaches this node, the node hears the leader within this time. */
   private static final long MOVED_MS = 1_000;
 
   private static final long MILLISECOND_NANOS = 1_000_000L;

@@ -116,14 +116,14 @@ final class MemberChanges {
     }
   }
 
-  /** Replaces the listener that the same node was before, with another disk or address. */
+  /** Adds an observer. Removes the node's earlier entry, which has another disk or address. */
   private void addListener(Configuration now, QuorumMember member) throws IOException {
     Configuration others =
         new Configuration(
             now.voters(), without(now.listeners(), other -> other.nodeId() == member.nodeId()));
     boolean hasMoved = now.hasListener(member);
     if (hasMoved) {
-      // Ratis takes a new address alone for no change, so the member leaves first.
+      // Ratis ignores a change of only the address, so the member leaves first.
       LOG.info("Node {} has the new address {}:{}", member.nodeId(), member.host(), member.port());
       change(now, others);
     }

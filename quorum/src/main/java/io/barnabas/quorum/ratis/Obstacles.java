@@ -33,8 +33,8 @@ final class Obstacles {
   }
 
   /**
-   * Tells why a node has not found its cluster. A round with other words for a long wait is usual
-   * in a restart. It becomes a warning only when the wait is longer than a restart.
+   * Tells why a node has not found its cluster. Some obstacles are normal during a restart. The
+   * node warns of them only after a longer wait.
    */
   void tell(String what, Founding.Round round) {
     if (round.afterLongWait().isEmpty()) {

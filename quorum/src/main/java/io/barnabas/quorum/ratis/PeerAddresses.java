@@ -50,7 +50,7 @@ final class PeerAddresses {
       byId.remove(member.getId());
       connections.addRaftPeers(member);
     }
-    // If the former address is silent, Ratis waits for seconds.
+    // Closing a connection to a silent address takes seconds.
     world.threads().startPlatform("barnabas-former-address", () -> close(former));
   }
 

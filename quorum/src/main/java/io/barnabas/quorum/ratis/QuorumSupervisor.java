@@ -370,7 +370,7 @@ final class QuorumSupervisor {
     } else if (settled && votes) {
       List<Integer> voters =
           PeerNames.members(members.getCurrentPeers()).stream().map(QuorumMember::nodeId).toList();
-      acceptVotes(voters);
+      acceptVotes(led && kept.node().hasCurrentVote() ? voters : List.of());
       named.compare(voters, invited());
     }
   }

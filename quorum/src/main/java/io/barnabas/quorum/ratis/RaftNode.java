@@ -252,6 +252,20 @@ final class RaftNode {
             || LeaderSilence.isSilent(current, options.tuning().electionTimeoutMaxMs()));
   }
 
+  /**
+   * Whether this node has a vote in the newest list of members. While a node catches up, it passes
+   * through older lists. One of them may have the vote that the node had before.
+   */
+  boolean hasCurrentVote() {
+    RaftServer.Division current = division;
+    if (current == null || !mayStand) {
+      return false;
+    }
+    long nextIndex = current.getRaftLog().getNextIndex();
+    return current.getCommitInfos().stream().allMatch(each -> each.getCommitIndex() < nextIndex)
+        && hasVote();
+  }
+
   /** Whether this node has a vote by the members that it knows. */
   boolean hasVote() {
     RaftConfiguration members = configuration();

@@ -229,7 +229,7 @@ class FoundedAnewTest {
       }
       assertThat(lost(nodes, 1).foundAnew()).isEqualTo(1);
       // The old controller starts while the new founding's only node is down: it waits for it.
-      assertThat(obstacle(nodes, 2)).contains("these cannot be reached", "1@", "3@");
+      assertThat(obstacle(nodes, 2)).contains("these are not ready yet", "1@", "3@");
       RatisQuorum second = nodes.open(2);
       nodes.start(1);
       nodes.commit("b");

@@ -76,7 +76,7 @@ record Change(Deed deed, String what, String detail, Errors error) {
           NOT_ENOUGH_REPLICAS_AFTER_APPEND,
           COORDINATOR_NOT_AVAILABLE ->
           true;
-      // The leader may have deleted the records, and lost its role while it waited for others.
+      // The leader may have deleted the records, and lost its role before it could answer.
       case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> deed == Deed.DELETE_RECORDS;
       default -> false;
     };

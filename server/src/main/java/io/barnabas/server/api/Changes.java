@@ -44,6 +44,9 @@ final class Changes {
   /** Further settings of a resource are not named. */
   private static final int MAX_SETTINGS = 20;
 
+  /** Further brokers of a move are not named. */
+  private static final int MAX_BROKERS = 20;
+
   private static final int MAX_CHANGES = 100_000;
   private static final int MAX_REFUSED = 5_000;
 
@@ -51,7 +54,7 @@ final class Changes {
 
   /**
    * The changes of a request; none if the request only validates. Refused changes have a limit of
-   * their own, so that they cannot hide one that was made.
+   * their own, so that they cannot crowd out a completed change.
    */
   static List<Change> of(ApiMessage request, ApiMessage answer) {
     if (isTrial(request)) {
@@ -139,7 +142,11 @@ final class Changes {
   private static Change moved(String what, @Nullable ReassignablePartition asked, Errors error) {
     return asked == null || asked.replicas() == null
         ? new Change(Deed.CANCEL_MOVE, what, "", error)
-        : new Change(Deed.MOVE, what, " to the brokers " + asked.replicas(), error);
+        : new Change(
+            Deed.MOVE,
+            what,
+            " to the brokers " + asked.replicas().stream().limit(MAX_BROKERS).toList(),
+            error);
   }
 
   private static Stream<Change> elected(

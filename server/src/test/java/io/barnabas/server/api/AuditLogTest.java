@@ -96,6 +96,24 @@ class AuditLogTest {
   }
 
   @Test
+  void aMoveNamesOnlyItsFirstBrokers() {
+    var partition = new AlterPartitionReassignmentsRequestData.ReassignablePartition();
+    var topic = new AlterPartitionReassignmentsRequestData.ReassignableTopic().setName("t");
+    topic.partitions().add(partition.setReplicas(Collections.nCopies(10_000, 7)));
+    var result = new AlterPartitionReassignmentsResponseData.ReassignableTopicResponse();
+    result
+        .setName("t")
+        .partitions()
+        .add(new AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse());
+    assertThat(
+            told(
+                new AlterPartitionReassignmentsRequestData().setTopics(List.of(topic)),
+                new AlterPartitionReassignmentsResponseData().setResponses(List.of(result))))
+        .containsExactly(
+            "ordered the move of the partition t-0 to the brokers " + Collections.nCopies(20, 7));
+  }
+
+  @Test
   void aDeletionThatWasNotReplicatedInTimeMayHaveHappened() {
     assertThat(new Change(Change.Deed.DELETE, "group g", Errors.COORDINATOR_NOT_AVAILABLE.code()))
         .hasToString("may have deleted the group g (COORDINATOR_NOT_AVAILABLE)");
