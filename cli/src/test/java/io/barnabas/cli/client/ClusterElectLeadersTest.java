@@ -85,7 +85,7 @@ class ClusterElectLeadersTest {
             case "describeTopics" -> result(type, null, Map.of("orders", topic));
             case "describeCluster" ->
                 result(type, completedFuture(List.of(LEADER, BEHIND, IN_SYNC)), null, null, null);
-            default -> throw new UnsupportedOperationException(method.getName());
+            default -> throw new AssertionError("The command must not call " + method.getName());
           };
         };
     return (Admin)

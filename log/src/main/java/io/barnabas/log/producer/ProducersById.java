@@ -21,9 +21,7 @@ final class ProducersById {
 
   private final ArrayList<Producer> sorted = new ArrayList<>();
 
-  /**
-   * Producers whose insertion would shift too many. {@link #sortInLate} merges them into the list.
-   */
+  /** A new producer waits here if its insertion would shift too many. See {@link #sortInLate}. */
   private Map<Long, Producer> late = Map.of();
 
   @Nullable Producer get(long id) {
