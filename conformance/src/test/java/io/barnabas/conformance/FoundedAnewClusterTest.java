@@ -44,15 +44,7 @@ class FoundedAnewClusterTest {
   }
 
   private static void produce(String servers, List<String> values) throws Exception {
-    // One request at a time: see "A topic that is just being created" in docs/kafka.md.
-    Map<String, Object> config =
-        Map.of(
-            "bootstrap.servers",
-            servers,
-            "acks",
-            "all",
-            "max.in.flight.requests.per.connection",
-            "1");
+    Map<String, Object> config = Map.of("bootstrap.servers", servers, "acks", "all");
     List<Future<RecordMetadata>> sent = new ArrayList<>();
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {

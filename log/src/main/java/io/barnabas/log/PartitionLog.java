@@ -404,6 +404,11 @@ public final class PartitionLog {
     return parts.core().state().segments().size();
   }
 
+  /** Whether the log knows a producer, and so takes only the next sequence from it. */
+  public boolean knowsProducer(long producerId) {
+    return parts.core().knowsProducer(producerId);
+  }
+
   /** The producers that the log knows. */
   public List<ActiveProducer> producers() {
     return parts.core().activeProducers();

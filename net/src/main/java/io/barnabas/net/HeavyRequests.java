@@ -21,11 +21,15 @@ final class HeavyRequests {
   /** Shorter requests take little heap and are not counted. */
   private static final int LIGHT_BYTES = 64 * 1024;
 
-  /** The APIs that read partitions. Produce is not one: its records stay in the receive buffer. */
+  /**
+   * The APIs that read partitions, and OffsetFetch, which may wait for other nodes. Produce is not
+   * one: its records stay in the receive buffer.
+   */
   private static final Set<Short> MAY_WAIT_FOR_DISKS =
       Set.of(
           ApiKeys.FETCH.id,
           ApiKeys.LIST_OFFSETS.id,
+          ApiKeys.OFFSET_FETCH.id,
           ApiKeys.OFFSET_FOR_LEADER_EPOCH.id,
           ApiKeys.DELETE_RECORDS.id,
           ApiKeys.DESCRIBE_PRODUCERS.id,

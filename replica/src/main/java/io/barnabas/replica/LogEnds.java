@@ -4,6 +4,7 @@ import io.barnabas.log.segment.EpochEnd;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
@@ -25,6 +26,15 @@ public interface LogEnds {
   default CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(
       int leader, Collection<TopicIdPartition> ids) {
     return CompletableFuture.completedFuture(Map.of());
+  }
+
+  /**
+   * The partitions of which a broker has a replica, and knows no leader epoch after the given one.
+   * Fails while the broker cannot be reached.
+   */
+  default CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
+      int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
+    return CompletableFuture.completedFuture(Set.of());
   }
 
   /** For a node without connections to others. */

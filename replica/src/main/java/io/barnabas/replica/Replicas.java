@@ -232,6 +232,12 @@ public final class Replicas implements AutoCloseable {
     return others.highWatermarks(leader, ids);
   }
 
+  /** As {@link LogEnds#withoutNewerEpoch}. */
+  public CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
+      int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
+    return others.withoutNewerEpoch(broker, leaderEpochs);
+  }
+
   /** How well this node follows its leaders. */
   public Following following() {
     return fetchers.following();

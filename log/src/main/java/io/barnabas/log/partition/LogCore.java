@@ -159,6 +159,16 @@ public final class LogCore {
     }
   }
 
+  /** As {@code PartitionLog.knowsProducer}. */
+  public boolean knowsProducer(long producerId) {
+    lock.lock();
+    try {
+      return producers.knows(producerId);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** As {@code PartitionLog.watchHighWatermark}. */
   public void watchHighWatermark(LongSupplier watermark) {
     highWatermark = Optional.of(watermark);

@@ -80,6 +80,11 @@ public final class ProducerStates {
     return new VerificationGuard(start, this, leaderEpoch, endOffset, isOpen);
   }
 
+  /** Whether a producer has an epoch here, and so its sequences are checked. */
+  public boolean knows(long producerId) {
+    return !isUnknown(producers.get(producerId));
+  }
+
   private static boolean isUnknown(@Nullable Producer producer) {
     return producer == null || producer.epoch < 0;
   }

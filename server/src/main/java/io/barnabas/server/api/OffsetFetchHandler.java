@@ -3,16 +3,20 @@ package io.barnabas.server.api;
 import io.barnabas.coordinator.group.CommittedOffset;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -44,34 +48,57 @@ import org.apache.kafka.common.resource.ResourceType;
  *   <li>9: members of groups of the consumer protocol, with their epochs
  *   <li>10: topic ids instead of names
  * </ul>
+ *
+ * A request for stable offsets first waits for the {@link LeadershipCheck}. It does so on the
+ * connection's thread, so that the request and its answer count in the bounds of the heap. If the
+ * check fails, the error is NOT_COORDINATOR, and the client looks for the coordinator again.
  */
 final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   private static final int FIRST_WITH_MANY = 8;
   private static final int FIRST_WITH_TOPIC_IDS = 10;
 
-  private final Groups groups;
+  /** As {@link LeadershipCheck#confirm}. */
+  interface Leadership {
+    Predicate<String> confirm(ClusterImage image, Collection<String> groups);
+  }
 
-  OffsetFetchHandler(Groups groups) {
+  private final Groups groups;
+  private final Leadership leadership;
+
+  OffsetFetchHandler(Groups groups, Leadership leadership) {
     super(ApiKeys.OFFSET_FETCH, 1, 10);
     this.groups = groups;
+    this.leadership = leadership;
   }
 
   @Override
   public void handle(OffsetFetchRequestData request, Call call) {
     List<OffsetFetchRequestGroup> asked =
         call.version() >= FIRST_WITH_MANY ? request.groups() : List.of(onlyGroup(request));
+    Set<String> allowed =
+        asked.stream()
+            .map(OffsetFetchRequestGroup::groupId)
+            .filter(group -> Rights.allowsGroup(call, AclOperation.DESCRIBE, group))
+            .collect(Collectors.toSet());
+    Predicate<String> isCurrent =
+        request.requireStable()
+            ? leadership.confirm(groups.coordinator().image(), allowed)
+            : _ -> true;
     List<OffsetFetchResponseGroup> answers = new ArrayList<>();
     for (OffsetFetchRequestGroup group : asked) {
-      if (!Rights.allowsGroup(call, AclOperation.DESCRIBE, group.groupId())) {
+      if (!allowed.contains(group.groupId())) {
         answers.add(
             OffsetFetchResponse.groupError(
                 group, Errors.GROUP_AUTHORIZATION_FAILED, call.version()));
-        continue;
-      }
-      try {
-        answers.add(read(group, call, request.requireStable()));
-      } catch (ApiException e) {
-        answers.add(OffsetFetchResponse.groupError(group, Errors.forException(e), call.version()));
+      } else if (!isCurrent.test(group.groupId())) {
+        answers.add(OffsetFetchResponse.groupError(group, Errors.NOT_COORDINATOR, call.version()));
+      } else {
+        try {
+          answers.add(read(group, call, request.requireStable()));
+        } catch (ApiException e) {
+          answers.add(
+              OffsetFetchResponse.groupError(group, Errors.forException(e), call.version()));
+        }
       }
     }
     call.answer(new OffsetFetchResponse.Builder(answers).build(call.version()).data());

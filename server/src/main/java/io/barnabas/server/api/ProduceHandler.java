@@ -86,6 +86,7 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
   private final Supplier<ClusterImage> images;
   private final CurrentLeaders leaders;
   private final LeadershipWait leadershipWait;
+  private final RefusedBatches refused = new RefusedBatches();
 
   ProduceHandler(
       World world, Replicas replicas, Supplier<ClusterImage> images, TransactionVerifier verifier) {
@@ -238,6 +239,7 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
       ByteBuffer batches = ((MemoryRecords) ProducedBatch.present(data.records())).buffer();
       ProducedBatch.check(batches, answer.call().version(), FIRST_WITH_ZSTD);
       leadershipWait.await(replica, conditions.newsNanos());
+      refused.check(topic, data, replica.log()::knowsProducer);
       int sizeBytes = batches.remaining();
       AppendTicket ticket = replica.appendPart(batches, conditions.acks(), guard);
       count(replica, sizeBytes, ticket.appended());
@@ -257,6 +259,7 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
                     .setBatchIndexErrorMessage(record.message()));
       }
     } catch (ApiException e) {
+      refused.note(topic, data, e);
       refuse(response, Errors.forException(e), e, replica);
     }
   }

@@ -1,6 +1,7 @@
 package io.barnabas.server.api;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProducedBatch {
   private static final int ATTRIBUTES_OFFSET = 21;
+  private static final int PRODUCER_ID_OFFSET = 43;
+  private static final int PRODUCER_EPOCH_OFFSET = 51;
+  private static final int BASE_SEQUENCE_OFFSET = 53;
   private static final int COMPRESSION_MASK = 0x07;
   private static final int TRANSACTIONAL = 0x10;
   private static final int SMALLEST_BYTES = 14;
@@ -75,9 +79,38 @@ final class ProducedBatch {
       return false;
     }
     ByteBuffer batches = some.buffer();
-    return batches.remaining() >= DefaultRecordBatch.RECORD_BATCH_OVERHEAD
-        && batches.get(batches.position() + Records.MAGIC_OFFSET) == 2
+    return hasHeader(batches)
         && (batches.getShort(batches.position() + ATTRIBUTES_OFFSET) & TRANSACTIONAL) != 0;
+  }
+
+  /** A partition's batch, if its header is complete and names a producer. */
+  static Optional<ByteBuffer> headerOfProducer(@Nullable BaseRecords records) {
+    if (!(records instanceof MemoryRecords some)) {
+      return Optional.empty();
+    }
+    ByteBuffer batch = some.buffer();
+    return hasHeader(batch) && producerId(batch) >= 0 ? Optional.of(batch) : Optional.empty();
+  }
+
+  private static boolean hasHeader(ByteBuffer batches) {
+    return batches.remaining() >= DefaultRecordBatch.RECORD_BATCH_OVERHEAD
+        && batches.get(batches.position() + Records.MAGIC_OFFSET) == 2;
+  }
+
+  static long producerId(ByteBuffer header) {
+    return header.getLong(header.position() + PRODUCER_ID_OFFSET);
+  }
+
+  static short producerEpoch(ByteBuffer header) {
+    return header.getShort(header.position() + PRODUCER_EPOCH_OFFSET);
+  }
+
+  static int firstSequence(ByteBuffer header) {
+    return header.getInt(header.position() + BASE_SEQUENCE_OFFSET);
+  }
+
+  static int recordCount(ByteBuffer header) {
+    return header.getInt(header.position() + DefaultRecordBatch.RECORDS_COUNT_OFFSET);
   }
 
   private static long sizeAt(ByteBuffer batches, int at) {

@@ -11,9 +11,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -33,8 +38,8 @@ final class PeerLogEnds implements LogEnds {
   private static final short VERSION = 11;
   private static final int TIMEOUT_MS = 5_000;
 
-  /** Shorter, because a page of metrics waits for the answer. */
-  private static final int WATERMARK_TIMEOUT_MS = 1_000;
+  /** For answers that a page of metrics or a client waits for. */
+  private static final int SHORT_TIMEOUT_MS = 1_000;
 
   private final NodeIdentity self;
   private final Supplier<ClusterImage> images;
@@ -65,37 +70,78 @@ final class PeerLogEnds implements LogEnds {
   @Override
   public CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(
       int leader, Collection<TopicIdPartition> ids) {
-    Map<String, TopicIdPartition> byName = new HashMap<>();
+    return askMany(leader, ListOffsetsRequest.CONSUMER_REPLICA_ID, ids, PeerLogEnds::latest)
+        .thenApply(
+            answers -> {
+              Map<TopicIdPartition, Long> watermarks = new HashMap<>();
+              answers.forEach(
+                  (id, answer) -> {
+                    if (answer.errorCode() == Errors.NONE.code()) {
+                      watermarks.put(id, answer.offset());
+                    }
+                  });
+              return watermarks;
+            });
+  }
+
+  @Override
+  public CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
+      int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
+    return askMany(
+            broker,
+            ListOffsetsRequest.DEBUGGING_REPLICA_ID,
+            leaderEpochs.keySet(),
+            id -> latest(id).setCurrentLeaderEpoch(Objects.requireNonNull(leaderEpochs.get(id))))
+        .thenApply(
+            answers ->
+                answers.entrySet().stream()
+                    .filter(each -> hasNoNewerEpoch(Errors.forCode(each.getValue().errorCode())))
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toSet()));
+  }
+
+  /** UNKNOWN_LEADER_EPOCH comes from a broker that has not even heard of the stated epoch. */
+  private static boolean hasNoNewerEpoch(Errors answer) {
+    return answer == Errors.NONE || answer == Errors.UNKNOWN_LEADER_EPOCH;
+  }
+
+  private CompletableFuture<Map<TopicIdPartition, ListOffsetsPartitionResponse>> askMany(
+      int broker,
+      int replicaId,
+      Collection<TopicIdPartition> ids,
+      Function<TopicIdPartition, ListOffsetsPartition> question) {
+    Map<TopicPartition, TopicIdPartition> byName = new HashMap<>();
     Map<String, ListOffsetsTopic> topics = new HashMap<>();
     for (TopicIdPartition id : ids) {
-      byName.put(id.topicPartition().toString(), id);
+      byName.put(id.topicPartition(), id);
       topics
           .computeIfAbsent(id.topic(), name -> new ListOffsetsTopic().setName(name))
           .partitions()
-          .add(latest(id));
+          .add(question.apply(id));
     }
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
-            .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+            .setReplicaId(replicaId)
             .setTopics(List.copyOf(topics.values()));
-    return self.brokerAddress(images.get(), leader)
-        .map(to -> peers.send(to, ApiKeys.LIST_OFFSETS, VERSION, request, WATERMARK_TIMEOUT_MS))
+    return self.brokerAddress(images.get(), broker)
+        .map(to -> peers.send(to, ApiKeys.LIST_OFFSETS, VERSION, request, SHORT_TIMEOUT_MS))
         .orElseGet(() -> failed("its address is not known"))
-        .thenApply(reply -> watermarks((ListOffsetsResponseData) reply, byName));
+        .thenApply(reply -> byId((ListOffsetsResponseData) reply, byName));
   }
 
-  private static Map<TopicIdPartition, Long> watermarks(
-      ListOffsetsResponseData reply, Map<String, TopicIdPartition> byName) {
-    Map<TopicIdPartition, Long> watermarks = new HashMap<>();
+  private static Map<TopicIdPartition, ListOffsetsPartitionResponse> byId(
+      ListOffsetsResponseData reply, Map<TopicPartition, TopicIdPartition> byName) {
+    Map<TopicIdPartition, ListOffsetsPartitionResponse> answers = new HashMap<>();
     for (ListOffsetsTopicResponse topic : reply.topics()) {
       for (ListOffsetsPartitionResponse partition : topic.partitions()) {
-        TopicIdPartition id = byName.get(topic.name() + "-" + partition.partitionIndex());
-        if (id != null && partition.errorCode() == Errors.NONE.code()) {
-          watermarks.put(id, partition.offset());
+        TopicIdPartition id =
+            byName.get(new TopicPartition(topic.name(), partition.partitionIndex()));
+        if (id != null) {
+          answers.put(id, partition);
         }
       }
     }
-    return watermarks;
+    return answers;
   }
 
   private static ListOffsetsPartition latest(TopicIdPartition id) {
