@@ -52,6 +52,12 @@ public interface Call {
   void holdFor(long nanos);
 
   /**
+   * Tells that the handler has waited for other nodes for this time, before it returns. That time
+   * is no work, so it does not count in the client's quota.
+   */
+  default void waited(long nanos) {}
+
+  /**
    * Closes the connection instead of answering.
    *
    * @param reason one sentence for the log

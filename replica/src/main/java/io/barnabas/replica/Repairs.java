@@ -243,10 +243,12 @@ final class Repairs {
     Optional<Path> aside = directory.setDamagedAside(id);
     PartitionLog log = directory.openOrCreate(id, config);
     LOG.info(
-        "{} is copied anew from node {}; the damaged files {}",
+        "{} is copied anew from node {}; {}",
         id.topicPartition(),
         known.leader(),
-        aside.map(path -> "are in " + path).orElse("are gone"));
+        aside
+            .map(path -> "the damaged files are in " + path)
+            .orElse("this directory has no old files of it"));
     return sound(id, log);
   }
 

@@ -70,6 +70,19 @@ class FirstBatchTest {
   }
 
   @Test
+  void aNewBatchIsRefusedAlsoBehindARepeatedOne() {
+    run(
+        writer -> {
+          assertThat(List.of(writer.write(0), writer.write(2), writer.write(0)))
+              .containsOnly(Errors.NOT_LEADER_OR_FOLLOWER);
+          writer.letItLead();
+          assertThat(writer.write(4)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+          assertThat(List.of(writer.write(0), writer.write(2), writer.write(4)))
+              .containsOnly(Errors.NONE);
+        });
+  }
+
+  @Test
   void aBatchIsTakenAtItsSecondTryIfTheOneBeforeItNeverComes() {
     run(
         writer -> {

@@ -5,13 +5,26 @@ import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * Wraps a call. Its answer goes to {@code completing}, which may change the answer and must send
  * it.
+ *
+ * @param waiting hears of the handler's waits
  */
-record AnsweringCall(Call call, Consumer<ApiMessage> completing) implements Call {
+record AnsweringCall(Call call, Consumer<ApiMessage> completing, LongConsumer waiting)
+    implements Call {
+  AnsweringCall(Call call, Consumer<ApiMessage> completing) {
+    this(call, completing, call::waited);
+  }
+
+  @Override
+  public void waited(long nanos) {
+    waiting.accept(nanos);
+  }
+
   @Override
   public short version() {
     return call.version();

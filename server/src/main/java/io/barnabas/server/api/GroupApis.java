@@ -16,7 +16,7 @@ final class GroupApis {
         new FindCoordinatorHandler(context),
         new OffsetCommitHandler(groups),
         new TxnOffsetCommitHandler(context.replicas(), groups, verifier),
-        new OffsetFetchHandler(groups, new LeadershipCheck(context)::confirm),
+        new OffsetFetchHandler(groups, new CoordinatorCheck(context)::confirm),
         new OffsetDeleteHandler(context, groups),
         new JoinGroupHandler(context, groups, memory),
         new SyncGroupHandler(context, groups),

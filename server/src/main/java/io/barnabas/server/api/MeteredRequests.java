@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -59,9 +60,20 @@ final class MeteredRequests<Q extends ApiMessage> extends Handler<Q> {
       return;
     }
     long pauseNanos = quota.get().pause(quota.get().owedNanos());
+    long workNanos = workNanos(request, pauseNanos > 0 ? pausing(pausing, pauseNanos) : pausing);
+    long _ = quota.get().take(workNanos * NANOS_TO_PERCENT);
+  }
+
+  /** Carries out a request, and returns the time that this took without its waits. */
+  private long workNanos(Q request, Call call) {
     long begin = clock.nanoTime();
-    handler.handle(request, pauseNanos > 0 ? pausing(pausing, pauseNanos) : pausing);
-    long _ = quota.get().take((clock.nanoTime() - begin) * NANOS_TO_PERCENT);
+    if (api() != ApiKeys.OFFSET_FETCH) {
+      handler.handle(request, call);
+      return clock.nanoTime() - begin;
+    }
+    AtomicLong waitedNanos = new AtomicLong();
+    handler.handle(request, new AnsweringCall(call, call::answer, waitedNanos::addAndGet));
+    return clock.nanoTime() - begin - waitedNanos.get();
   }
 
   /** Other nodes must not wait for clients. */

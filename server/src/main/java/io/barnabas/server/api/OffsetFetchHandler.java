@@ -49,7 +49,7 @@ import org.apache.kafka.common.resource.ResourceType;
  *   <li>10: topic ids instead of names
  * </ul>
  *
- * A request for stable offsets first waits for the {@link LeadershipCheck}. It does so on the
+ * A request for stable offsets first waits for the {@link CoordinatorCheck}. It does so on the
  * connection's thread, so that the request and its answer count in the bounds of the heap. If the
  * check fails, the error is NOT_COORDINATOR, and the client looks for the coordinator again.
  */
@@ -57,9 +57,9 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
   private static final int FIRST_WITH_MANY = 8;
   private static final int FIRST_WITH_TOPIC_IDS = 10;
 
-  /** As {@link LeadershipCheck#confirm}. */
+  /** As {@link CoordinatorCheck#confirm}. */
   interface Leadership {
-    Predicate<String> confirm(ClusterImage image, Collection<String> groups);
+    Predicate<String> confirm(Call call, ClusterImage image, Collection<String> groups);
   }
 
   private final Groups groups;
@@ -82,7 +82,7 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
             .collect(Collectors.toSet());
     Predicate<String> isCurrent =
         request.requireStable()
-            ? leadership.confirm(groups.coordinator().image(), allowed)
+            ? leadership.confirm(call, groups.coordinator().image(), allowed)
             : _ -> true;
     List<OffsetFetchResponseGroup> answers = new ArrayList<>();
     for (OffsetFetchRequestGroup group : asked) {

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -239,7 +240,7 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
       ByteBuffer batches = ((MemoryRecords) ProducedBatch.present(data.records())).buffer();
       ProducedBatch.check(batches, answer.call().version(), FIRST_WITH_ZSTD);
       leadershipWait.await(replica, conditions.newsNanos());
-      refused.check(topic, data, replica.log()::knowsProducer);
+      refused.check(topic, data, knownProducers(replica));
       int sizeBytes = batches.remaining();
       AppendTicket ticket = replica.appendPart(batches, conditions.acks(), guard);
       count(replica, sizeBytes, ticket.appended());
@@ -262,6 +263,11 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
       refused.note(topic, data, e);
       refuse(response, Errors.forException(e), e, replica);
     }
+  }
+
+  /** Only a leader's log is asked: a node with a hung disk must refuse without the log's lock. */
+  private static LongPredicate knownProducers(Replica replica) {
+    return id -> replica.isLeader() && replica.log().knowsProducer(id);
   }
 
   private Replica replica(TopicProduceData topic, int partition, Call call) {

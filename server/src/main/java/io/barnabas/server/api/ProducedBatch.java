@@ -109,10 +109,6 @@ final class ProducedBatch {
     return header.getInt(header.position() + BASE_SEQUENCE_OFFSET);
   }
 
-  static int recordCount(ByteBuffer header) {
-    return header.getInt(header.position() + DefaultRecordBatch.RECORDS_COUNT_OFFSET);
-  }
-
   private static long sizeAt(ByteBuffer batches, int at) {
     int length = batches.getInt(at + Records.SIZE_OFFSET);
     if (length < SMALLEST_BYTES) {

@@ -1,25 +1,23 @@
 package io.barnabas.server.api;
 
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.Objects;
+import java.util.LinkedHashMap;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /**
  * Keeps a batch from overtaking the one before it, which was refused and will be sent again. A log
  * takes any sequence from a producer that it does not know. If it took the second batch, the first
  * would be out of order for good. So the second gets the same error as the first. Thread-safe.
  *
- * <p>Only the batch that directly follows a refused one is refused, and only once. So an entry is
- * harmless when it is outdated, and needs no time limit.
+ * <p>A batch that was refused here passes at its next try, unless an earlier one was refused again
+ * meanwhile. So an outdated entry costs one retry, and entries need no time limit.
  */
 final class RefusedBatches {
   /** A client can invent any number of producers. */
@@ -28,9 +26,18 @@ final class RefusedBatches {
   /** A topic's name may be long, so its hash stands for it. A collision costs one retry. */
   private record Key(long producerId, short producerEpoch, int topicHash, int partition) {}
 
-  private record Refused(int nextSequence, Errors error) {}
+  private record Refused(int firstSequence, Errors error) {
+    /** Sequences begin again with 0 after the greatest integer. */
+    boolean comesBefore(int sequence) {
+      int distance = (sequence - firstSequence) & Integer.MAX_VALUE;
+      return distance > 0 && distance <= Integer.MAX_VALUE / 2;
+    }
+  }
 
-  private final Map<Key, Refused> last = new ConcurrentHashMap<>();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** The last refusal of each producer in each partition, oldest first. Under the lock. */
+  private final LinkedHashMap<Key, Refused> last = new LinkedHashMap<>();
 
   /** Notes the refusal of a batch, if its producer will repeat it. */
   void note(TopicProduceData topic, PartitionProduceData data, ApiException reason) {
@@ -38,13 +45,17 @@ final class RefusedBatches {
     if (header.isEmpty() || !(reason instanceof RetriableException)) {
       return;
     }
-    if (last.size() >= MOST_ENTRIES) {
-      last.clear();
+    Refused refused =
+        new Refused(ProducedBatch.firstSequence(header.get()), Errors.forException(reason));
+    lock.lock();
+    try {
+      last.putLast(key(topic, data, header.get()), refused);
+      if (last.size() > MOST_ENTRIES) {
+        last.pollFirstEntry();
+      }
+    } finally {
+      lock.unlock();
     }
-    int next =
-        DefaultRecordBatch.incrementSequence(
-            ProducedBatch.firstSequence(header.get()), ProducedBatch.recordCount(header.get()));
-    last.put(key(topic, data, header.get()), new Refused(next, Errors.forException(reason)));
   }
 
   /**
@@ -54,19 +65,22 @@ final class RefusedBatches {
    * @throws ApiException if the batch would overtake; the caller must {@link #note} that, too
    */
   void check(TopicProduceData topic, PartitionProduceData data, LongPredicate isKnown) {
-    if (last.isEmpty()) {
-      return;
-    }
     Optional<ByteBuffer> header = ProducedBatch.headerOfProducer(data.records());
     if (header.isEmpty()) {
       return;
     }
     Key key = key(topic, data, header.get());
-    Refused before = last.remove(key);
+    Refused before;
+    lock.lock();
+    try {
+      before = last.remove(key);
+    } finally {
+      lock.unlock();
+    }
     if (before != null
-        && before.nextSequence() == ProducedBatch.firstSequence(header.get())
+        && before.comesBefore(ProducedBatch.firstSequence(header.get()))
         && !isKnown.test(key.producerId())) {
-      throw before.error().exception("The batch before this one was refused, and must come first");
+      throw before.error().exception("An earlier batch was refused, and must come first");
     }
   }
 
@@ -74,7 +88,7 @@ final class RefusedBatches {
     return new Key(
         ProducedBatch.producerId(header),
         ProducedBatch.producerEpoch(header),
-        Objects.hash(topic.name(), topic.topicId()),
+        topic.name().hashCode() ^ topic.topicId().hashCode(),
         data.index());
   }
 }

@@ -15,6 +15,10 @@ import java.util.Optional;
 /** Connects a node's replicas with other nodes. Must be closed after the replicas. */
 public final class PeerLinks implements AutoCloseable {
   private final Peers peers;
+
+  /** For questions that clients cause. They must not wait behind a controller's answers. */
+  private final Peers forClients;
+
   private final ReplicaLinks links;
   private final DirectoryReports reports;
 
@@ -31,6 +35,7 @@ public final class PeerLinks implements AutoCloseable {
       ReplicationSettings settings,
       ThrottleSettings throttles) {
     peers = new Peers(world, "barnabas-isr", PeerLimits.forControl());
+    forClients = new Peers(world, "barnabas-log-ends", PeerLimits.forControl());
     ActiveController activeController =
         new ActiveController(
             controller,
@@ -53,7 +58,7 @@ public final class PeerLinks implements AutoCloseable {
                     settings.fetchMaxBytes())),
             new PeerProposals(self.id(), activeController),
             reports,
-            new PeerLogEnds(self, controller::image, peers),
+            new PeerLogEnds(self, controller::image, peers, forClients),
             settings.lagTimeMaxMs(),
             settings.fetchWaitMaxMs(),
             throttles);
@@ -68,5 +73,6 @@ public final class PeerLinks implements AutoCloseable {
   public void close() {
     reports.close();
     peers.close();
+    forClients.close();
   }
 }

@@ -44,12 +44,18 @@ final class PeerLogEnds implements LogEnds {
   private final NodeIdentity self;
   private final Supplier<ClusterImage> images;
   private final Peers peers;
+  private final Peers forClients;
 
-  /** Sends no request yet. */
-  PeerLogEnds(NodeIdentity self, Supplier<ClusterImage> images, Peers peers) {
+  /**
+   * Sends no request yet.
+   *
+   * @param forClients carries the questions that a page of metrics or a client waits for
+   */
+  PeerLogEnds(NodeIdentity self, Supplier<ClusterImage> images, Peers peers, Peers forClients) {
     this.self = self;
     this.images = images;
     this.peers = peers;
+    this.forClients = forClients;
   }
 
   @Override
@@ -124,7 +130,7 @@ final class PeerLogEnds implements LogEnds {
             .setReplicaId(replicaId)
             .setTopics(List.copyOf(topics.values()));
     return self.brokerAddress(images.get(), broker)
-        .map(to -> peers.send(to, ApiKeys.LIST_OFFSETS, VERSION, request, SHORT_TIMEOUT_MS))
+        .map(to -> forClients.send(to, ApiKeys.LIST_OFFSETS, VERSION, request, SHORT_TIMEOUT_MS))
         .orElseGet(() -> failed("its address is not known"))
         .thenApply(reply -> byId((ListOffsetsResponseData) reply, byName));
   }

@@ -21,6 +21,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -118,6 +120,34 @@ class MeteredClientsTest {
           public void handle(MetadataRequestData request, Call call) {
             world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(ms));
             call.answer(new MetadataResponseData());
+          }
+        });
+  }
+
+  @Test
+  void aWaitForOtherNodesIsNoWork() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    ClientQuotaEntity client = new ClientQuotaEntity(Map.of("client-id", "test"));
+    ClusterImage image =
+        ClusterImage.empty("cluster")
+            .apply(List.of(new Fact.QuotaChanged(client, "request_percentage", Optional.of(10.0))));
+    Handler<OffsetFetchRequestData> waiting =
+        new Handler<>(ApiKeys.OFFSET_FETCH, 1, 10) {
+          @Override
+          public void handle(OffsetFetchRequestData request, Call call) {
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            call.waited(TimeUnit.SECONDS.toNanos(1));
+            call.answer(new OffsetFetchResponseData());
+          }
+        };
+    world.run(
+        () -> {
+          MeteredRequests<OffsetFetchRequestData> handler =
+              new MeteredRequests<>(world.clock(), new Quotas(world.clock(), () -> image), waiting);
+          for (int i = 0; i < 20; i++) {
+            FakeCall call = new FakeCall(9);
+            handler.handle(new OffsetFetchRequestData(), call);
+            assertThat(call.await(OffsetFetchResponseData.class).throttleTimeMs()).isZero();
           }
         });
   }

@@ -295,7 +295,7 @@ class TransactionHandlersTest {
     FakeCall call = new FakeCall(9);
     OffsetFetchRequestTopics topic =
         new OffsetFetchRequestTopics().setName(TOPIC).setPartitionIndexes(List.of(0));
-    new OffsetFetchHandler(groups, (_, asked) -> asked::contains)
+    new OffsetFetchHandler(groups, (_, _, asked) -> asked::contains)
         .handle(
             new OffsetFetchRequestData()
                 .setRequireStable(requireStable)

@@ -84,7 +84,7 @@ final class ReplicaNode {
               fetch,
               this::propose,
               directoryReporter(),
-              new PeerLogEnds(identity(), () -> image, peers),
+              new PeerLogEnds(identity(), () -> image, peers, peers),
               1_000,
               500,
               ThrottleSettings.none());

@@ -5,6 +5,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
+import io.barnabas.net.Call;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +30,7 @@ import org.apache.kafka.common.internals.Topic;
  * no newer one, because the first successor is one of them. So the check holds without a quorum,
  * and also with a replica down. It writes nothing, so it holds with full disks, too.
  */
-final class LeadershipCheck {
+final class CoordinatorCheck {
   /** For each of the two questions. A healthy cluster answers in a millisecond. */
   private static final int WAIT_MS = 500;
 
@@ -39,7 +40,7 @@ final class LeadershipCheck {
   private final ControlContext context;
   private final Semaphore barriers = new Semaphore(MOST_BARRIERS);
 
-  LeadershipCheck(ControlContext context) {
+  CoordinatorCheck(ControlContext context) {
     this.context = context;
   }
 
@@ -49,7 +50,7 @@ final class LeadershipCheck {
    *
    * @param image the one that the coordinator had after the request came
    */
-  Predicate<String> confirm(ClusterImage image, Collection<String> groups) {
+  Predicate<String> confirm(Call call, ClusterImage image, Collection<String> groups) {
     Optional<TopicImage> offsets = image.topicByName(Topic.GROUP_METADATA_TOPIC_NAME);
     if (offsets.isEmpty() || TransactionTopic.find(image).isEmpty()) {
       return _ -> true;
@@ -64,8 +65,10 @@ final class LeadershipCheck {
           .ifPresent(partition -> led.put(id, partition));
     }
     boolean hasOthers = led.values().stream().anyMatch(each -> each.replicas().size() > 1);
+    long beganNanos = context.world().clock().nanoTime();
     Set<TopicIdPartition> confirmed =
         hasOthers ? byQuorum(led).orElseGet(() -> byReplicas(led)) : led.keySet();
+    call.waited(context.world().clock().nanoTime() - beganNanos);
     return group -> confirmed.contains(partitionOf(group, topic));
   }
 
