@@ -65,6 +65,14 @@ final class TransactionalClient {
     this.id = id;
   }
 
+  long producerId() {
+    return producerId;
+  }
+
+  short epoch() {
+    return epoch;
+  }
+
   /** One try. Empty if there is no answer. */
   private interface Try<A> {
     Optional<A> answer() throws IOException;

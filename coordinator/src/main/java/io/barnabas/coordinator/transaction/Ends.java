@@ -41,6 +41,7 @@ final class Ends {
         || (hasOwnEpoch && !asked.commits())) {
       end(step, asked, held, transaction);
     } else if (!hasOwnEpoch && hasEndedSo(transaction, asked.commits())) {
+      step.confirm(transaction);
       step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
     } else {
       refuse(step, held, Errors.INVALID_TXN_STATE);

@@ -32,6 +32,9 @@ final class Openings {
       Partitions all = transaction.partitions().plus(asked.partitions().list());
       if (!isOpen || !all.equals(transaction.partitions())) {
         step.store(transaction.open(all, asked.version(), step.nowMs()));
+      } else if (asked.isOfClient()) {
+        // Only clients without own epochs add partitions themselves.
+        step.confirm(transaction);
       }
       if (!isOpen) {
         step.timer(new TransactionTimer.Timeout(asked.id()), transaction.timeoutMs());

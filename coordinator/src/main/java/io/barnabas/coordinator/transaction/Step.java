@@ -42,6 +42,15 @@ final class Step {
     records.add(TransactionRecords.of(transaction));
   }
 
+  /**
+   * Writes a state again, so that the answer waits until the replicas have it. A deposed
+   * coordinator that is cut off then reports no success. That is needed where the epoch does not
+   * tell a repeated request from one about a later transaction, which only the successor knows.
+   */
+  void confirm(Transaction unchanged) {
+    records.add(TransactionRecords.of(unchanged));
+  }
+
   /** Forgets a transactional id for good. */
   void forget(String id) {
     state = state.without(id);

@@ -45,6 +45,9 @@ final class ProducerIds {
   private @Nullable Range following;
   private boolean allocating;
 
+  /** The end of the newest block. Ids below it may have been given out. */
+  private long endId;
+
   /**
    * Has no ids yet.
    *
@@ -121,12 +124,15 @@ final class ProducerIds {
 
   private void allocated(AllocateProducerIds.@Nullable Block block, @Nullable Throwable failure) {
     List<Given> given = new ArrayList<>();
+    boolean isGood;
     boolean more;
     lock.lock();
     try {
       allocating = false;
-      if (block != null && block.error() == Errors.NONE) {
-        following = new Range(block.firstId(), block.firstId() + block.length());
+      isGood = block != null && block.error() == Errors.NONE && block.firstId() >= endId;
+      if (block != null && isGood) {
+        endId = block.firstId() + block.length();
+        following = new Range(block.firstId(), endId);
         giveTo(given);
         more = mustAllocate();
       } else {
@@ -137,8 +143,8 @@ final class ProducerIds {
     } finally {
       lock.unlock();
     }
-    if (block == null || block.error() != Errors.NONE) {
-      LOG.warn("The controller gave no producer ids: {}", block == null ? failure : block);
+    if (!isGood) {
+      LOG.warn("The controller gave no new producer ids: {}", block == null ? failure : block);
     }
     given.forEach(g -> g.asker().accept(g.id()));
     if (more) {

@@ -6,7 +6,6 @@ import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.net.Call;
 import io.barnabas.net.peers.Peers;
-import io.barnabas.replica.AppendTicket;
 import io.barnabas.replica.Replica;
 import io.barnabas.server.verification.HangingTransactions;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -60,12 +60,27 @@ public final class TransactionUpkeep {
             .shows(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }
 
-  private static void end(
+  private static CompletableFuture<?> end(
       Coordinator<GroupsState, GroupCommand> groups, Replica replica, TransactionEnd marker) {
     if (replica.id().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
-      CompletableFuture<Object> _ = groups.endTransaction(replica.id().partition(), marker);
-    } else {
-      AppendTicket _ = replica.endTransaction(marker, OptionalInt.empty());
+      return groups.endTransaction(replica.id().partition(), marker);
     }
+    return write(replica, marker);
+  }
+
+  /** Writes a marker. The result comes when all replicas in sync have it, or fails. */
+  static CompletableFuture<?> write(Replica replica, TransactionEnd marker) {
+    CompletableFuture<Errors> replicated = new CompletableFuture<>();
+    replica
+        .endTransaction(marker, OptionalInt.empty())
+        .whenAcknowledged(
+            error -> {
+              if (error == Errors.NONE) {
+                replicated.complete(error);
+              } else {
+                replicated.completeExceptionally(error.exception());
+              }
+            });
+    return replicated;
   }
 }

@@ -13,16 +13,18 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * <p>A transaction counts as unknown if its producer has been silent for longer than any
  * transaction may be open, and no coordinator knows it in two checks, a minute apart. No
  * coordinator may change between the checks. So a node that has just lost its role as coordinator,
- * and does not know that yet, causes no abort.
+ * and does not know that yet, causes no abort. A cluster without {@code __transaction_state} has no
+ * coordinators, so all its open transactions are unknown.
  */
 public final class HangingTransactions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HangingTransactions.class);
@@ -48,7 +51,7 @@ public final class HangingTransactions implements AutoCloseable {
   private final Replicas replicas;
   private final Supplier<ClusterImage> images;
   private final KnownTransactions known;
-  private final BiConsumer<Replica, TransactionEnd> ender;
+  private final BiFunction<Replica, TransactionEnd, CompletableFuture<?>> ender;
   private final long maxTimeoutMs;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -58,7 +61,7 @@ public final class HangingTransactions implements AutoCloseable {
 
   // Only the checking thread uses these.
   private Set<Suspect> unknown = Set.of();
-  private Map<Integer, Integer> coordinators = Map.of();
+  private Optional<Map<Integer, Integer>> coordinators = Optional.empty();
 
   private HangingTransactions(
       World world, Replicas replicas, Supplier<ClusterImage> images, Coordinators coordinators) {
@@ -73,11 +76,14 @@ public final class HangingTransactions implements AutoCloseable {
   /**
    * How transactions are found and ended.
    *
-   * @param ender starts to write the marker of a transaction. Must not wait
+   * @param ender starts to write the marker of a transaction, and tells when it is replicated. Must
+   *     not wait
    * @param maxTimeoutMs no transaction is open for longer (transaction.max.timeout.ms)
    */
   public record Coordinators(
-      KnownTransactions known, BiConsumer<Replica, TransactionEnd> ender, long maxTimeoutMs) {}
+      KnownTransactions known,
+      BiFunction<Replica, TransactionEnd, CompletableFuture<?>> ender,
+      long maxTimeoutMs) {}
 
   /** Looks for the first time after a minute. */
   public static HangingTransactions start(
@@ -122,8 +128,8 @@ public final class HangingTransactions implements AutoCloseable {
   }
 
   private void look() {
-    Map<Suspect, Runnable> suspects = suspects();
-    Map<Integer, Integer> before = coordinators();
+    Map<Suspect, Supplier<CompletableFuture<?>>> suspects = suspects();
+    Optional<Map<Integer, Integer>> before = coordinators();
     if (suspects.isEmpty() || before.isEmpty()) {
       forget();
       return;
@@ -149,29 +155,42 @@ public final class HangingTransactions implements AutoCloseable {
     coordinators = before;
   }
 
-  private static void end(Suspect suspect, Runnable end) {
+  private static void end(Suspect suspect, Supplier<CompletableFuture<?>> end) {
     try {
-      end.run();
+      var _ = end.get().whenComplete((_, failure) -> report(suspect, failure));
+    } catch (ApiException e) {
+      report(suspect, e);
+    }
+  }
+
+  private static void report(Suspect suspect, @Nullable Throwable failure) {
+    if (failure == null) {
       LOG.warn(
           "The transaction of producer {}, open in {} since offset {}, was aborted: no coordinator"
               + " knows it",
           suspect.producerId(),
           suspect.partition().topicPartition(),
           suspect.firstOffset());
-    } catch (ApiException e) {
-      LOG.debug("{} is not aborted now", suspect, e);
+    } else {
+      LOG.info(
+          "The transaction of producer {}, open in {} since offset {}, may still hang. Its abort"
+              + " ended with {}",
+          suspect.producerId(),
+          suspect.partition().topicPartition(),
+          suspect.firstOffset(),
+          Errors.forException(failure));
     }
   }
 
   /** The transactions that may hang, each with the action that aborts it. */
-  private Map<Suspect, Runnable> suspects() {
-    Map<Suspect, Runnable> suspects = new HashMap<>();
+  private Map<Suspect, Supplier<CompletableFuture<?>>> suspects() {
+    Map<Suspect, Supplier<CompletableFuture<?>>> suspects = new HashMap<>();
     for (Replica replica : replicas.all()) {
       if (replica.isLeader() && replica.lastStableOffset() < replica.highWatermark()) {
         for (SilentTransaction silent : replica.log().silentTransactions(maxTimeoutMs)) {
           suspects.put(
               new Suspect(replica.id(), silent.producerId(), silent.firstOffset()),
-              () -> ender.accept(replica, abort(silent)));
+              () -> ender.apply(replica, abort(silent)));
         }
       }
     }
@@ -193,7 +212,7 @@ public final class HangingTransactions implements AutoCloseable {
   }
 
   /** The leader epochs of all partitions that coordinate; empty if one has no leader. */
-  private Map<Integer, Integer> coordinators() {
+  private Optional<Map<Integer, Integer>> coordinators() {
     Map<Integer, Integer> epochs = new HashMap<>();
     images
         .get()
@@ -203,7 +222,7 @@ public final class HangingTransactions implements AutoCloseable {
                 topic
                     .partitions()
                     .forEach((number, partition) -> epochs.put(number, epochOf(partition))));
-    return epochs.containsValue(NO_EPOCH) ? Map.of() : epochs;
+    return epochs.containsValue(NO_EPOCH) ? Optional.empty() : Optional.of(epochs);
   }
 
   private static int epochOf(PartitionImage partition) {

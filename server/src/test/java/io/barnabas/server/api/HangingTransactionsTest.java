@@ -1,12 +1,14 @@
 package io.barnabas.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.batch.Origin;
+import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Acks;
-import io.barnabas.replica.AppendTicket;
 import io.barnabas.replica.Replica;
 import io.barnabas.server.verification.HangingTransactions;
 import io.barnabas.server.verification.KnownTransactions;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
@@ -57,10 +60,7 @@ class HangingTransactionsTest {
                               node::image,
                               new HangingTransactions.Coordinators(
                                   known,
-                                  (replica, marker) -> {
-                                    AppendTicket _ =
-                                        replica.endTransaction(marker, OptionalInt.empty());
-                                  },
+                                  TransactionUpkeep::write,
                                   TimeUnit.MINUTES.toMillis(MAX_TIMEOUT_MINUTES)))) {
                         body.run(node, node.replicas.require(PARTITION));
                       }
@@ -104,6 +104,35 @@ class HangingTransactionsTest {
           assertThat(replica.lastStableOffset()).as("it went on").isZero();
           sleepMinutes(node, 4);
           assertThat(replica.lastStableOffset()).isEqualTo(3);
+        });
+  }
+
+  @Test
+  void aClusterWithoutCoordinatorsAbortsToo() {
+    run(
+        _ -> none(),
+        (node, replica) -> {
+          var topic = node.image().topicByName("__transaction_state").orElseThrow().id();
+          node.apply(List.of(new Fact.TopicDeleted(topic)));
+          sleepMinutes(node, MAX_TIMEOUT_MINUTES + 3);
+          assertThat(replica.lastStableOffset()).isEqualTo(2);
+        });
+  }
+
+  @Test
+  void anAbortThatIsNotReplicatedIsNotReportedAsDone() {
+    run(
+        _ -> none(),
+        (node, replica) -> {
+          var topic = replica.id().topicId();
+          PartitionImage both = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
+          node.apply(List.of(new Fact.PartitionChanged(topic, 0, both)));
+          CompletableFuture<?> abort =
+              TransactionUpkeep.write(replica, new TransactionEnd(5, (short) 0, 0, false, 1));
+          node.world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          assertThat(abort).isNotDone();
+          node.apply(List.of(new Fact.PartitionChanged(topic, 0, DataNode.led(2, 2))));
+          assertThatThrownBy(abort::join).hasCauseInstanceOf(NotLeaderOrFollowerException.class);
         });
   }
 

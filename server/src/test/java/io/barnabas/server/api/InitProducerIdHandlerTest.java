@@ -133,6 +133,19 @@ class InitProducerIdHandlerTest {
   }
 
   @Test
+  void aBlockThatOverlapsAnEarlierOneIsNotUsed() {
+    List<FakeCall> calls = List.of(ask(), ask(), ask());
+    allocate(10, 2);
+    allocate(11, 2);
+    assertThat(calls).extracting(call -> answer(call).producerId()).containsExactly(10L, 11L, -1L);
+    assertThat(error(answer(calls.getLast()).errorCode()))
+        .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    FakeCall again = ask();
+    allocate(12, 2);
+    assertThat(answer(again).producerId()).isEqualTo(12);
+  }
+
+  @Test
   void whatIsRefused() {
     assertThat(error(answer(ask(5, "transactional", -1, -1)).errorCode()))
         .isEqualTo(Errors.NOT_COORDINATOR);
