@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.DescribeProducersResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -87,6 +88,30 @@ record HeldUpPartition(TopicPartition id, long records, ProducerState producer) 
     } catch (ApiException e) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Asks the leaders again, and keeps the partitions that the same transaction still holds up. A
+   * coordinator forgets a partition when it has its marker. So a transaction hangs only if it is
+   * open both before and after the coordinators were asked.
+   */
+  static List<HeldUpPartition> stillHeld(Admin admin, List<HeldUpPartition> before) {
+    DescribeProducersResult answers =
+        admin.describeProducers(before.stream().map(HeldUpPartition::id).toList());
+    return before.stream()
+        .filter(
+            each ->
+                producer(answers, each.id())
+                    .map(ProducerState::currentTransactionStartOffset)
+                    .filter(each.producer().currentTransactionStartOffset()::equals)
+                    .isPresent())
+        .toList();
+  }
+
+  /** Whether the partition is held up by a coordinator's present transaction. */
+  boolean isPartOf(TransactionDescription transaction) {
+    return transaction.producerId() == producer.producerId()
+        && transaction.topicPartitions().contains(id);
   }
 
   /** Such as {@code notes-0: 12 records}. */

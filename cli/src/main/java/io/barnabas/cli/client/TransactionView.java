@@ -2,12 +2,11 @@ package io.barnabas.cli.client;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
 import org.apache.kafka.clients.admin.TransactionDescription;
@@ -46,26 +45,18 @@ record TransactionView(
    * @param withEnded whether to include the ids without an open transaction
    */
   static List<TransactionView> all(Admin admin, boolean withEnded) {
-    Map<Long, List<HeldUpPartition>> heldUp = new HashMap<>();
-    HeldUpPartition.all(admin)
-        .forEach(
-            each ->
-                heldUp
-                    .computeIfAbsent(each.producer().producerId(), _ -> new ArrayList<>())
-                    .add(each));
+    List<HeldUpPartition> unknown = new ArrayList<>(HeldUpPartition.all(admin));
     List<TransactionView> all = new ArrayList<>();
     for (TransactionListing listing : Cluster.await(admin.listTransactions().all())) {
-      boolean isOpen = !ENDED.contains(listing.state());
-      if (isOpen) {
+      if (!hasEnded(listing.state())) {
         describe(admin, listing.transactionalId())
-            .map(
-                description ->
-                    of(
-                        listing.transactionalId(),
-                        description,
-                        Optional.ofNullable(heldUp.remove(description.producerId()))
-                            .orElse(List.of())))
-            .ifPresent(all::add);
+            .ifPresent(
+                description -> {
+                  List<HeldUpPartition> own =
+                      unknown.stream().filter(each -> each.isPartOf(description)).toList();
+                  unknown.removeAll(own);
+                  all.add(of(listing.transactionalId(), description, own));
+                });
       } else if (withEnded) {
         all.add(
             new TransactionView(
@@ -77,14 +68,21 @@ record TransactionView(
                 List.of()));
       }
     }
-    heldUp.forEach((producerId, partitions) -> all.add(hanging(producerId, partitions)));
+    HeldUpPartition.stillHeld(admin, unknown).stream()
+        .collect(Collectors.groupingBy(each -> each.producer().producerId()))
+        .forEach((producerId, partitions) -> all.add(hanging(producerId, partitions)));
     all.sort(
         Comparator.comparingLong((TransactionView each) -> each.sinceMs().orElse(Long.MAX_VALUE)));
     return all;
   }
 
+  /** Whether an id in this state has no transaction that is open or ending. */
+  static boolean hasEnded(TransactionState state) {
+    return ENDED.contains(state);
+  }
+
   /** Empty if the coordinator has forgotten it meanwhile. */
-  private static Optional<TransactionDescription> describe(Admin admin, String id) {
+  static Optional<TransactionDescription> describe(Admin admin, String id) {
     DescribeTransactionsResult answer = admin.describeTransactions(List.of(id));
     try {
       return Optional.of(Cluster.await(answer.description(id)));

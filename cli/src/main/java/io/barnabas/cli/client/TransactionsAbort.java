@@ -11,6 +11,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -39,15 +40,25 @@ final class TransactionsAbort extends ClusterCommand.WithAdmin {
     if (ids.isEmpty() && hanging.isEmpty()) {
       throw new WrongUsageException("Say which transactions, or --hanging TOPIC:PARTITION.");
     }
-    PerName.run(
-        ids,
-        id -> {
-          // Checks that the id exists: Kafka's brokers would create an unknown id.
-          var _ = TransactionErrors.describe(admin, id);
-          Cluster.await(admin.forceTerminateTransaction(id).result());
-          print(out, "transaction", id, "Aborted the transaction of " + id + ".");
-        });
+    PerName.run(ids, id -> abort(admin, id, out));
     PerName.run(hanging, partition -> abortHanging(admin, partition, out));
+  }
+
+  private static void abort(Admin admin, String id, Output out) {
+    // This also checks that the id exists: Kafka's brokers would create an unknown id.
+    TransactionState state = TransactionErrors.describe(admin, id).state();
+    if (state == TransactionState.PREPARE_COMMIT) {
+      throw new CliException(
+          "The transaction of %s is being committed. It can no longer be aborted.".formatted(id));
+    }
+    Cluster.await(admin.forceTerminateTransaction(id).result());
+    print(
+        out,
+        "transaction",
+        id,
+        TransactionView.hasEnded(state)
+            ? id + " had no open transaction. Its producer is fenced."
+            : "Aborted the transaction of " + id + ".");
   }
 
   private static void abortHanging(Admin admin, String partition, Output out) {
@@ -58,13 +69,16 @@ final class TransactionsAbort extends ClusterCommand.WithAdmin {
     }
     for (HeldUpPartition each : held) {
       ProducerState producer = each.producer();
-      knownTo(admin, producer.producerId())
+      knownTo(admin, each)
           .ifPresent(
               id -> {
                 throw new CliException(
                     "%s is held up by %s, which its coordinator knows: abort that by its name."
                         .formatted(each.id(), id));
               });
+      if (HeldUpPartition.stillHeld(admin, List.of(each)).isEmpty()) {
+        throw new CliException("The transaction in %s has ended meanwhile.".formatted(each.id()));
+      }
       Cluster.await(
           admin
               .abortTransaction(
@@ -83,8 +97,9 @@ final class TransactionsAbort extends ClusterCommand.WithAdmin {
     }
   }
 
-  /** The transactional id of a producer, if a coordinator knows it. */
-  private static Optional<String> knownTo(Admin admin, long producerId) {
+  /** The transactional id, if its coordinator has the partition in the present transaction. */
+  private static Optional<String> knownTo(Admin admin, HeldUpPartition held) {
+    long producerId = held.producer().producerId();
     return Cluster.await(
             admin
                 .listTransactions(
@@ -92,6 +107,7 @@ final class TransactionsAbort extends ClusterCommand.WithAdmin {
                 .all())
         .stream()
         .map(TransactionListing::transactionalId)
+        .filter(id -> TransactionView.describe(admin, id).filter(held::isPartOf).isPresent())
         .findFirst();
   }
 
