@@ -16,6 +16,8 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,12 +25,14 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Transactions that are open in a partition, and that no coordinator knows. */
 class HangingTransactionsTest {
@@ -41,6 +45,13 @@ class HangingTransactionsTest {
 
   /** With a transaction of producer 5 that is open. */
   private static void run(KnownTransactions known, Body body) {
+    run(known, TransactionUpkeep::write, body);
+  }
+
+  private static void run(
+      KnownTransactions known,
+      BiFunction<Replica, TransactionEnd, CompletableFuture<?>> ender,
+      Body body) {
     SimulatedWorld world =
         new SimulatedWorld(1, SimulationOptions.defaults().withMaxSteps(50_000_000));
     RunEnd end =
@@ -59,9 +70,7 @@ class HangingTransactionsTest {
                               node.replicas,
                               node::image,
                               new HangingTransactions.Coordinators(
-                                  known,
-                                  TransactionUpkeep::write,
-                                  TimeUnit.MINUTES.toMillis(MAX_TIMEOUT_MINUTES)))) {
+                                  known, ender, TimeUnit.MINUTES.toMillis(MAX_TIMEOUT_MINUTES)))) {
                         body.run(node, node.replicas.require(PARTITION));
                       }
                     }));
@@ -134,6 +143,21 @@ class HangingTransactionsTest {
           node.apply(List.of(new Fact.PartitionChanged(topic, 0, DataNode.led(2, 2))));
           assertThatThrownBy(abort::join).hasCauseInstanceOf(NotLeaderOrFollowerException.class);
         });
+  }
+
+  @Test
+  void theLogDoesNotCallAFailedAbortDone() throws IOException {
+    Path file = Path.of(System.getProperty("org.slf4j.simpleLogger.logFile"));
+    String begin = "The test of a failed abort begins";
+    LoggerFactory.getLogger(HangingTransactionsTest.class).info(begin);
+    run(
+        _ -> none(),
+        (_, _) -> CompletableFuture.failedFuture(new NotLeaderOrFollowerException("moved")),
+        (node, _) -> sleepMinutes(node, MAX_TIMEOUT_MINUTES + 3));
+    String log = Files.readString(file);
+    assertThat(log.substring(log.lastIndexOf(begin)))
+        .contains("may still hang. Its abort ended with NOT_LEADER_OR_FOLLOWER")
+        .doesNotContain("was aborted");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.barnabas.server.api.Wire.at;
 import static io.barnabas.server.api.Wire.only;
 import static io.barnabas.server.api.Wire.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.GroupCommand;
@@ -26,6 +27,7 @@ import java.util.OptionalInt;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
@@ -46,6 +48,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMar
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
@@ -95,21 +98,30 @@ class TransactionHandlersTest {
 
   private static Errors end(
       DataNode node, Groups groups, String topic, long producerId, int epoch, boolean commits) {
-    WritableTxnMarker marker =
-        new WritableTxnMarker()
-            .setProducerId(producerId)
-            .setProducerEpoch((short) epoch)
-            .setTransactionResult(commits)
-            .setTransactionVersion((byte) 2)
-            .setCoordinatorEpoch(7)
-            .setTopics(
-                List.of(
-                    new WritableTxnMarkerTopic().setName(topic).setPartitionIndexes(List.of(0))));
-    FakeCall call = new FakeCall(2);
-    new WriteTxnMarkersHandler(node.world, node.replicas, groups)
-        .handle(new WriteTxnMarkersRequestData().setMarkers(List.of(marker)), call);
+    return send(node, groups, marker(topic, producerId, epoch, commits), 2);
+  }
+
+  private static WritableTxnMarker marker(
+      String topic, long producerId, int epoch, boolean commits) {
+    return new WritableTxnMarker()
+        .setProducerId(producerId)
+        .setProducerEpoch((short) epoch)
+        .setTransactionResult(commits)
+        .setTransactionVersion((byte) 2)
+        .setCoordinatorEpoch(7)
+        .setTopics(
+            List.of(new WritableTxnMarkerTopic().setName(topic).setPartitionIndexes(List.of(0))));
+  }
+
+  private static Errors send(DataNode node, Groups groups, WritableTxnMarker marker, int version) {
+    WriteTxnMarkersRequestData sent = new WriteTxnMarkersRequestData().setMarkers(List.of(marker));
+    WriteTxnMarkersRequestData received =
+        new WriteTxnMarkersRequestData(
+            MessageUtil.toByteBufferAccessor(sent, (short) version), (short) version);
+    FakeCall call = new FakeCall(version);
+    new WriteTxnMarkersHandler(node.world, node.replicas, groups).handle(received, call);
     WriteTxnMarkersResponseData answer = call.await(WriteTxnMarkersResponseData.class);
-    assertThat(answer.markers().getFirst().producerId()).isEqualTo(producerId);
+    assertThat(answer.markers().getFirst().producerId()).isEqualTo(marker.producerId());
     return Errors.forCode(
         answer.markers().getFirst().topics().getFirst().partitions().getFirst().errorCode());
   }
@@ -208,6 +220,25 @@ class TransactionHandlersTest {
           assertThat(end(node, "__transaction_state", 5, 2, true))
               .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
           assertThat(latest(node, COMMITTED)).isEqualTo(2);
+        });
+  }
+
+  /** Version 1 of the request, which older brokers speak, has no transaction.version. */
+  @Test
+  void aMarkerWithTheNextEpochEndsItsTransactionInTheOlderRequest() {
+    run(
+        node -> {
+          node.topic(TOPIC, 1, Map.of());
+          write(node, 5, 1, 0, "a");
+          try (Coordinator<GroupsState, GroupCommand> coordinator = groups(node)) {
+            Groups groups = new Groups(coordinator);
+            WritableTxnMarker marker = marker(TOPIC, 5, 2, true);
+            assertThat(send(node, groups, marker, 1)).isEqualTo(Errors.NONE);
+            assertThat(latest(node, COMMITTED)).isEqualTo(2);
+            assertThat(send(node, groups, marker, 2)).as("repeated").isEqualTo(Errors.NONE);
+          }
+          assertThatThrownBy(() -> write(node, 5, 1, 1, "late"))
+              .isInstanceOf(InvalidProducerEpochException.class);
         });
   }
 
