@@ -17,14 +17,36 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Transactions of a client in JavaScript and of Java clients of old releases. Their programs write
- * the same, and others see the same of it.
+ * and read the same, and others see the same of it. Both clients are fenced by a time-out.
  */
 @OnEverySubject
 class ClientTransactionsTest {
   private static final int PARTITIONS = 2;
   private static final int LIMIT_SECONDS = 300;
   private static final long LIMIT_MS = 180_000;
-  private static final List<String> COMMITTED = List.of("v0", "v2", "v4", "v6", "v8");
+
+  /** The programs' second consumer begins after b3, in the middle of an aborted transaction. */
+  private static final List<String> READ =
+      List.of(
+          "a0",
+          "b0",
+          "c0",
+          "a2",
+          "c2",
+          "b3",
+          "a4",
+          "c4",
+          "a6",
+          "b6",
+          "c6",
+          "a8",
+          "c8",
+          "b9",
+          "successor",
+          "last");
+
+  /** Three in each of ten rounds, and fenced, successor, late, last and anew. */
+  private static final int WRITTEN = 35;
 
   /** It comes with the last transaction that commits. */
   private static final long OFFSET = 9;
@@ -40,8 +62,9 @@ class ClientTransactionsTest {
   void kafkajs() throws Exception {
     ForeignClient.KAFKAJS.mustBeInstalled();
     run(
-        List.of(
-            "node", Path.of("src", "test", "javascript", "transactions_kafkajs.js").toString()));
+        List.of("node", Path.of("src", "test", "javascript", "transactions_kafkajs.js").toString()),
+        "INVALID_PRODUCER_EPOCH",
+        "INVALID_PRODUCER_EPOCH");
   }
 
   @ParameterizedTest
@@ -52,10 +75,18 @@ class ClientTransactionsTest {
             List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
             MemberProcess.classPath(release),
             "io.barnabas.frameworks.TransactionalWriter",
-            List.of()));
+            List.of()),
+        "ProducerFencedException",
+        "InvalidProducerEpochException");
   }
 
-  private void run(List<String> program) throws Exception {
+  /**
+   * Runs a program and judges what it has printed and written.
+   *
+   * @param fenced the client's name for the coordinator's refusal of an old epoch
+   * @param oldEpoch its name for a partition's refusal
+   */
+  private void run(List<String> program, String fenced, String oldEpoch) throws Exception {
     String servers = subject.broker().bootstrapServers();
     String topic = subject.newTopic(PARTITIONS, Map.of()).name();
     String group = "group-of-" + topic;
@@ -66,14 +97,21 @@ class ClientTransactionsTest {
     File output = directory.resolve("writer.log").toFile();
     JavaProcess.Result result = JavaProcess.run(command, LIMIT_SECONDS, output);
     assertThat(result.exitCode()).as(result.output()).isZero();
+    List<String> told = new ArrayList<>(List.of("> commit after fencing: " + fenced));
+    READ.forEach(value -> told.add("> read " + value));
+    told.add("> write after time-out: " + oldEpoch);
+    told.add("> abort after time-out: " + fenced);
+    assertThat(result.output().lines().filter(line -> line.startsWith("> "))).isEqualTo(told);
+    List<String> values = new ArrayList<>(READ);
+    values.add("anew");
     Await.until(
         "all markers are written",
         LIMIT_MS,
         () ->
             IsolatedReads.values(servers, topic, PARTITIONS, "read_committed")
-                .equals(List.of(COMMITTED, COMMITTED)));
+                .equals(List.of(values, values)));
     assertThat(IsolatedReads.values(servers, topic, PARTITIONS, "read_uncommitted"))
-        .allSatisfy(all -> assertThat(all).hasSize(11).contains("v1", "fenced"));
+        .allSatisfy(all -> assertThat(all).hasSize(WRITTEN).contains("late", "c3", "fenced"));
     assertThat(committed(group)).containsExactly(Map.entry(new TopicPartition(topic, 0), OFFSET));
   }
 
