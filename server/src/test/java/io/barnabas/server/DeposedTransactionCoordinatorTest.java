@@ -70,6 +70,23 @@ class DeposedTransactionCoordinatorTest {
         });
   }
 
+  @Test
+  void itDoesNotRefuseAClientFromItsOldState() {
+    SimulatedCluster.run(
+        1,
+        3,
+        SETTINGS,
+        cluster -> {
+          OldClient client = OldClient.start(cluster);
+          int deposed = client.depose();
+          client.untilDone(client::add);
+          OldClient inNextEpoch =
+              new OldClient(cluster, client.producerId(), (short) (client.epoch() + 1));
+          assertThat(List.of(client.end(deposed, true), inNextEpoch.add(deposed)))
+              .isSubsetOf(Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE);
+        });
+  }
+
   private record OldClient(SimulatedCluster cluster, long producerId, short epoch) {
     static OldClient start(SimulatedCluster cluster) throws IOException {
       cluster.createTopic(TOPIC, 1, 3);

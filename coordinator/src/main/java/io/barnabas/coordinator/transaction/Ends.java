@@ -29,7 +29,7 @@ final class Ends {
             && known.flatMap(Transaction::former).filter(asked.producer()::equals).isPresent();
     Errors wrong = repeats ? Errors.NONE : Openings.check(known, asked.producer());
     if (wrong != Errors.NONE) {
-      refuse(step, held, wrong);
+      refuse(step, asked, held, wrong);
       return;
     }
     Transaction transaction = known.orElseThrow();
@@ -44,7 +44,7 @@ final class Ends {
       step.confirm(transaction);
       step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
     } else {
-      refuse(step, held, Errors.INVALID_TXN_STATE);
+      refuse(step, asked, held, Errors.INVALID_TXN_STATE);
     }
   }
 
@@ -70,9 +70,9 @@ final class Ends {
     if (transaction.status() == TransactionStatus.EMPTY
         || (asked.commits() && transaction.status() == TransactionStatus.COMPLETE_ABORT)) {
       // The commit came after a time-out. Kafka Streams goes on after this error only.
-      refuse(step, held, Errors.PRODUCER_FENCED);
+      refuse(step, asked, held, Errors.PRODUCER_FENCED);
     } else if (!hasEndedSo(transaction, asked.commits())) {
-      refuse(step, held, Errors.INVALID_TXN_STATE);
+      refuse(step, asked, held, Errors.INVALID_TXN_STATE);
     } else if (transaction.isUsable()) {
       step.answer(held.waiter(), ProducerAnswer.of(transaction.current()));
     } else if (asked.newProducerId().isEmpty()) {
@@ -90,7 +90,8 @@ final class Ends {
         == (commits ? TransactionStatus.COMPLETE_COMMIT : TransactionStatus.COMPLETE_ABORT);
   }
 
-  private static void refuse(Step step, Held held, Errors error) {
+  private static void refuse(Step step, End asked, Held held, Errors error) {
+    step.confirmRefusal(asked.id(), asked.producer());
     step.answer(held.waiter(), ProducerAnswer.refusal(error));
   }
 

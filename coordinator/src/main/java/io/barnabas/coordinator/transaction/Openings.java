@@ -14,6 +14,7 @@ final class Openings {
     Optional<Transaction> known = step.state().find(asked.id());
     Errors wrong = check(known, asked.producer());
     if (wrong != Errors.NONE) {
+      step.confirmRefusal(asked.id(), asked.producer());
       step.answer(held.waiter(), PartitionsAnswer.refusal(wrong));
       return;
     }
@@ -27,6 +28,9 @@ final class Openings {
       // The partitions of the last transaction no longer count.
       Partitions missing =
           isOpen ? asked.partitions().minus(transaction.partitions()) : asked.partitions();
+      if (!missing.isEmpty()) {
+        step.confirmRefusal(asked.id(), asked.producer());
+      }
       step.answer(held.waiter(), new PartitionsAnswer(Errors.NONE, missing));
     } else {
       Partitions all = transaction.partitions().plus(asked.partitions().list());

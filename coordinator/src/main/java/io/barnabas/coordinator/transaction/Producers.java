@@ -35,6 +35,7 @@ final class Producers {
     Optional<Producer> has = asked.has();
     boolean repeats = has.isPresent() && has.equals(transaction.former());
     if (has.isPresent() && !repeats && !has.get().equals(transaction.current())) {
+      step.confirmRefusal(asked.id(), has.get());
       refuse(step, held, Errors.PRODUCER_FENCED);
     } else if (transaction.status().isEnding()) {
       Holds.hold(step, transaction, held);

@@ -2,10 +2,12 @@ package io.barnabas.coordinator.transaction;
 
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
+import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.transaction.TransactionsState.Held;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A decision while it is being made. For one thread; ends with {@link #decision}. */
 final class Step {
@@ -49,6 +51,21 @@ final class Step {
    */
   void confirm(Transaction unchanged) {
     records.add(TransactionRecords.of(unchanged));
+  }
+
+  /**
+   * Has a refusal wait for the replicas, like {@link #confirm}. The successor of a deposed
+   * coordinator may know the client's epoch or transaction, and the refusal would stop a healthy
+   * client. An older epoch needs no wait: every successor refuses it too.
+   */
+  void confirmRefusal(String id, Producer refused) {
+    Optional<Transaction> known = state.find(id);
+    if (known.isEmpty()) {
+      records.add(TransactionRecords.gone(id));
+    } else if (known.get().current().id() != refused.id()
+        || known.get().current().epoch() <= refused.epoch()) {
+      confirm(known.get());
+    }
   }
 
   /** Forgets a transactional id for good. */

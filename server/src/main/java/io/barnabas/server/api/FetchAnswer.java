@@ -6,6 +6,7 @@ import io.barnabas.net.Call;
 import io.barnabas.net.StoredRecords;
 import io.barnabas.replica.ReplicaRead;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -160,6 +161,7 @@ final class FetchAnswer {
     }
   }
 
+  /** In the order of their beginnings. kafkajs relies on that, though Kafka does not promise it. */
   private static List<AbortedTransaction> aborted(ReplicaRead read) {
     return read.records().abortedTransactions().stream()
         .map(
@@ -167,6 +169,7 @@ final class FetchAnswer {
                 new AbortedTransaction()
                     .setProducerId(one.producerId())
                     .setFirstOffset(one.firstOffset()))
+        .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
         .toList();
   }
 

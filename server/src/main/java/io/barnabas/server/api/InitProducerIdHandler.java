@@ -34,9 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With a transactional id, the coordinator first aborts the transaction that an earlier producer
  * left open. Kafka has the client ask again meanwhile. Here the answer waits for the markers for a
- * moment. A producer whose transaction timed out goes on with its next epoch. Kafka fences older
- * clients then. Version 6, with two-phase commits, is not served. Kafka does not serve it by
- * default either.
+ * moment. A producer that brings the epoch of a transaction that timed out gets the next one.
+ * Version 6, with two-phase commits, is not served. Kafka does not serve it by default either.
  */
 final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
   private static final short FIRST_EPOCH = 0;

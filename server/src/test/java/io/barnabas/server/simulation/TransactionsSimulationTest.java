@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * -Dsimulation.first=17} begins at another one.
  */
 class TransactionsSimulationTest {
-  private static final int SEEDS = Integer.getInteger("simulation.seeds", 40);
+  private static final int SEEDS = Integer.getInteger("simulation.seeds", 2_000);
   private static final int FIRST = Integer.getInteger("simulation.first", 0);
 
   @Test
@@ -28,6 +28,12 @@ class TransactionsSimulationTest {
     }
     assertThat(committed).as("transactions committed").isGreaterThan(3L * SEEDS);
     assertThat(aborted).as("transactions aborted").isGreaterThan(0);
+  }
+
+  /** A deposed coordinator told a leader that a partition was not in a healthy transaction. */
+  @Test
+  void aSeedThatFoundABug() {
+    assertThat(TransactionsRun.run(9219).committed()).isPositive();
   }
 
   @Test
