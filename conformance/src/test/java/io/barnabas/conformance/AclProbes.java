@@ -50,6 +50,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
@@ -244,6 +246,26 @@ final class AclProbes {
     add(
         ApiKeys.CONSUMER_GROUP_DESCRIBE,
         new ConsumerGroupDescribeRequestData().setGroupIds(List.of(GROUP)));
+    ofStreamsGroups();
+  }
+
+  private void ofStreamsGroups() {
+    // The topic's rights are checked before the epoch, which is wrong for a member that joins.
+    var reader =
+        new StreamsGroupHeartbeatRequestData.Subtopology()
+            .setSubtopologyId("0")
+            .setSourceTopics(List.of(topic.name()));
+    add(
+        ApiKeys.STREAMS_GROUP_HEARTBEAT,
+        new StreamsGroupHeartbeatRequestData()
+            .setGroupId(GROUP)
+            .setMemberId("x")
+            .setMemberEpoch(5)
+            .setTopology(
+                new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(reader))));
+    add(
+        ApiKeys.STREAMS_GROUP_DESCRIBE,
+        new StreamsGroupDescribeRequestData().setGroupIds(List.of(GROUP)));
   }
 
   private OffsetFetchRequestData fetchOffsets(boolean ofTopic) {

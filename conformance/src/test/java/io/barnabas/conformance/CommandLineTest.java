@@ -19,6 +19,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -220,6 +222,50 @@ class CommandLineTest {
     assertThat(good("groups", "list", "--type", "consumer")).doesNotContain(group);
     assertThat(good("groups", "delete", group)).isEqualTo("Deleted " + group + ".\n");
     assertThat(bad("groups", "delete", group)).isEqualTo("There is no group " + group + ".\n");
+  }
+
+  @Test
+  void aStreamsGroupHasThePartitionsOfItsTasks() throws Exception {
+    String wide = subject.newTopic(2, Map.of()).name();
+    String narrow = subject.newTopic(1, Map.of()).name();
+    String group = "group-of-" + wide;
+    good("groups", "reset", group, "-t", wide, "--to", "0", "--execute");
+    var reader =
+        new StreamsGroupHeartbeatRequestData.Subtopology()
+            .setSubtopologyId("0")
+            .setSourceTopics(List.of(wide, narrow));
+    StreamsGroupHeartbeatRequestData join =
+        new StreamsGroupHeartbeatRequestData()
+            .setGroupId(group)
+            .setMemberId("m")
+            .setProcessId("p")
+            .setRebalanceTimeoutMs(30_000)
+            .setTopology(
+                new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(reader)))
+            .setActiveTasks(List.of())
+            .setStandbyTasks(List.of())
+            .setWarmupTasks(List.of());
+    try (RawClient client = subject.connect()) {
+      Await.until(
+          "the member has its tasks",
+          60_000,
+          () ->
+              !client
+                  .call(
+                      ApiKeys.STREAMS_GROUP_HEARTBEAT,
+                      1,
+                      join,
+                      StreamsGroupHeartbeatResponseData.class)
+                  .activeTasks()
+                  .isEmpty());
+    }
+    assertThat(good("groups", "describe", group))
+        .contains(group + ": Streams, Stable, 1 member, lag 0,")
+        .containsPattern(wide + " +1 +0 +0 +0 ")
+        .containsPattern(narrow + " +0 +- +0 ")
+        .doesNotContainPattern(narrow + " +1 ");
+    assertThat(bad("groups", "reset", group, "--to", "end", "--execute"))
+        .isEqualTo("The group %s has members: stop them first.\n".formatted(group));
   }
 
   @Test

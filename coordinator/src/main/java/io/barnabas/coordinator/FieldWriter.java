@@ -2,6 +2,7 @@ package io.barnabas.coordinator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.barnabas.metadata.Hash64;
 import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -105,6 +106,12 @@ public final class FieldWriter {
     varint(1).varint(tag).varint(value.size());
     out.writeBytes(value.array());
     return this;
+  }
+
+  /** A hash of all that was written. */
+  public long hash() {
+    byte[] bytes = out.toByteArray();
+    return Hash64.of(bytes, bytes.length);
   }
 
   /** All that was written. */

@@ -9,9 +9,9 @@ import java.util.Optional;
  * The features that this release knows, by Kafka's names, and at which levels.
  *
  * <p>A level is a promise: clients, tools and frameworks behave by the levels that the cluster
- * names. So {@code share.version} and {@code streams.version} are not known here as long as these
- * groups are not served. A release that serves them names them here. New clusters begin with them,
- * and others raise them by UpdateFeatures once all their nodes run it.
+ * names. So {@code share.version} is not known here as long as share groups are not served. A
+ * release that serves them names it here. New clusters begin with it, and others raise it by
+ * UpdateFeatures once all their nodes run it.
  *
  * <p>{@code barnabas.version} says which releases' nodes may be in the cluster. Level 0 is that of
  * the first release, which does not name it; level 1 is that of this one. Facts, files and records
@@ -20,7 +20,8 @@ import java.util.Optional;
  *
  * <p>{@code transaction.version} 2 gives each transaction an epoch of its own (KIP-890). Clients
  * that know no other way, and all clients at level 0, keep their epoch. A cluster gets it together
- * with the level of {@code barnabas.version} that allows transactions.
+ * with the level of {@code barnabas.version} that allows transactions. The same holds for {@code
+ * streams.version} 1, that of the groups of Kafka Streams' own protocol (KIP-1071).
  *
  * <p>{@code group.version} 1 is that of groups of the consumer protocol (KIP-848), which are
  * refused where it is 0. Each other known feature has one level, which cannot be lowered: nodes
@@ -35,6 +36,9 @@ public final class Features {
   /** The feature that says whether there are groups of the consumer protocol. */
   public static final String GROUP_VERSION = "group.version";
 
+  /** The feature that says whether there are groups of Kafka Streams' own protocol. */
+  public static final String STREAMS_VERSION = "streams.version";
+
   /** The feature that says how clients end transactions. */
   public static final String TRANSACTION_VERSION = "transaction.version";
 
@@ -48,6 +52,7 @@ public final class Features {
           new FeatureRange("eligible.leader.replicas.version", (short) 1, (short) 1),
           new FeatureRange("kraft.version", (short) 1, (short) 1),
           new FeatureRange(GROUP_VERSION, (short) 0, (short) 1),
+          new FeatureRange(STREAMS_VERSION, (short) 0, (short) 1),
           new FeatureRange(TRANSACTION_VERSION, (short) 0, (short) 2));
 
   private Features() {}

@@ -10,6 +10,7 @@ package io.barnabas.metadata;
  * @param minHeartbeatIntervalMs group.consumer.min.heartbeat.interval.ms
  * @param maxHeartbeatIntervalMs group.consumer.max.heartbeat.interval.ms
  * @param heartbeatIntervalMs group.consumer.heartbeat.interval.ms
+ * @param streams the bounds for the settings of streams groups
  */
 public record GroupBounds(
     int minSessionTimeoutMs,
@@ -17,8 +18,24 @@ public record GroupBounds(
     int sessionTimeoutMs,
     int minHeartbeatIntervalMs,
     int maxHeartbeatIntervalMs,
-    int heartbeatIntervalMs) {
+    int heartbeatIntervalMs,
+    Streams streams) {
+  /** From the settings group.streams.min.session.timeout.ms, and so on. */
+  public record Streams(
+      int minSessionTimeoutMs,
+      int maxSessionTimeoutMs,
+      int minHeartbeatIntervalMs,
+      int maxHeartbeatIntervalMs,
+      int maxStandbyReplicas) {}
+
   /** The bounds of a node with default settings. */
   public static final GroupBounds DEFAULTS =
-      new GroupBounds(45_000, 60_000, 45_000, 5_000, 15_000, 5_000);
+      new GroupBounds(
+          45_000,
+          60_000,
+          45_000,
+          5_000,
+          15_000,
+          5_000,
+          new Streams(45_000, 60_000, 5_000, 15_000, 2));
 }

@@ -21,6 +21,7 @@ import org.apache.kafka.common.config.ConfigException;
 /** The definitions of the settings of a group. */
 final class GroupSettingDefinitions {
   private static final String NOT_YET = " Stored only: these groups are not served yet.";
+  private static final String NO_EFFECT = " Stored only: it changes nothing here.";
   private static final String BY_DURATION = "by_duration:";
   private static final Range ANY = new Range(Long.MIN_VALUE, Long.MAX_VALUE);
 
@@ -37,16 +38,13 @@ final class GroupSettingDefinitions {
   private static final Map<String, Range> RANGES =
       Map.ofEntries(
           Map.entry("share.session.timeout.ms", SESSION_MS),
-          Map.entry("streams.session.timeout.ms", SESSION_MS),
           Map.entry("share.heartbeat.interval.ms", HEARTBEAT_MS),
-          Map.entry("streams.heartbeat.interval.ms", HEARTBEAT_MS),
           Map.entry("consumer.assignment.interval.ms", ASSIGNMENT_MS),
           Map.entry("share.assignment.interval.ms", ASSIGNMENT_MS),
           Map.entry("streams.assignment.interval.ms", ASSIGNMENT_MS),
           Map.entry("share.record.lock.duration.ms", new Range(15_000, 60_000)),
           Map.entry("share.delivery.count.limit", new Range(2, 10)),
           Map.entry("share.partition.max.record.locks", new Range(100, 4_000)),
-          Map.entry("streams.num.standby.replicas", new Range(0, 2)),
           Map.entry("streams.num.warmup.replicas", new Range(0, 20)),
           Map.entry("streams.task.offset.interval.ms", new Range(15_000, Long.MAX_VALUE)));
 
@@ -56,7 +54,13 @@ final class GroupSettingDefinitions {
   record Range(long least, long most) {}
 
   static Range rangeOf(String name, GroupBounds bounds) {
+    GroupBounds.Streams streams = bounds.streams();
     return switch (name) {
+      case "streams.session.timeout.ms" ->
+          new Range(streams.minSessionTimeoutMs(), streams.maxSessionTimeoutMs());
+      case "streams.heartbeat.interval.ms" ->
+          new Range(streams.minHeartbeatIntervalMs(), streams.maxHeartbeatIntervalMs());
+      case "streams.num.standby.replicas" -> new Range(0, streams.maxStandbyReplicas());
       case SESSION -> new Range(bounds.minSessionTimeoutMs(), bounds.maxSessionTimeoutMs());
       case HEARTBEAT -> new Range(bounds.minHeartbeatIntervalMs(), bounds.maxHeartbeatIntervalMs());
       default -> RANGES.getOrDefault(name, ANY);
@@ -94,7 +98,7 @@ final class GroupSettingDefinitions {
   }
 
   private static void timing(ConfigDef d, String kind) {
-    String notYet = kind.equals("consumer") ? "" : NOT_YET;
+    String notYet = kind.equals("share") ? NOT_YET : "";
     // Defined in the order in which Kafka checks them.
     d.define(
         kind + ".heartbeat.interval.ms",
@@ -123,7 +127,7 @@ final class GroupSettingDefinitions {
         true,
         null,
         MEDIUM,
-        "Whether assignments are computed apart from the group's other work." + NOT_YET);
+        "Whether assignments are computed apart from the group's other work." + NO_EFFECT);
   }
 
   private static void share(ConfigDef d) {
@@ -204,49 +208,49 @@ final class GroupSettingDefinitions {
         0,
         atLeast(0),
         MEDIUM,
-        "How many further copies of its state each task has." + NOT_YET);
+        "How many further copies of its state each task has.");
     d.define(
         "streams.initial.rebalance.delay.ms",
         INT,
         3_000,
         atLeast(0),
         MEDIUM,
-        "How long a new group waits for members before its first assignment." + NOT_YET);
+        "How long a new group waits for members before its first assignment.");
     d.define(
         "streams.rack.aware.assignment.tags",
         LIST,
         List.of(),
         ConfigDef.ValidList.anyNonDuplicateValues(true, false),
         LOW,
-        "The client tags over which copies of a task's state are spread." + NOT_YET);
+        "The client tags over which copies of a task's state are spread." + NO_EFFECT);
     d.define(
         "streams.assignor.name",
         STRING,
         "sticky",
         null,
         MEDIUM,
-        "Which assignor gives the tasks to the members." + NOT_YET);
+        "Which assignor gives the tasks to the members.");
     d.defineInternal(
         "streams.task.offset.interval.ms",
         INT,
         60_000,
         atLeast(1),
         MEDIUM,
-        "How often members tell how far their tasks are." + NOT_YET);
+        "How often members tell how far their tasks are." + NO_EFFECT);
     d.defineInternal(
         "streams.num.warmup.replicas",
         INT,
         2,
         atLeast(0),
         MEDIUM,
-        "How many tasks may warm up on another member at a time." + NOT_YET);
+        "How many tasks may warm up on another member at a time." + NO_EFFECT);
     d.defineInternal(
         "streams.acceptable.recovery.lag",
         LONG,
         10_000L,
         atLeast(0),
         MEDIUM,
-        "How far behind a copy may be to take over its task." + NOT_YET);
+        "How far behind a copy may be to take over its task." + NO_EFFECT);
   }
 
   private static void deadLetters(ConfigDef d) {

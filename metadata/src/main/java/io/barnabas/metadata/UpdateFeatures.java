@@ -38,34 +38,43 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
         facts.add(new Fact.FeatureLevelSet(update.feature(), update.level()));
       }
     }
-    Optional<String> obstacle = addTransactions(image, facts);
-    if (obstacle.isPresent()) {
-      return new Decision<>(List.of(), new Result(Errors.INVALID_UPDATE_VERSION, obstacle));
+    for (String feature : List.of(Features.TRANSACTION_VERSION, Features.STREAMS_VERSION)) {
+      Optional<String> obstacle = followRelease(feature, image, facts);
+      if (obstacle.isPresent()) {
+        return new Decision<>(List.of(), new Result(Errors.INVALID_UPDATE_VERSION, obstacle));
+      }
     }
     return new Decision<>(
         validateOnly ? List.of() : facts, new Result(Errors.NONE, Optional.empty()));
   }
 
   /**
-   * Raises and lowers {@code transaction.version} with the release that allows transactions, unless
-   * the request names this feature itself.
+   * Raises and lowers a feature that the first release lacks together with {@code
+   * barnabas.version}, unless the request names this feature itself.
    *
    * @return the reason if that is not possible
    */
-  private Optional<String> addTransactions(ClusterImage image, List<Fact> facts) {
-    String feature = Features.TRANSACTION_VERSION;
-    boolean isAllowed = TransactionTopic.mayBeUsed(Features.release(image, facts));
+  private Optional<String> followRelease(String feature, ClusterImage image, List<Fact> facts) {
+    boolean isAllowed = Features.release(image, facts) > 0;
     boolean isNamed = updates.stream().anyMatch(update -> update.feature().equals(feature));
     short level = Features.level(feature, image, facts);
     if (!isAllowed && level > 0 && isNamed) {
       return Optional.of("Raise %s to 1 before %s.".formatted(Features.RELEASE, feature));
     } else if (!isAllowed && level > 0) {
       facts.add(new Fact.FeatureLevelSet(feature, (short) 0));
-    } else if (isAllowed && !isNamed && !TransactionTopic.mayBeUsed(Features.release(image))) {
+    } else if (isAllowed
+        && !isNamed
+        && Features.release(image) == 0
+        && isKnownToAll(image, feature)) {
       facts.add(
           new Fact.FeatureLevelSet(feature, Features.supported(feature).orElseThrow().maxLevel()));
     }
     return Optional.empty();
+  }
+
+  private static boolean isKnownToAll(ClusterImage image, String feature) {
+    return UpgradeObstacle.nodes(image).values().stream()
+        .allMatch(said -> UpgradeObstacle.range(said, feature).maxLevel() > 0);
   }
 
   private static short current(ClusterImage image, String feature) {

@@ -147,7 +147,8 @@ class AlterConfigsTest {
         "1 | 1 | consumer.heartbeat.interval.ms must be in the range 500 to 20000 inclusive.",
       })
   void timesOfGroupsHaveTheBoundsOfTheNode(String session, String heartbeat, String refusal) {
-    bounds = new GroupBounds(6_000, 30_000, 10_000, 500, 20_000, 3_000);
+    bounds =
+        new GroupBounds(6_000, 30_000, 10_000, 500, 20_000, 3_000, GroupBounds.DEFAULTS.streams());
     List<Op> ops = new ArrayList<>();
     if (session != null) {
       ops.add(set("consumer.session.timeout.ms", session));
@@ -163,7 +164,9 @@ class AlterConfigsTest {
   /** As in Kafka, where nothing else of such a group can be changed either. */
   @Test
   void whatIsStoredAndCannotBeAnyMoreHasToGoTogetherWithWhatChanges() {
-    bounds = new GroupBounds(12_000, 20_000, 15_000, 2_000, 16_000, 3_000);
+    bounds =
+        new GroupBounds(
+            12_000, 20_000, 15_000, 2_000, 16_000, 3_000, GroupBounds.DEFAULTS.streams());
     ClusterImage stored =
         image.apply(
             List.of(

@@ -52,6 +52,8 @@ class UpdateFeaturesTest {
                 (short) 1,
                 "group.version",
                 (short) 1,
+                "streams.version",
+                (short) 1,
                 "transaction.version",
                 (short) 2,
                 Features.RELEASE,
@@ -162,17 +164,18 @@ class UpdateFeaturesTest {
   }
 
   @Test
-  void transactionsComeAndGoWithTheRelease() {
+  void transactionsAndStreamsGroupsComeAndGoWithTheRelease() {
     String feature = Features.TRANSACTION_VERSION;
     Update up = update(Features.RELEASE, 1, UPGRADE);
     Update down = update(Features.RELEASE, 0, SAFE_DOWNGRADE);
     ClusterImage back = founded.apply(decide(founded, down).facts());
-    assertThat(back.features()).doesNotContainKey(feature);
+    assertThat(back.features()).doesNotContainKeys(feature, Features.STREAMS_VERSION);
     assertThat(decide(back, update(feature, 2, UPGRADE)).answer().message().orElseThrow())
         .contains("Raise barnabas.version to 1 before transaction.version");
     assertThat(decide(back, up, update(feature, 1, UPGRADE)).facts())
         .containsExactlyInAnyOrder(
             new Fact.FeatureLevelSet(Features.RELEASE, (short) 1),
+            new Fact.FeatureLevelSet(Features.STREAMS_VERSION, (short) 1),
             new Fact.FeatureLevelSet(feature, (short) 1));
     assertThat(back.apply(decide(back, up).facts()).features()).containsEntry(feature, (short) 2);
   }

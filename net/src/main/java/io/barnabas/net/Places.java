@@ -35,7 +35,8 @@ final class Places {
           ApiKeys.PRODUCE,
           ApiKeys.INIT_PRODUCER_ID,
           ApiKeys.JOIN_GROUP,
-          ApiKeys.CONSUMER_GROUP_HEARTBEAT);
+          ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+          ApiKeys.STREAMS_GROUP_HEARTBEAT);
 
   private final Monitor monitor;
   private final int mostSpare;

@@ -1,6 +1,7 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
@@ -15,8 +16,13 @@ final class GroupErrors {
    * @throws CliException if there is no such group, or if the request needs a group without members
    */
   static <T> T await(String group, KafkaFuture<T> answer) {
+    return about(group, () -> Cluster.await(answer));
+  }
+
+  /** The same for a result that takes several requests. */
+  static <T> T about(String group, Supplier<T> result) {
     try {
-      return Cluster.await(answer);
+      return result.get();
     } catch (GroupIdNotFoundException e) {
       throw new CliException(unknown(group), e);
     } catch (GroupNotEmptyException e) {

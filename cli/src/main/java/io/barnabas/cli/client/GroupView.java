@@ -5,10 +5,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -55,10 +53,7 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
    */
   static GroupView read(Admin admin, String name) {
     ConsumerGroupDescription group =
-        GroupErrors.await(
-            name,
-            Objects.requireNonNull(
-                admin.describeConsumerGroups(Set.of(name)).describedGroups().get(name)));
+        GroupErrors.about(name, () -> GroupDescriptions.of(admin, name));
     Map<TopicPartition, OffsetAndMetadata> answers = answers(admin, name);
     Map<TopicPartition, Long> committed = offsets(answers);
     Map<TopicPartition, MemberDescription> owners = new HashMap<>();

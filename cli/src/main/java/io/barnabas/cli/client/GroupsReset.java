@@ -89,11 +89,7 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
 
   private void refuseMembers(Admin admin) {
     try {
-      GroupState state =
-          Cluster.await(
-                  Objects.requireNonNull(
-                      admin.describeConsumerGroups(Set.of(group)).describedGroups().get(group)))
-              .groupState();
+      GroupState state = GroupDescriptions.of(admin, group).groupState();
       if (state != GroupState.EMPTY && state != GroupState.DEAD) {
         throw new CliException(GroupErrors.hasMembers(group));
       }

@@ -3,6 +3,7 @@ package io.barnabas.coordinator.group;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.coordinator.group.ClassicGroup.State;
+import io.barnabas.coordinator.streams.Task;
 import io.barnabas.metadata.ClusterImage;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +41,7 @@ final class CommitChecks {
     return switch (known.get()) {
       case ClassicGroup group -> all(classic(step, group, command));
       case ConsumerGroup group -> consumer(group, command);
+      case StreamsGroup group -> streams(group, command);
     };
   }
 
@@ -137,13 +139,52 @@ final class CommitChecks {
         : since <= said;
   }
 
+  /** As {@link #mayCommit}: a member may commit the inputs of a task that it has had since then. */
+  private static Function<TopicIdPartition, Errors> streams(
+      StreamsGroup group, GroupCommand.Commit command) {
+    int said = command.request().generationIdOrMemberEpoch();
+    boolean knowsEpochs = command.version() >= FIRST_WITH_EPOCHS;
+    if (said < 0 && group.isVacant()) {
+      return all(Errors.NONE);
+    }
+    Optional<StreamsMember> known = group.member(command.request().memberId());
+    if (known.isEmpty()) {
+      return all(Errors.UNKNOWN_MEMBER_ID);
+    } else if (!knowsEpochs && command.transaction().isEmpty()) {
+      return all(Errors.UNSUPPORTED_VERSION);
+    }
+    TaskAssignment current = known.get().current();
+    Errors wrong = knowsEpochs ? Errors.STALE_MEMBER_EPOCH : Errors.ILLEGAL_GENERATION;
+    return partition -> {
+      String subtopology = group.readers().get(partition.topic());
+      boolean isAllowed =
+          subtopology == null
+              ? said == current.epoch()
+              : current
+                  .since(new Task(Task.Role.ACTIVE, subtopology, partition.partition()))
+                  .filter(since -> since <= said && said <= current.epoch())
+                  .isPresent();
+      return isAllowed ? Errors.NONE : wrong;
+    };
+  }
+
   /**
    * Checks the member that fetches offsets. Returns NONE if it is valid, or if the request names no
    * member.
    */
   static Errors ofFetch(GroupsState state, String id, Optional<String> memberId, int epoch) {
+    if (memberId.isEmpty() && epoch < 0) {
+      return Errors.NONE;
+    }
+    Optional<StreamsGroup> streams = state.streams(id);
+    if (streams.isPresent()) {
+      return memberId
+          .flatMap(streams.get()::member)
+          .map(member -> member.epoch() == epoch ? Errors.NONE : Errors.STALE_MEMBER_EPOCH)
+          .orElse(Errors.UNKNOWN_MEMBER_ID);
+    }
     Optional<ConsumerGroup> group = state.consumers(id);
-    if (group.isEmpty() || (memberId.isEmpty() && epoch < 0)) {
+    if (group.isEmpty()) {
       return Errors.NONE;
     }
     Optional<ConsumerMember> member = memberId.flatMap(group.get()::member);

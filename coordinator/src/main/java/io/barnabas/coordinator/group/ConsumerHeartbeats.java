@@ -123,8 +123,9 @@ final class ConsumerHeartbeats {
     } else if (known.isEmpty()) {
       return ConsumerGroup.empty(id);
     }
-    return upgrade
-        .upgraded(step, (ClassicGroup) known.get(), image)
+    return step.state()
+        .classic(id)
+        .flatMap(classic -> upgrade.upgraded(step, classic, image))
         .orElseThrow(() -> notFound(step, id));
   }
 

@@ -6,7 +6,6 @@ import io.barnabas.coordinator.assignor.AssignorInput;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.Hash64;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import java.util.Collection;
@@ -86,8 +85,7 @@ final class ConsumerTargets {
         describe(topic, image, seen);
       }
     }
-    byte[] bytes = seen.written().array();
-    return any ? Hash64.of(bytes, bytes.length) : 0;
+    return any ? seen.hash() : 0;
   }
 
   private static void describe(TopicImage topic, ClusterImage image, FieldWriter seen) {

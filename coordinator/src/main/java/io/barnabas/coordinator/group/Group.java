@@ -1,7 +1,7 @@
 package io.barnabas.coordinator.group;
 
 /** A group of one of the protocols by which members share out work. Immutable. */
-sealed interface Group permits ClassicGroup, ConsumerGroup {
+sealed interface Group permits ClassicGroup, ConsumerGroup, StreamsGroup {
   /** The name by which clients know the group. */
   String id();
 

@@ -1,6 +1,7 @@
 package io.barnabas.coordinator.group;
 
 import io.barnabas.coordinator.OpenTransaction;
+import io.barnabas.coordinator.streams.Topology;
 import io.barnabas.metadata.ClusterImage;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -10,6 +11,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 
 /**
@@ -54,6 +56,17 @@ public sealed interface GroupCommand {
       ClusterImage image,
       Optional<RegexMatches> matches,
       Predicate<String> isVisible)
+      implements GroupCommand {}
+
+  /**
+   * Joins a streams group, reports to it or leaves it; answered with a {@link StreamsAnswer}.
+   *
+   * @param request has passed {@link StreamsChecks#check}
+   * @param topology that of the request, if it has one
+   * @param client the sender of the request
+   */
+  record StreamsHeartbeat(
+      StreamsGroupHeartbeatRequestData request, Optional<Topology> topology, Client client)
       implements GroupCommand {}
 
   /** Brings or fetches assignments; answered with a SyncGroupResponseData. */

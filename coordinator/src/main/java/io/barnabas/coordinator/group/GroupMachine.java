@@ -7,6 +7,7 @@ import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.StateMachine;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Refusal;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -18,6 +19,8 @@ import org.apache.kafka.common.protocol.Errors;
 public final class GroupMachine implements StateMachine<GroupsState, GroupCommand, GroupTimer> {
   private final GroupLimits limits;
   private final ConsumerLimits consumerLimits;
+  private final StreamsLimits streamsLimits;
+  private final StreamsHeartbeats streams;
   private final Rebalance rebalance;
   private final Joining joining;
   private final ClassicMembers members;
@@ -29,8 +32,11 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   private final MixedMembers mixedMembers;
 
   /** With these limits. */
-  public GroupMachine(GroupLimits limits, ConsumerLimits consumerLimits) {
+  public GroupMachine(
+      GroupLimits limits, ConsumerLimits consumerLimits, StreamsLimits streamsLimits) {
     this.limits = limits;
+    this.streamsLimits = streamsLimits;
+    streams = new StreamsHeartbeats(streamsLimits);
     this.consumerLimits = consumerLimits;
     rebalance = new Rebalance(limits);
     joining = new Joining(limits, rebalance);
@@ -88,12 +94,13 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
           ConsumerReplay.current(state, group, member, value);
       case RecordKey.OfRegex(String group, String regex) ->
           ConsumerReplay.regex(state, group, regex, value);
+      case RecordKey.OfStreams key -> StreamsReplay.of(state, key, value);
       case RecordKey.Unknown _ -> state;
     };
   }
 
   private static GroupsState withoutClassic(GroupsState state, String group) {
-    return state.consumers(group).isPresent() ? state : state.without(group);
+    return state.classic(group).isEmpty() ? state : state.without(group);
   }
 
   /** Each member may be silent for its whole session from now on. */
@@ -108,6 +115,13 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
         case ConsumerGroup consumer -> {
           ConsumerSettings settings = ConsumerSettings.of(image, consumer.id(), consumerLimits);
           consumer.members().values().forEach(member -> expect(step, consumer, member, settings));
+        }
+        case StreamsGroup application -> {
+          StreamsSettings settings = StreamsSettings.of(image, group.id(), streamsLimits);
+          application
+              .members()
+              .values()
+              .forEach(member -> StreamsMembers.expect(step, group.id(), member, settings));
         }
       }
     }
@@ -160,6 +174,9 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       case GroupCommand.ConsumerHeartbeat beat -> {
         return heartbeat(step, beat, waiter);
       }
+      case GroupCommand.StreamsHeartbeat beat -> {
+        return heartbeat(step, beat, waiter, image);
+      }
       case GroupCommand.Leave leave ->
           state
               .consumers(leave.request().groupId())
@@ -185,7 +202,11 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
           .ifPresent(group -> downgrade.carryOut(step, group));
       return;
     }
-    step.forgetIfConsumers(id);
+    if (step.state().streams(id).filter(group -> !group.isVacant()).isPresent()) {
+      step.answer(waiter, Step.refusedJoin("", Errors.INCONSISTENT_GROUP_PROTOCOL));
+      return;
+    }
+    step.forgetUnlessClassic(id);
     joining.decide(step, join, waiter);
   }
 
@@ -207,6 +228,20 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     }
   }
 
+  /** As above. */
+  private ShardDecision<GroupsState, GroupTimer> heartbeat(
+      Step step, GroupCommand.StreamsHeartbeat beat, long waiter, ClusterImage image) {
+    GroupsState before = step.state();
+    try {
+      step.answer(waiter, streams.decide(step, beat, image));
+      return step.decision();
+    } catch (ApiException e) {
+      Step refusal = new Step(before, step.nowMs());
+      refusal.answer(waiter, StreamsAnswer.refusal(Errors.forException(e), Refusal.messageOf(e)));
+      return refusal.decision();
+    }
+  }
+
   @Override
   public ShardDecision<GroupsState, GroupTimer> expired(
       GroupsState state, GroupTimer timer, long nowMs) {
@@ -215,12 +250,15 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       case GroupTimer.Session(String id, String member) -> {
         ifClassic(step, id, (s, group) -> rebalance.sessionTimedOut(s, group, member));
         ifConsumers(step, id, (s, group) -> consumers.timedOut(s, group, member));
+        state.streams(id).ifPresent(group -> StreamsMembers.remove(step, group, member));
       }
       case GroupTimer.Join(String id) -> ifClassic(step, id, rebalance::joinTimedOut);
       case GroupTimer.Gather(String id) -> ifClassic(step, id, rebalance::gathered);
       case GroupTimer.Sync(String id) -> ifClassic(step, id, rebalance::syncTimedOut);
-      case GroupTimer.Revoke(String id, String member) ->
-          ifConsumers(step, id, (s, group) -> consumers.revokeTimedOut(s, group, member));
+      case GroupTimer.Revoke(String id, String member) -> {
+        ifConsumers(step, id, (s, group) -> consumers.revokeTimedOut(s, group, member));
+        state.streams(id).ifPresent(group -> StreamsMembers.revokeTimedOut(step, group, member));
+      }
       case GroupTimer.Rejoin(String id, String member) ->
           ifConsumers(step, id, (s, group) -> consumers.timedOut(s, group, member));
       case GroupTimer.Resync(String id, String member) ->

@@ -121,6 +121,7 @@ public final class GroupReads {
     return switch (state.group(id).orElse(null)) {
       case ClassicGroup classic -> classic.members().size();
       case ConsumerGroup consumers -> consumers.members().size();
+      case StreamsGroup streams -> streams.members().size();
       case null -> 0;
     };
   }

@@ -16,7 +16,7 @@ public sealed interface GroupTimer {
   /** How long the members of a group may take to ask for their assignments. */
   record Sync(String group) implements GroupTimer {}
 
-  /** How long a member of a consumer group may take to give up partitions. */
+  /** How long a member of a consumer or streams group may take to give up its work. */
   record Revoke(String group, String member) implements GroupTimer {}
 
   /** How long a classic member of a consumer group may take to join again. */

@@ -59,6 +59,13 @@ public record GroupsState(
         .map(ConsumerGroup.class::cast);
   }
 
+  /** A group of Kafka Streams' own protocol. */
+  Optional<StreamsGroup> streams(String id) {
+    return Optional.ofNullable(groups.get(id))
+        .filter(StreamsGroup.class::isInstance)
+        .map(StreamsGroup.class::cast);
+  }
+
   /** The ids of all groups. */
   Set<String> ids() {
     Set<String> ids = new HashSet<>(groups.keySet());

@@ -119,7 +119,9 @@ final class Offsets {
     Optional<Set<String>> subscribed = group.flatMap(Subscriptions::of);
     if (group.isEmpty()) {
       answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
-    } else if (!group.get().isVacant() && !group.get().purpose().equals(ConsumerGroup.TYPE)) {
+    } else if (group.get() instanceof ClassicGroup classic
+        && !classic.isVacant()
+        && !classic.purpose().equals(ConsumerGroup.TYPE)) {
       answer.setErrorCode(Errors.NON_EMPTY_GROUP.code());
     } else {
       for (OffsetDeleteRequestTopic topic : request.topics()) {
@@ -217,7 +219,7 @@ final class Offsets {
   private static boolean isOver(Group group) {
     return switch (group) {
       case ClassicGroup classic -> classic.isVacant() && classic.pendingJoin().isEmpty();
-      case ConsumerGroup consumer -> consumer.isVacant();
+      case ConsumerGroup _, StreamsGroup _ -> group.isVacant();
     };
   }
 

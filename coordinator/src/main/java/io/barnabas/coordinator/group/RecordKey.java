@@ -4,6 +4,8 @@ import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.FieldReader;
 import io.barnabas.coordinator.FieldWriter;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /** The key of a record of {@code __consumer_offsets}, in Kafka's format. */
@@ -89,6 +91,37 @@ sealed interface RecordKey {
     }
   }
 
+  /** The parts of a streams group, with the types of their keys. */
+  enum StreamsPart {
+    EPOCH(17, false),
+    MEMBER(19, true),
+    TARGET_EPOCH(20, false),
+    TARGET(21, true),
+    CURRENT(22, true),
+    TOPOLOGY(23, false);
+
+    private final int type;
+    private final boolean isOfMember;
+
+    StreamsPart(int type, boolean isOfMember) {
+      this.type = type;
+      this.isOfMember = isOfMember;
+    }
+  }
+
+  /**
+   * A part of a streams group.
+   *
+   * @param member empty for a part of the whole group
+   */
+  record OfStreams(StreamsPart part, String group, String member) implements RecordKey {
+    @Override
+    public Bytes encode() {
+      FieldWriter key = new FieldWriter().int16(part.type).string(group);
+      return (part.isOfMember ? key.string(member) : key).written();
+    }
+  }
+
   /** Something that this release does not know. */
   record Unknown(int type, Bytes all) implements RecordKey {
     @Override
@@ -117,7 +150,14 @@ sealed interface RecordKey {
       case TARGET_TYPE -> new OfTarget(in.string(), in.string());
       case CURRENT_TYPE -> new OfCurrent(in.string(), in.string());
       case REGEX_TYPE -> new OfRegex(in.string(), in.string());
-      default -> new Unknown(type, key);
+      default -> ofStreams(type, in).orElseGet(() -> new Unknown(type, key));
     };
+  }
+
+  private static Optional<RecordKey> ofStreams(int type, FieldReader in) {
+    return Arrays.stream(StreamsPart.values())
+        .filter(part -> part.type == type)
+        .findFirst()
+        .map(part -> new OfStreams(part, in.string(), part.isOfMember ? in.string() : ""));
   }
 }

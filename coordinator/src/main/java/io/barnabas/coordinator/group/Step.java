@@ -79,6 +79,9 @@ final class Step {
     if (known instanceof ConsumerGroup consumers) {
       state = state.without(group);
       ConsumerRecords.gone(consumers).forEach(this::add);
+    } else if (known instanceof StreamsGroup streams) {
+      state = state.without(group);
+      StreamsRecords.gone(streams).forEach(this::add);
     } else if (known != null) {
       state = state.without(group);
       add(GroupRecords.gone(group));
@@ -88,9 +91,9 @@ final class Step {
     }
   }
 
-  /** Forgets a group of the consumer protocol for good, if it is one. */
-  void forgetIfConsumers(String group) {
-    if (state.consumers(group).isPresent()) {
+  /** Forgets a group for good, unless it is of the classic protocol. */
+  void forgetUnlessClassic(String group) {
+    if (state.classic(group).isEmpty()) {
       forget(group);
     }
   }

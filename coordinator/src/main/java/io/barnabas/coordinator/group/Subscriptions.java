@@ -22,6 +22,7 @@ final class Subscriptions {
     return switch (group) {
       case ClassicGroup classic -> of(classic);
       case ConsumerGroup consumer -> Optional.of(consumer.topics());
+      case StreamsGroup streams -> Optional.of(streams.readers().keySet());
     };
   }
 

@@ -183,7 +183,9 @@ class ConsumerRecordsTest {
             ConsumerRecords.member("g", member));
     GroupMachine machine =
         new GroupMachine(
-            new GroupLimits(6_000, 60_000, 0, 3, 10, 1_000, 1_000), MachineDriver.CONSUMERS);
+            new GroupLimits(6_000, 60_000, 0, 3, 10, 1_000, 1_000),
+            MachineDriver.CONSUMERS,
+            MachineDriver.STREAMS);
     for (List<CoordinatorRecord> order : List.of(records, records.reversed())) {
       GroupsState state = machine.initial();
       for (CoordinatorRecord record : order) {

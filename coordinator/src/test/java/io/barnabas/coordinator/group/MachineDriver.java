@@ -12,6 +12,7 @@ import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.group.ClassicGroup.State;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.GroupBounds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,6 +49,10 @@ final class MachineDriver {
   /** As Kafka has them, but that nobody waits for a new assignment. */
   static final ConsumerLimits CONSUMERS = consumers(0, ConsumerLimits.Migration.BIDIRECTIONAL);
 
+  /** As Kafka has them, but for ten members at most. */
+  static final StreamsLimits STREAMS =
+      new StreamsLimits(45_000, 5_000, 1_000, 3_000, 0, 10, GroupBounds.DEFAULTS.streams());
+
   static ConsumerLimits consumers(int assignmentIntervalMs, ConsumerLimits.Migration migration) {
     return new ConsumerLimits(
         45_000,
@@ -68,7 +73,7 @@ final class MachineDriver {
   }
 
   MachineDriver(GroupLimits limits, ConsumerLimits consumers) {
-    machine = new GroupMachine(limits, consumers);
+    machine = new GroupMachine(limits, consumers, STREAMS);
     state = machine.initial();
     take(machine.loaded(state, ClusterImage.empty("c"), nowMs));
   }
@@ -113,6 +118,11 @@ final class MachineDriver {
   /** Creates a topic, perhaps once more. */
   void create(String topic, Uuid id) {
     image = image.apply(List.of(new Fact.TopicCreated(topic, id)));
+  }
+
+  /** Changes the cluster's topics or settings. */
+  void change(UnaryOperator<ClusterImage> change) {
+    image = change.apply(image);
   }
 
   /** The answer, if there is one yet. */
@@ -228,6 +238,9 @@ final class MachineDriver {
         case ConsumerGroup consumer ->
             assertThat(lasting(replayed.consumers(group.id()).orElseThrow()))
                 .isEqualTo(lasting(consumer));
+        case StreamsGroup streams ->
+            assertThat(replayed.streams(group.id()))
+                .contains(streams.with(StreamsGroup.Passing.NONE));
       }
     }
   }

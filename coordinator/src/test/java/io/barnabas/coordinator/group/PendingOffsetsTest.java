@@ -339,7 +339,7 @@ class PendingOffsetsTest {
   }
 
   private Map<TopicPartition, Long> replayed(List<Entry> log) {
-    GroupMachine machine = new GroupMachine(LIMITS, MachineDriver.CONSUMERS);
+    GroupMachine machine = new GroupMachine(LIMITS, MachineDriver.CONSUMERS, MachineDriver.STREAMS);
     GroupsState state = machine.initial();
     for (Entry entry : log) {
       state =

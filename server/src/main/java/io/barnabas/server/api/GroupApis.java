@@ -27,6 +27,8 @@ final class GroupApis {
         new DeleteGroupsHandler(groups),
         new ConsumerGroupHeartbeatHandler(context, groups, memory),
         new ConsumerGroupDescribeHandler(context, groups),
+        new StreamsGroupHeartbeatHandler(context, groups, memory),
+        new StreamsGroupDescribeHandler(context, groups),
         new WriteTxnMarkersHandler(context.world(), context.replicas(), groups));
   }
 }

@@ -73,6 +73,8 @@ public final class LoginApis {
           new Served(ApiKeys.RENEW_DELEGATION_TOKEN, 1, 2),
           new Served(ApiKeys.SASL_AUTHENTICATE, 0, 2),
           new Served(ApiKeys.SASL_HANDSHAKE, 0, 1),
+          new Served(ApiKeys.STREAMS_GROUP_DESCRIBE, 0, 1),
+          new Served(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 1),
           new Served(ApiKeys.SYNC_GROUP, 0, 5),
           new Served(ApiKeys.TXN_OFFSET_COMMIT, 0, 6),
           new Served(ApiKeys.UNREGISTER_BROKER, 0, 0),

@@ -1,6 +1,7 @@
 package io.barnabas.server.settings;
 
 import io.barnabas.coordinator.group.ConsumerLimits;
+import io.barnabas.coordinator.group.StreamsLimits;
 import io.barnabas.metadata.GroupBounds;
 import java.util.Locale;
 
@@ -19,6 +20,7 @@ import java.util.Locale;
  * @param offsetsPartitions the partitions that the topic is created with
  * @param offsetsSegmentBytes the segment size that the topic is created with
  * @param consumers the limits for groups of the consumer protocol
+ * @param streams the limits for streams groups
  */
 public record GroupCoordinatorSettings(
     int minSessionTimeoutMs,
@@ -32,7 +34,8 @@ public record GroupCoordinatorSettings(
     int loadBufferBytes,
     int offsetsPartitions,
     int offsetsSegmentBytes,
-    ConsumerLimits consumers) {
+    ConsumerLimits consumers,
+    StreamsLimits streams) {
   private static final long MINUTE_MS = 60_000;
 
   static GroupCoordinatorSettings read(Values values) {
@@ -48,10 +51,11 @@ public record GroupCoordinatorSettings(
         values.integer("offsets.load.buffer.size"),
         values.integer(SettingNames.OFFSETS_PARTITIONS),
         values.integer("offsets.topic.segment.bytes"),
-        consumers(values));
+        consumers(values),
+        StreamsGroupDefinitions.read(values));
   }
 
-  /** The bounds for the settings of groups of the consumer protocol. */
+  /** The bounds for the groups' own settings. */
   public GroupBounds bounds() {
     return new GroupBounds(
         consumers.minSessionTimeoutMs(),
@@ -59,7 +63,8 @@ public record GroupCoordinatorSettings(
         consumers.sessionTimeoutMs(),
         consumers.minHeartbeatIntervalMs(),
         consumers.maxHeartbeatIntervalMs(),
-        consumers.heartbeatIntervalMs());
+        consumers.heartbeatIntervalMs(),
+        streams.bounds());
   }
 
   private static ConsumerLimits consumers(Values values) {

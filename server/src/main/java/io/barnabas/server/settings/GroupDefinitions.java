@@ -19,6 +19,7 @@ final class GroupDefinitions {
   static void define(ConfigDef definitions) {
     groups(definitions);
     ConsumerGroupDefinitions.define(definitions);
+    StreamsGroupDefinitions.define(definitions);
     offsets(definitions);
     topic(definitions);
   }

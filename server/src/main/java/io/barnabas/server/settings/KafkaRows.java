@@ -76,25 +76,14 @@ final class KafkaRows {
       group.share.record.lock.duration.ms INT 30000 1000..3600000
       group.share.session.timeout.ms INT 45000 1..
       group.streams.acceptable.recovery.lag LONG 10000 0.. hidden
-      group.streams.assignment.interval.ms INT 1000 0.. live
       group.streams.assignor.offload.enable BOOLEAN true * live hidden
       group.streams.assignors LIST sticky *
-      group.streams.heartbeat.interval.ms INT 5000 1..
-      group.streams.initial.rebalance.delay.ms INT 3000 0..
       group.streams.max.assignment.interval.ms INT 15000 0..
-      group.streams.max.heartbeat.interval.ms INT 15000 1..
-      group.streams.max.session.timeout.ms INT 60000 1..
-      group.streams.max.size INT 2147483647 1..
-      group.streams.max.standby.replicas INT 2 0..
       group.streams.max.warmup.replicas INT 20 0.. hidden
       group.streams.min.assignment.interval.ms INT 0 0..
-      group.streams.min.heartbeat.interval.ms INT 5000 1..
-      group.streams.min.session.timeout.ms INT 45000 1..
       group.streams.min.task.offset.interval.ms INT 15000 1.. hidden
-      group.streams.num.standby.replicas INT 0 0..
       group.streams.num.warmup.replicas INT 2 0.. hidden
       group.streams.rack.aware.assignment.tags LIST "" *
-      group.streams.session.timeout.ms INT 45000 1..
       group.streams.task.offset.interval.ms INT 60000 1.. hidden
       group.streams.topology.description.plugin.class CLASS - *
       initial.broker.registration.timeout.ms INT 60000 *

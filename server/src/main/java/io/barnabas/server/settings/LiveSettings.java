@@ -56,6 +56,7 @@ public final class LiveSettings {
             MOVING_RATE,
             SettingNames.CORDONED,
             "group.consumer.assignment.interval.ms",
+            "group.streams.assignment.interval.ms",
             "log.cleaner.backoff.ms",
             "log.cleaner.dedupe.buffer.size",
             "log.cleaner.io.buffer.load.factor",

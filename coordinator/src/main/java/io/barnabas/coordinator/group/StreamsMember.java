@@ -1,0 +1,70 @@
+package io.barnabas.coordinator.group;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A member of a streams group: one thread of a Kafka Streams application. */
+record StreamsMember(String id, Metadata metadata, TaskAssignment current) {
+  /** The address at which a process answers interactive queries. */
+  record Endpoint(String host, int port) {}
+
+  /**
+   * The member's metadata, as it has sent it.
+   *
+   * @param process the id of its process, which may have several members
+   */
+  record Metadata(
+      Optional<String> instanceId,
+      Optional<String> rackId,
+      GroupCommand.Client client,
+      int rebalanceTimeoutMs,
+      int topologyEpoch,
+      String process,
+      Optional<Endpoint> endpoint,
+      SortedMap<String, String> tags) {
+    static final Metadata NONE =
+        new Metadata(
+            Optional.empty(),
+            Optional.empty(),
+            new GroupCommand.Client("", ""),
+            -1,
+            -1,
+            "",
+            Optional.empty(),
+            Collections.emptySortedMap());
+
+    Metadata {
+      tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
+    }
+
+    /** About how much memory its texts take. */
+    long bytes() {
+      long bytes = client.id().length() + (long) process.length();
+      bytes += instanceId.map(String::length).orElse(0) + rackId.map(String::length).orElse(0);
+      bytes += endpoint.map(known -> known.host().length()).orElse(0);
+      return bytes
+          + tags.entrySet().stream()
+              .mapToLong(tag -> tag.getKey().length() + (long) tag.getValue().length())
+              .sum();
+    }
+  }
+
+  /** A member with nothing but an id. */
+  static StreamsMember named(String id) {
+    return new StreamsMember(id, Metadata.NONE, TaskAssignment.NEW);
+  }
+
+  int epoch() {
+    return current.epoch();
+  }
+
+  StreamsMember with(Metadata said) {
+    return new StreamsMember(id, said, current);
+  }
+
+  StreamsMember with(TaskAssignment next) {
+    return new StreamsMember(id, metadata, next);
+  }
+}

@@ -1,0 +1,78 @@
+package io.barnabas.server.api;
+
+import io.barnabas.coordinator.group.GroupCommand;
+import io.barnabas.coordinator.group.StreamsAnswer;
+import io.barnabas.coordinator.group.StreamsChecks;
+import io.barnabas.coordinator.streams.Topology;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.Refusal;
+import io.barnabas.net.Call;
+import java.util.Collections;
+import java.util.Optional;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * StreamsGroupHeartbeat, versions 0 and 1: a thread of Kafka Streams joins its group with the
+ * application's topology (KIP-1071), reports its tasks, learns its assignment, or leaves. Answers
+ * when the decision is replicated. Version 1 has the acceptable lag of a warm-up task. It also lets
+ * a broker ask for a description of the topology, which this one does not do.
+ */
+final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRequestData> {
+  private final ControlContext context;
+  private final Groups groups;
+  private final GroupMemory memory;
+  private final StreamsTopics topics;
+
+  StreamsGroupHeartbeatHandler(ControlContext context, Groups groups, GroupMemory memory) {
+    super(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 1);
+    this.context = context;
+    this.groups = groups;
+    this.memory = memory;
+    topics = new StreamsTopics(context);
+  }
+
+  @Override
+  public void handle(StreamsGroupHeartbeatRequestData request, Call call) {
+    GroupCommand command;
+    try {
+      command = command(request, call);
+    } catch (ApiException e) {
+      call.answer(StreamsAnswer.refusal(Errors.forException(e), Refusal.messageOf(e)).response());
+      return;
+    }
+    groups.<StreamsGroupHeartbeatResponseData>answer(
+        call,
+        groups
+            .coordinator()
+            .<StreamsAnswer>submit(request.groupId(), command)
+            .thenApply(answer -> topics.create(request.groupId(), answer, call)),
+        response -> response,
+        error -> StreamsAnswer.refusal(error, error.message()).response());
+  }
+
+  /** Checks all that needs no state here, so that the coordinator's thread has less to do. */
+  private GroupCommand command(StreamsGroupHeartbeatRequestData request, Call call) {
+    if (!context.image().features().containsKey(Features.STREAMS_VERSION)) {
+      throw new UnsupportedVersionException("The cluster's streams.version is 0.");
+    }
+    if (!Rights.allowsGroup(call, AclOperation.READ, request.groupId())) {
+      throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
+    }
+    StreamsChecks.checkSize(request);
+    Optional<Topology> topology = Optional.ofNullable(request.topology()).map(Topology::of);
+    for (String topic : topology.map(Topology::topics).orElse(Collections.emptySortedSet())) {
+      Rights.require(call.access(), AclOperation.DESCRIBE, topic);
+    }
+    StreamsChecks.check(request);
+    if (!memory.take(StreamsChecks.bytes(request), topology.isPresent())) {
+      throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
+    }
+    return new GroupCommand.StreamsHeartbeat(request, topology, Groups.client(call));
+  }
+}
