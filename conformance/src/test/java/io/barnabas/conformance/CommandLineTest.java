@@ -260,7 +260,7 @@ class CommandLineTest {
                   .isEmpty());
     }
     assertThat(good("groups", "describe", group))
-        .contains(group + ": Streams, Stable, 1 member, lag 0,")
+        .contains(group + ": Streams, Stable, sticky, 1 member, lag 0,")
         .containsPattern(wide + " +1 +0 +0 +0 ")
         .containsPattern(narrow + " +0 +- +0 ")
         .doesNotContainPattern(narrow + " +1 ");
