@@ -32,8 +32,9 @@ class TransactionsSimulationTest {
 
   /** A deposed coordinator told a leader that a partition was not in a healthy transaction. */
   @Test
-  void aSeedThatFoundABug() {
+  void seedsThatFoundABug() {
     assertThat(TransactionsRun.run(9219).committed()).isPositive();
+    assertThat(TransactionsRun.run(19439).committed()).isPositive();
   }
 
   @Test
