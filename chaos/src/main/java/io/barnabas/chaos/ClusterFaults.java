@@ -35,6 +35,12 @@ final class ClusterFaults {
   private final Admin admin;
   private final List<String> topics;
 
+  /**
+   * The replicas of all partitions while none is moved. They are asked for only once. A node that
+   * is behind would later tell those of a move, and the next fault would make them last.
+   */
+  private final Map<TopicPartition, List<Integer>> homes = new HashMap<>();
+
   ClusterFaults(ClusterProcess cluster, Admin admin, List<String> topics) {
     this.cluster = cluster;
     this.admin = admin;
@@ -46,6 +52,7 @@ final class ClusterFaults {
     Random random = new Random(step.variant());
     Map<TopicPartition, List<Integer>> orders = replicas();
     orders.values().forEach(replicas -> Collections.shuffle(replicas, random));
+    homes.putAll(orders);
     assign(orders);
     int elected = 0;
     for (Optional<Throwable> result :
@@ -87,16 +94,20 @@ final class ClusterFaults {
     return new Wound(what, () -> untilDone(() -> assign(before)));
   }
 
+  /** A copy of the partitions' homes. */
   private Map<TopicPartition, List<Integer>> replicas()
       throws InterruptedException, ExecutionException {
-    Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
-    for (var topic : admin.describeTopics(topics).allTopicNames().get().values()) {
-      for (TopicPartitionInfo partition : topic.partitions()) {
-        replicas.put(
-            new TopicPartition(topic.name(), partition.partition()),
-            new ArrayList<>(partition.replicas().stream().map(Node::id).toList()));
+    if (homes.isEmpty()) {
+      for (var topic : admin.describeTopics(topics).allTopicNames().get().values()) {
+        for (TopicPartitionInfo partition : topic.partitions()) {
+          homes.put(
+              new TopicPartition(topic.name(), partition.partition()),
+              partition.replicas().stream().map(Node::id).toList());
+        }
       }
     }
+    Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
+    homes.forEach((id, nodes) -> replicas.put(id, new ArrayList<>(nodes)));
     return replicas;
   }
 

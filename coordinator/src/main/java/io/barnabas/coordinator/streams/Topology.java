@@ -118,7 +118,7 @@ public record Topology(int epoch, List<Subtopology> subtopologies, Map<String, S
     }
     if (!sent.sourceTopicRegex().isEmpty()) {
       throw new InvalidRequestException(
-          "A streams group cannot read topics by a regular expression: use group.protocol=classic.");
+          "A streams group cannot read by a regular expression: use group.protocol=classic.");
     }
     for (TopicInfo changelog : sent.stateChangelogTopics()) {
       if (changelog.partitions() != 0) {
