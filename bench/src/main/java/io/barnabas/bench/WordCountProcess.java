@@ -39,6 +39,8 @@ final class WordCountProcess implements AutoCloseable {
             "processing.guarantee=exactly_once_v2",
             // The default of Kafka Streams with this guarantee.
             "commit.interval.ms=100",
+            // On a busy machine the default of ten seconds would abort work again and again.
+            "producer.transaction.timeout.ms=60000",
             // Each count is written, not only the last one before a commit.
             "statestore.cache.max.bytes=0",
             // The brokers' defaults for the topics of Kafka Streams differ.

@@ -52,7 +52,6 @@ final class ClusterFaults {
     Random random = new Random(step.variant());
     Map<TopicPartition, List<Integer>> orders = replicas();
     orders.values().forEach(replicas -> Collections.shuffle(replicas, random));
-    homes.putAll(orders);
     assign(orders);
     int elected = 0;
     for (Optional<Throwable> result :
@@ -94,8 +93,8 @@ final class ClusterFaults {
     return new Wound(what, () -> untilDone(() -> assign(before)));
   }
 
-  /** A copy of the partitions' homes. */
-  private Map<TopicPartition, List<Integer>> replicas()
+  /** A copy of the partitions' homes. Two faults may ask at once. */
+  private synchronized Map<TopicPartition, List<Integer>> replicas()
       throws InterruptedException, ExecutionException {
     if (homes.isEmpty()) {
       for (var topic : admin.describeTopics(topics).allTopicNames().get().values()) {

@@ -12,6 +12,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -82,7 +83,9 @@ class DeposedTransactionCoordinatorTest {
           client.untilDone(client::add);
           OldClient inNextEpoch =
               new OldClient(cluster, client.producerId(), (short) (client.epoch() + 1));
-          assertThat(List.of(client.end(deposed, true), inNextEpoch.add(deposed)))
+          assertThat(
+                  List.of(
+                      client.end(deposed, true), client.verify(deposed), inNextEpoch.add(deposed)))
               .isSubsetOf(Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE);
         });
   }
@@ -130,6 +133,32 @@ class DeposedTransactionCoordinatorTest {
               .resultsByPartition()
               .find(0)
               .partitionErrorCode());
+    }
+
+    /** Asks as the leader of the partition does before it appends the first batch. */
+    Errors verify(int node) throws IOException {
+      AddPartitionsToTxnTransaction question =
+          new AddPartitionsToTxnTransaction()
+              .setTransactionalId(ID)
+              .setProducerId(producerId)
+              .setProducerEpoch(epoch)
+              .setVerifyOnly(true);
+      question.topics().add(new AddPartitionsToTxnTopic().setName(TOPIC).setPartitions(List.of(0)));
+      AddPartitionsToTxnRequestData request = new AddPartitionsToTxnRequestData();
+      request.transactions().add(question);
+      try (TestClient client = cluster.client(node)) {
+        return Errors.forCode(
+            client
+                .call(
+                    ApiKeys.ADD_PARTITIONS_TO_TXN, 5, request, AddPartitionsToTxnResponseData.class)
+                .resultsByTransaction()
+                .find(ID)
+                .topicResults()
+                .find(TOPIC)
+                .resultsByPartition()
+                .find(0)
+                .partitionErrorCode());
+      }
     }
 
     Errors end(int node, boolean commits) {
