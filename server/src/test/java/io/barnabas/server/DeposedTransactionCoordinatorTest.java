@@ -71,8 +71,10 @@ class DeposedTransactionCoordinatorTest {
         });
   }
 
-  @Test
-  void itDoesNotRefuseAClientFromItsOldState() {
+  /** Each in a cluster of its own, because an answer also waits for the records of earlier ones. */
+  @ParameterizedTest
+  @ValueSource(strings = {"end", "verification", "next epoch"})
+  void itDoesNotRefuseAClientFromItsOldState(String request) {
     SimulatedCluster.run(
         1,
         3,
@@ -81,12 +83,15 @@ class DeposedTransactionCoordinatorTest {
           OldClient client = OldClient.start(cluster);
           int deposed = client.depose();
           client.untilDone(client::add);
-          OldClient inNextEpoch =
-              new OldClient(cluster, client.producerId(), (short) (client.epoch() + 1));
-          assertThat(
-                  List.of(
-                      client.end(deposed, true), client.verify(deposed), inNextEpoch.add(deposed)))
-              .isSubsetOf(Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE);
+          Errors answer =
+              switch (request) {
+                case "end" -> client.end(deposed, true);
+                case "verification" -> client.verify(deposed);
+                default ->
+                    new OldClient(cluster, client.producerId(), (short) (client.epoch() + 1))
+                        .add(deposed);
+              };
+          assertThat(answer).isIn(Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE);
         });
   }
 

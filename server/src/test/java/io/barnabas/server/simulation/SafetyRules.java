@@ -336,7 +336,7 @@ final class SafetyRules {
             Mutation.body(PRODUCERS, "checkMarker", returning(0))),
         ofTransactions(
             "A coordinator may repeat a marker",
-            "producers commit|holds up|are stable",
+            "producers commit|clients end|holds up|are stable",
             refusedRepetition()),
         ofTransactions(
             "A transaction begins in a partition only with the word of its coordinator",

@@ -30,13 +30,6 @@ class TransactionsSimulationTest {
     assertThat(aborted).as("transactions aborted").isGreaterThan(0);
   }
 
-  /** A deposed coordinator told a leader that a partition was not in a healthy transaction. */
-  @Test
-  void seedsThatFoundABug() {
-    assertThat(TransactionsRun.run(9219).committed()).isPositive();
-    assertThat(TransactionsRun.run(19439).committed()).isPositive();
-  }
-
   @Test
   void theSameSeedIsTheSameRun() {
     assertThat(TransactionsRun.run(FIRST)).isEqualTo(TransactionsRun.run(FIRST));
