@@ -59,7 +59,7 @@ final class DirectoryReconciler {
   /** Damage that was found in open logs. */
   private final Map<TopicIdPartition, DamagedLogException> damages = new ConcurrentHashMap<>();
 
-  /** Replicas that have moved to or from this directory, or failed to. */
+  /** Replicas that have moved to or from this directory, failed to, or were not deleted. */
   private final Queue<TopicIdPartition> moved = new ConcurrentLinkedQueue<>();
 
   /** The image of the last pass that has begun. */
@@ -254,7 +254,11 @@ final class DirectoryReconciler {
       // This directory hears of the end.
       return;
     }
-    own(id).ifPresent(roles::takeOut);
+    if (!takeOutUnlessBack(id)) {
+      // The pass of the newer image decides anew.
+      moved.add(id);
+      return;
+    }
     offline.remove(id);
     boolean isHome = node.homes().isIn(id, directory);
     if (isHome) {
@@ -274,6 +278,20 @@ final class DirectoryReconciler {
         lookAgainEverywhere.accept(id.topicId());
       }
     }
+  }
+
+  /**
+   * Takes a replica out of service, and returns whether its files may be deleted. They may not if a
+   * newer image has it on this node again. Roles do not wait for this worker, so the replica may be
+   * in sync again already. An empty log in its place could then become the leader.
+   */
+  private boolean takeOutUnlessBack(TopicIdPartition id) {
+    if (isHere(node.context().image().get(), id)) {
+      return false;
+    }
+    own(id).ifPresent(roles::takeOut);
+    // It may have got a role between the first look and its end.
+    return !isHere(node.context().image().get(), id);
   }
 
   /**

@@ -3,14 +3,11 @@ package io.barnabas.quorum.ratis;
 import io.barnabas.quorum.Origin;
 import io.barnabas.quorum.QuorumMember;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 
 /**
@@ -65,23 +62,13 @@ final class NewGroup {
     SnapshotFiles.write(
         states.resolve(SimpleStateMachineStorage.getSnapshotFileName(term, origin.index())),
         new SnapshotFiles.Content(origin.index(), origin.state()));
-    writeVote(current.resolve("raft-meta"), term, cluster.self());
+    VoteFile.write(
+        current.resolve(VoteFile.NAME),
+        RaftStorageMetadata.valueOf(term, PeerNames.peerId(cluster.self())));
     for (Path each : List.of(states, current, group, cluster.storage(directory), directory)) {
       SnapshotFiles.forceDirectory(each);
     }
     cluster.write(directory);
-  }
-
-  private static void writeVote(Path file, long term, QuorumMember self) throws IOException {
-    String text = "term=" + term + "\nvotedFor=" + PeerNames.peerId(self) + "\n";
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
   }
 
   private static void remove(Path unfinished) throws IOException {

@@ -75,7 +75,7 @@ final class OwnPart {
   /** Ratis reads the file of its vote when the group begins, and keeps the content in memory. */
   private static OptionalInt vote(RaftServer.Division division) {
     try {
-      RaftPeerId vote = division.getRaftStorage().getMetadataFile().getMetadata().getVotedFor();
+      RaftPeerId vote = division.getRaftLog().loadMetadata().getVotedFor();
       return vote.toString().isEmpty()
           ? OptionalInt.empty()
           : OptionalInt.of(PeerNames.nodeId(vote));

@@ -157,6 +157,7 @@ final class RaftNode {
             GroupManagementRequest.newAdd(ClientId.randomId(), id, 1, group, false)));
     RaftServer.Division begun = server.getDivision(groupId);
     division = begun;
+    VoteFile.install(begun);
     gate.watch(new EntriesUnderWay(begun));
     gate.open();
   }

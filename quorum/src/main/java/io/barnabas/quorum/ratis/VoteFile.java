@@ -1,0 +1,127 @@
+package io.barnabas.quorum.ratis;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+
+/**
+ * Writes a node's term and vote, in Ratis's format and in its stead. Ratis (3.3.0) renames the new
+ * file over the old one even if it could not write it. So a new term on a full disk would leave an
+ * empty file, with which the node never starts again. Ratis also does not force the new name, so a
+ * power cut could take a vote back. Thread-safe.
+ */
+final class VoteFile implements RaftStorageMetadataFile {
+  /** The file's name in the folder {@code current} of a group. */
+  static final String NAME = "raft-meta";
+
+  private final Path file;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Written under the lock. */
+  private volatile RaftStorageMetadata stored;
+
+  private VoteFile(Path file, RaftStorageMetadata stored) {
+    this.file = file;
+    this.stored = stored;
+  }
+
+  /** Makes a group that has just begun store its votes through this class. */
+  static void install(RaftServer.Division division) throws IOException {
+    RaftStorage storage = division.getRaftStorage();
+    Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(NAME);
+    // Ratis holds this monitor while it changes the term or the vote.
+    synchronized (division) {
+      VoteFile votes = new VoteFile(file, storage.getMetadataFile().getMetadata());
+      try {
+        Field field = SegmentedRaftLog.class.getDeclaredField("storage");
+        field.setAccessible(true);
+        field.set(division.getRaftLog(), new Storage(storage, votes));
+      } catch (ReflectiveOperationException e) {
+        throw new LinkageError("This version of Ratis has another log than 3.3.0", e);
+      }
+    }
+    SnapshotFiles.forceDirectory(storage.getStorageDir().getCurrentDir().toPath());
+  }
+
+  @Override
+  public RaftStorageMetadata getMetadata() {
+    return stored;
+  }
+
+  @Override
+  public void persist(RaftStorageMetadata newer) throws IOException {
+    lock.lock();
+    try {
+      if (!newer.equals(stored)) {
+        write(file, newer);
+        stored = newer;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Replaces the file durably. After a failure it has the old content or the new one. */
+  static void write(Path file, RaftStorageMetadata vote) throws IOException {
+    // Ratis removes a file of this name at its start.
+    Path next = file.resolveSibling(NAME + ".tmp");
+    String text = "term=" + vote.getTerm() + "\nvotedFor=" + vote.getVotedFor() + "\n";
+    try (FileChannel channel =
+        FileChannel.open(
+            next,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      channel.force(true);
+    }
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    SnapshotFiles.forceDirectory(Objects.requireNonNull(file.getParent()));
+  }
+
+  /** Ratis's storage with another file of votes. */
+  private record Storage(RaftStorage own, VoteFile votes) implements RaftStorage {
+    @Override
+    public RaftStorageMetadataFile getMetadataFile() {
+      return votes;
+    }
+
+    @Override
+    public void initialize() throws IOException {
+      own.initialize();
+    }
+
+    @Override
+    public RaftStorageDirectory getStorageDir() {
+      return own.getStorageDir();
+    }
+
+    @Override
+    public RaftServerConfigKeys.Log.CorruptionPolicy getLogCorruptionPolicy() {
+      return own.getLogCorruptionPolicy();
+    }
+
+    @Override
+    public void close() throws IOException {
+      own.close();
+    }
+  }
+}
