@@ -202,6 +202,9 @@ final class DirectoryReconciler {
           setOffline(
               id, node.repairs().found(id, cause, wanted.partition(id.topicId(), id.partition())));
           diff.lookAgainAt(id.topicId());
+        } else {
+          // Its files stay if a newer image brings it back before they are deleted.
+          damages.put(id, cause);
         }
       }
     }
@@ -260,6 +263,7 @@ final class DirectoryReconciler {
       return;
     }
     offline.remove(id);
+    damages.remove(id);
     boolean isHome = node.homes().isIn(id, directory);
     if (isHome) {
       node.moves().cancel(id);
@@ -369,6 +373,10 @@ final class DirectoryReconciler {
     Optional<Replica> replica = roles.replica(id);
     if (replica.isEmpty() || node.repairs().mustReopen(id, known)) {
       return false;
+    }
+    if (replica.get().log().directory() == directory
+        && node.repairs().reportPlace(id, known, directory)) {
+      node.homes().found(id, directory, known.directoryOf(node.self().nodeId()));
     }
     try {
       replica.get().takeSettings(config);

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -149,6 +150,20 @@ final class Repairs {
   }
 
   /**
+   * Reports the directory of an open replica, and returns true, if the metadata has another one. A
+   * replica that was moved away and back has kept its files, but the controller has placed it anew.
+   */
+  boolean reportPlace(TopicIdPartition id, PartitionImage known, LogDirectory directory) {
+    Uuid said = known.directoryOf(nodeId);
+    Uuid actual = directories.idOf(directory);
+    if (said.equals(actual) || said.equals(PartitionImage.UNASSIGNED) || known.isLost(nodeId)) {
+      return false;
+    }
+    directoryReporter.isIn(id, actual);
+    return true;
+  }
+
+  /**
    * The result of opening a log.
    *
    * @param log empty if the log must stay closed
@@ -174,7 +189,8 @@ final class Repairs {
         return openLost(directory, id, known, config);
       }
       if (state == State.WAITS || state == State.STUCK) {
-        // The cluster metadata does not contain the damage yet.
+        // The metadata lacks the damage: not yet there, or gone with a move away and back.
+        directoryReporter.damaged(id);
         return Opened.not("its data is damaged");
       }
       Optional<DamagedLogException> doubt = tornEnds.damageOf(id);

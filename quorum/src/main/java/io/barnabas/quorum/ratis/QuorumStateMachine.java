@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -65,6 +66,9 @@ final class QuorumStateMachine extends BaseStateMachine {
   private final Events events;
   private final SnapshotsDue snapshotsDue;
   private final SnapshotFiles storage = new SnapshotFiles();
+
+  /** The last entry about the members that was applied since Ratis began. */
+  private volatile Optional<LogEntryProto> members = Optional.empty();
 
   /** Set before Ratis reports any leader, which may be earlier than the group's start returns. */
   private volatile RaftServer.@Nullable Division division;
@@ -172,6 +176,10 @@ final class QuorumStateMachine extends BaseStateMachine {
       IOException cause = new IOException(e.getMessage(), e);
       events.failed(cause);
       throw cause;
+    }
+    Optional<LogEntryProto> last = members;
+    if (last.isPresent()) {
+      storage.keepMembers(last.get());
     }
     Path file = storage.write(applied, new SnapshotFiles.Content(index, state));
     snapshotsDue.taken();
@@ -291,6 +299,13 @@ final class QuorumStateMachine extends BaseStateMachine {
   public void notifyConfigurationChanged(
       long term, long raftIndex, RaftConfigurationProto configuration) {
     configurationTerm = Math.toIntExact(term);
+    members =
+        Optional.of(
+            LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(raftIndex)
+                .setConfigurationEntry(configuration)
+                .build());
     if (configuration.getOldPeersCount() == 0) {
       settled =
           new Settled(

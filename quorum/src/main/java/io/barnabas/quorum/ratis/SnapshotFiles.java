@@ -3,6 +3,7 @@ package io.barnabas.quorum.ratis;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -11,11 +12,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +54,65 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
   @Override
   public void init(RaftStorage storage) throws IOException {
     raftStorage = storage;
+    removeEmptySums(storage.getStorageDir().getStateMachineDir().toPath());
     super.init(storage);
+  }
+
+  /**
+   * A full disk leaves the file of a snapshot's sum empty. With such a file Ratis finds no snapshot
+   * at all, but it does without a missing one.
+   */
+  private static void removeEmptySums(Path directory) throws IOException {
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> sums = Files.newDirectoryStream(directory, "*.md5")) {
+        for (Path sum : sums) {
+          if (Files.size(sum) == 0) {
+            Files.delete(sum);
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * Makes sure that the file of the members is durable, and has this entry or a later one. A
+   * snapshot lets the log drop the entry, and Ratis only logs it if it cannot write the file. The
+   * node would then start with the voters of the cluster's founding.
+   */
+  void keepMembers(LogEntryProto configuration) throws IOException {
+    Path file = storage().getStorageDir().getCurrentDir().toPath().resolve("raft-meta.conf");
+    byte[] stored = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    if (isAtLeast(stored, configuration.getIndex())) {
+      forceDirectory(file.resolveSibling(""));
+    } else {
+      replace(file, configuration.toByteArray());
+    }
+  }
+
+  private static boolean isAtLeast(byte[] stored, long index) {
+    try {
+      LogEntryProto entry = LogEntryProto.parseFrom(stored);
+      return entry.hasConfigurationEntry() && entry.getIndex() >= index;
+    } catch (InvalidProtocolBufferException e) {
+      // Only its beginning had room.
+      return false;
+    }
+  }
+
+  /** Replaces a small file durably. After a failure it has the old content or the new one. */
+  static void replace(Path file, byte[] content) throws IOException {
+    Path next = file.resolveSibling(file.getFileName() + ".tmp");
+    try (FileChannel channel =
+        FileChannel.open(
+            next,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      write(channel, ByteBuffer.wrap(content));
+      channel.force(true);
+    }
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    forceDirectory(file.resolveSibling(""));
   }
 
   private RaftStorage storage() {

@@ -2,15 +2,11 @@ package io.barnabas.quorum.ratis;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
@@ -30,12 +26,14 @@ final class VoteFile implements RaftStorageMetadataFile {
   static final String NAME = "raft-meta";
 
   private final Path file;
+  private final Consumer<IOException> failed;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Written under the lock. */
   private volatile RaftStorageMetadata stored;
 
-  private VoteFile(Path file, RaftStorageMetadata stored) {
+  private VoteFile(Path file, RaftStorageMetadata stored, Consumer<IOException> failed) {
+    this.failed = failed;
     this.file = file;
     this.stored = stored;
   }
@@ -46,7 +44,15 @@ final class VoteFile implements RaftStorageMetadataFile {
     Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(NAME);
     // Ratis holds this monitor while it changes the term or the vote.
     synchronized (division) {
-      VoteFile votes = new VoteFile(file, storage.getMetadataFile().getMetadata());
+      VoteFile votes =
+          new VoteFile(
+              file,
+              storage.getMetadataFile().getMetadata(),
+              cause ->
+                  division
+                      .getStateMachine()
+                      .event()
+                      .notifyLogFailed(cause, LogEntryProto.getDefaultInstance()));
       try {
         Field field = SegmentedRaftLog.class.getDeclaredField("storage");
         field.setAccessible(true);
@@ -71,6 +77,10 @@ final class VoteFile implements RaftStorageMetadataFile {
         write(file, newer);
         stored = newer;
       }
+    } catch (IOException e) {
+      // Ratis has the new term in memory already, and would go on in it without another try.
+      failed.accept(e);
+      throw e;
     } finally {
       lock.unlock();
     }
@@ -78,23 +88,8 @@ final class VoteFile implements RaftStorageMetadataFile {
 
   /** Replaces the file durably. After a failure it has the old content or the new one. */
   static void write(Path file, RaftStorageMetadata vote) throws IOException {
-    // Ratis removes a file of this name at its start.
-    Path next = file.resolveSibling(NAME + ".tmp");
     String text = "term=" + vote.getTerm() + "\nvotedFor=" + vote.getVotedFor() + "\n";
-    try (FileChannel channel =
-        FileChannel.open(
-            next,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    SnapshotFiles.forceDirectory(Objects.requireNonNull(file.getParent()));
+    SnapshotFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Ratis's storage with another file of votes. */

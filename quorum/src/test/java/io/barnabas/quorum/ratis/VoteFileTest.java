@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +25,32 @@ class VoteFileTest {
 
   private static RaftServer.Division division(TestNodes nodes) {
     return Objects.requireNonNull(nodes.get(1).quorum().node().division());
+  }
+
+  /** A full disk leaves each file empty that Ratis replaces. */
+  @Test
+  void emptyFilesOfTheMembersAndOfASnapshotsSumDoNoHarm() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TUNING, 1, 0)) {
+      nodes.start(1);
+      List<String> entries = nodes.commitAll("e", 3);
+      RaftStorageDirectory folders = division(nodes).getRaftStorage().getStorageDir();
+      Path members = folders.getCurrentDir().toPath().resolve("raft-meta.conf");
+      byte[] before = Files.readAllBytes(members);
+      Files.write(members, new byte[0]);
+      assertThat(division(nodes).getStateMachine().takeSnapshot()).isPositive();
+      assertThat(members).hasBinaryContent(before);
+      nodes.stop(1);
+      try (DirectoryStream<Path> sums =
+          Files.newDirectoryStream(folders.getStateMachineDir().toPath(), "*.md5")) {
+        for (Path sum : sums) {
+          Files.write(sum, new byte[0]);
+        }
+      }
+      nodes.start(1);
+      Witness.Seen seen = nodes.get(1).witness().await(Witness.Seen::active);
+      assertThat(seen.snapshotsLoaded()).isOne();
+      assertThat(seen.entries()).isEqualTo(entries);
+    }
   }
 
   /** The device /dev/full stands for a full disk. */
@@ -44,6 +72,7 @@ class VoteFileTest {
           Files.createSymbolicLink(current.resolve(VoteFile.NAME + ".tmp"), Path.of("/dev/full"));
       assertThatThrownBy(() -> division.getRaftLog().persistMetadata(last))
           .isInstanceOf(IOException.class);
+      nodes.get(1).witness().await(seen -> !seen.failures().isEmpty());
       Files.delete(next);
       assertThat(division.getRaftLog().loadMetadata()).isEqualTo(newer);
       nodes.stop(1);
