@@ -45,7 +45,7 @@ final class CoordinatorCheck {
   }
 
   /**
-   * Tells the groups whose offsets may be read from now on. Waits for a second at most. A cluster
+   * Tells for each group whether its offsets may be read now. Waits for a second at most. A cluster
    * without transactions makes no check, because there an old offset breaks no promise.
    *
    * @param image the one that the coordinator had after the request came
@@ -77,7 +77,7 @@ final class CoordinatorCheck {
     return new TopicIdPartition(topic.id(), number, topic.name());
   }
 
-  /** The partitions whose leader epoch is the newest; empty if the quorum does not answer. */
+  /** The partitions that have no newer leader epoch; empty if the quorum does not answer. */
   private Optional<Set<TopicIdPartition>> byQuorum(Map<TopicIdPartition, PartitionImage> led) {
     if (!barriers.tryAcquire()) {
       return Optional.empty();
