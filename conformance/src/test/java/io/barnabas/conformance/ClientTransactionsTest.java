@@ -81,7 +81,7 @@ class ClientTransactionsTest {
   }
 
   /**
-   * Runs a program and judges what it has printed and written.
+   * Runs a program, and checks its output and its records.
    *
    * @param fenced the client's name for the coordinator's refusal of an old epoch
    * @param oldEpoch its name for a partition's refusal

@@ -17,7 +17,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Writes transactions to two partitions, and prints what it reads of them and which errors it gets.
+ * Writes transactions to two partitions, and prints the records it reads and the errors it gets.
  * The conformance tests judge the lines.
  *
  * <ol>

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The commands tell hanging transactions from healthy ones, and say what they have done. */
+/** The commands tell hanging transactions from healthy ones, and report their results. */
 @Timeout(600)
 class TransactionCommandsTest {
   private static final String ID = "orders";
