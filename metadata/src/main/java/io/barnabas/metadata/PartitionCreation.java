@@ -78,6 +78,11 @@ final class PartitionCreation {
           "The topic %s currently has %s partition(s); %s would not be an increase."
               .formatted(topic.name(), existing, growth.partitions()));
     }
+    if (topic.name().equals(TransactionTopic.NAME)) {
+      throw new InvalidPartitionsException(
+          "%s cannot get more partitions: their number decides which one has a transactional id."
+              .formatted(topic.name()));
+    }
     int additional = growth.partitions() - existing;
     growth.assignments().ifPresent(given -> checkAssignments(topic, additional, given));
     if (additional > TopicCreation.MAX_PARTITIONS_PER_REQUEST - partitionsAdded) {

@@ -158,6 +158,15 @@ class ChangeTopicsTest {
   }
 
   @Test
+  void theStateOfTransactionsGetsNoMorePartitions() {
+    ClusterImage used = withTopic(image, TransactionTopic.NAME, 2);
+    Decision<List<CreatePartitions.TopicResult>> decision =
+        new CreatePartitions(List.of(grow(TransactionTopic.NAME, 3)), false).decide(used, 0);
+    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_PARTITIONS);
+  }
+
+  @Test
   void validatingGrowsNothing() {
     Decision<List<CreatePartitions.TopicResult>> decision = grow(true, grow("a", 3));
     assertThat(decision.facts()).isEmpty();

@@ -152,7 +152,7 @@ final class FollowedPartition {
   void take(Fetched fetched, long nowNanos) {
     try {
       switch (fetched.error()) {
-        case NONE -> takeGood(fetched);
+        case NONE -> takeGood(fetched, nowNanos);
         case OFFSET_OUT_OF_RANGE -> startAnew(fetched.logStartOffset());
         default -> throw fetched.error().exception();
       }
@@ -175,7 +175,7 @@ final class FollowedPartition {
     notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(failures++, MOST_DOUBLINGS));
   }
 
-  private void takeGood(Fetched fetched) throws IOException {
+  private void takeGood(Fetched fetched, long nowNanos) throws IOException {
     long leadersStart = fetched.logStartOffset();
     if (fetched.divergingEpoch().isPresent()) {
       leaderStart = Math.max(leaderStart, leadersStart);
@@ -183,10 +183,23 @@ final class FollowedPartition {
       return;
     }
     replica.fetching().record(fetched.records().remaining());
-    append(wholeBatches(fetched.records()), leadersStart);
+    ByteBuffer batches = wholeBatches(fetched.records());
+    if (replica.catchUp().mayLackMarker(log, batches, fetched.highWatermark(), nowNanos)) {
+      LOG.info(
+          "{} has an open transaction, and its leader has compacted the following records."
+              + " That may have removed the marker, so the log is copied anew from offset {}",
+          id(),
+          leadersStart);
+      restartAt(leadersStart);
+      return;
+    }
+    append(batches, leadersStart);
     if (fetched.highWatermark() >= 0) {
       lagRecords = Math.max(0, fetched.highWatermark() - log.view().logEndOffset());
       caughtUp = lagRecords == 0;
+      if (caughtUp) {
+        replica.catchUp().done();
+      }
       replica.replication().followed(leaderEpoch, fetched.highWatermark());
     }
     leaderStart = Math.max(leaderStart, leadersStart);

@@ -35,6 +35,7 @@ public final class Replica {
   private final PartitionLog log;
   private final ReplicaContext context;
   private final Replication replication;
+  private final CatchUp catchUp = new CatchUp();
   private volatile boolean deletable;
 
   /** Of sending its records to followers. */
@@ -454,6 +455,10 @@ public final class Replica {
           "The leader epoch %s of %s is not known here".formatted(asked, id().topicPartition()));
     }
     return role;
+  }
+
+  CatchUp catchUp() {
+    return catchUp;
   }
 
   /** The state of this partition's replication. */

@@ -71,6 +71,23 @@ class DeposedTransactionCoordinatorTest {
         });
   }
 
+  /** The late batch would become a part of the client's next transaction. */
+  @Test
+  void itDoesNotLetABatchIntoATransactionThatItsSuccessorHasAborted() {
+    SimulatedCluster.run(
+        1,
+        3,
+        SETTINGS,
+        cluster -> {
+          OldClient client = OldClient.start(cluster);
+          client.untilDone(client::add);
+          int deposed = client.depose();
+          client.untilDone(node -> client.end(node, false));
+          assertThat(client.verify(deposed))
+              .isIn(Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE);
+        });
+  }
+
   /** Each in a cluster of its own, because an answer also waits for the records of earlier ones. */
   @ParameterizedTest
   @ValueSource(strings = {"end", "verification", "next epoch"})

@@ -170,7 +170,7 @@ final class TransactionalClient {
                   producerId,
                   epoch,
                   sequence,
-                  new SimpleRecord(1_000, value.getBytes(UTF_8)));
+                  new SimpleRecord(1_000, value.getBytes(UTF_8), value.getBytes(UTF_8)));
           ProduceResponseData answer =
               ask(
                   leader,

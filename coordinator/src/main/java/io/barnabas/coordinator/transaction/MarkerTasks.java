@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -43,16 +44,23 @@ public final class MarkerTasks
 
   private final World world;
   private final Supplier<ClusterImage> images;
+  private final Supplier<CompletableFuture<ClusterImage>> confirmedImages;
   private final MarkerQueues queues;
   private final RareLog reminders;
 
   /**
    * Has no tasks yet.
    *
-   * @param images gives the newest image. A partition that is not in it is deleted: the coordinator
-   *     had an image with it before it was added to a transaction
+   * @param images gives this node's newest image
+   * @param confirmedImages gives an image with all that the cluster has decided so far, or fails
+   *     within a bounded time
    */
-  public MarkerTasks(World world, Supplier<ClusterImage> images, MarkerQueues queues) {
+  public MarkerTasks(
+      World world,
+      Supplier<ClusterImage> images,
+      Supplier<CompletableFuture<ClusterImage>> confirmedImages,
+      MarkerQueues queues) {
+    this.confirmedImages = confirmedImages;
     this.world = world;
     this.images = images;
     this.queues = queues;
@@ -72,20 +80,18 @@ public final class MarkerTasks
   @Override
   public TransactionCommand carryOut(Ending ending, int leaderEpoch) {
     ClusterImage image = images.get();
-    List<TopicPartition> done = new ArrayList<>();
+    List<TopicPartition> missing = new ArrayList<>();
     Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
     for (TopicPartition partition : ending.partitions().list()) {
-      Optional<PartitionImage> found =
-          image
-              .topicByName(partition.topic())
-              .map(topic -> topic.partitions().get(partition.partition()));
+      Optional<PartitionImage> found = find(image, partition);
       if (found.isEmpty()) {
-        done.add(partition);
+        missing.add(partition);
       } else if (found.get().leader() != PartitionImage.NO_LEADER) {
         byLeader.computeIfAbsent(found.get().leader(), _ -> new ArrayList<>()).add(partition);
       }
     }
     Map<TopicPartition, Errors> answers = write(ending, leaderEpoch, byLeader);
+    List<TopicPartition> done = new ArrayList<>(deleted(missing));
     answers.forEach(
         (partition, error) -> {
           if (needsNoMarker(error)) {
@@ -98,6 +104,29 @@ public final class MarkerTasks
       throw new NotLeaderOrFollowerException("No partition has taken its marker: " + answers);
     }
     return new TransactionCommand.Marked(ending, Partitions.of(done));
+  }
+
+  private static Optional<PartitionImage> find(ClusterImage image, TopicPartition partition) {
+    return image
+        .topicByName(partition.topic())
+        .map(topic -> topic.partitions().get(partition.partition()));
+  }
+
+  /**
+   * Those of the partitions that the cluster does not have either. This node's image may be between
+   * the deletion of a topic and its creation anew, and the transaction's records in the new one.
+   */
+  private List<TopicPartition> deleted(List<TopicPartition> missing) {
+    if (missing.isEmpty()) {
+      return List.of();
+    }
+    try {
+      ClusterImage confirmed = confirmedImages.get().join();
+      return missing.stream().filter(partition -> find(confirmed, partition).isEmpty()).toList();
+    } catch (CompletionException e) {
+      LOG.debug("The quorum does not confirm now that {} are deleted", missing, e);
+      return List.of();
+    }
   }
 
   private Map<TopicPartition, Errors> write(

@@ -28,9 +28,8 @@ final class Openings {
       // The partitions of the last transaction no longer count.
       Partitions missing =
           isOpen ? asked.partitions().minus(transaction.partitions()) : asked.partitions();
-      if (!missing.isEmpty()) {
-        step.confirmRefusal(asked.id(), asked.producer());
-      }
+      // Only clients without own epochs are verified, so a successor may know a later transaction.
+      step.confirm(transaction);
       step.answer(held.waiter(), new PartitionsAnswer(Errors.NONE, missing));
     } else {
       Partitions all = transaction.partitions().plus(asked.partitions().list());

@@ -71,6 +71,8 @@ class MarkerTasksTest {
   private final List<Asked> asked = new ArrayList<>();
   private Optional<Errors> answeredAtOnce = Optional.empty();
   private boolean fails;
+  private CompletableFuture<ClusterImage> confirmed =
+      CompletableFuture.completedFuture(image(false));
   private final MarkerQueues queues = new MarkerQueues(this::ask);
 
   private CompletableFuture<WriteTxnMarkersResponseData> ask(
@@ -124,7 +126,8 @@ class MarkerTasksTest {
 
   private TransactionCommand carryOut(Partitions partitions) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    return new MarkerTasks(world, () -> image(false), queues).carryOut(ending(partitions), EPOCH);
+    return new MarkerTasks(world, () -> image(false), () -> confirmed, queues)
+        .carryOut(ending(partitions), EPOCH);
   }
 
   @Test
@@ -192,6 +195,28 @@ class MarkerTasksTest {
         Partitions.of(List.of(new TopicPartition("a", 3), new TopicPartition("gone", 0)));
     assertThat(carryOut(gone)).isEqualTo(new TransactionCommand.Marked(ending(gone), gone));
     assertThat(asked).isEmpty();
+  }
+
+  /** The transaction's records may be in the new topic. */
+  @Test
+  void aTopicThatOnlyThisNodeLacksStillNeedsItsMarker() {
+    answeredAtOnce = Optional.of(Errors.NONE);
+    Partitions all =
+        Partitions.of(List.of(new TopicPartition("a", 0), new TopicPartition("anew", 0)));
+    TransactionCommand onlyTheOther =
+        new TransactionCommand.Marked(ending(all), TransactionDriver.partitions(0));
+    Uuid anew = new Uuid(2, 2);
+    PartitionImage partition = new PartitionImage(List.of(1), List.of(1), 1, 0, 0);
+    confirmed =
+        CompletableFuture.completedFuture(
+            image(false)
+                .apply(
+                    List.of(
+                        new Fact.TopicCreated("anew", anew),
+                        new Fact.PartitionAdded(anew, 0, partition))));
+    assertThat(carryOut(all)).isEqualTo(onlyTheOther);
+    confirmed = CompletableFuture.failedFuture(new IllegalStateException("there is no quorum"));
+    assertThat(carryOut(all)).isEqualTo(onlyTheOther);
   }
 
   /** Kafka aborts so what had no records. */

@@ -18,17 +18,19 @@ final class MarkerLink implements MarkerQueues.Brokers {
   private static final int TIMEOUT_MS = WriteTxnMarkersHandler.TIMEOUT_MS + 5_000;
 
   private final ControlContext context;
-  private final Groups groups;
+  private final Handler<WriteTxnMarkersRequestData> here;
   private final Optional<Peers> peers;
 
   /**
    * Sends nothing yet.
    *
+   * @param here writes the markers of this node
    * @param peers the connections to other nodes; empty on a lone node
    */
-  MarkerLink(ControlContext context, Groups groups, Optional<Peers> peers) {
+  MarkerLink(
+      ControlContext context, Handler<WriteTxnMarkersRequestData> here, Optional<Peers> peers) {
     this.context = context;
-    this.groups = groups;
+    this.here = here;
     this.peers = peers;
   }
 
@@ -38,12 +40,22 @@ final class MarkerLink implements MarkerQueues.Brokers {
     return send(broker, request).thenApply(WriteTxnMarkersResponseData.class::cast);
   }
 
+  /**
+   * An append waits for a hung disk. The caller may be the thread of another disk, which has just
+   * acknowledged the previous markers.
+   */
+  private CompletableFuture<ApiMessage> writeHere(WriteTxnMarkersRequestData request) {
+    CompletableFuture<CompletableFuture<ApiMessage>> appended = new CompletableFuture<>();
+    context
+        .world()
+        .threads()
+        .startVirtual("markers", () -> appended.complete(context.askHere(here, VERSION, request)));
+    return Later.within(context.world(), TIMEOUT_MS, appended.thenCompose(answer -> answer));
+  }
+
   private CompletableFuture<ApiMessage> send(int broker, WriteTxnMarkersRequestData request) {
     if (broker == context.nodeId()) {
-      return context.askHere(
-          new WriteTxnMarkersHandler(context.world(), context.replicas(), groups),
-          VERSION,
-          request);
+      return writeHere(request);
     }
     return peers
         .flatMap(

@@ -10,17 +10,21 @@ import io.barnabas.coordinator.transaction.MarkerTasks;
 import io.barnabas.coordinator.transaction.TransactionCommand;
 import io.barnabas.coordinator.transaction.TransactionMachine;
 import io.barnabas.coordinator.transaction.TransactionsState;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.server.settings.TransactionSettings;
 import io.barnabas.world.World;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The coordinator of transactions, with its connections to the leaders of partitions. */
 public final class TransactionCoordination implements AutoCloseable {
   /** The limit for each partition of the topic. Commands wait in the queue only briefly. */
   private static final int MAX_QUEUED = 10_000;
+
+  private static final int QUORUM_TIMEOUT_MS = 1_000;
 
   /** Well below the largest batch that a topic takes by default. */
   private static final int MAX_BATCH_BYTES = 512 * 1024;
@@ -55,7 +59,9 @@ public final class TransactionCoordination implements AutoCloseable {
                         amongNodes,
                         "barnabas-markers-" + context.nodeId(),
                         PeerLimits.forClients()));
-    MarkerQueues queues = new MarkerQueues(new MarkerLink(context, new Groups(groups), peers));
+    WriteTxnMarkersHandler here =
+        new WriteTxnMarkersHandler(context.world(), context.replicas(), new Groups(groups));
+    MarkerQueues queues = new MarkerQueues(new MarkerLink(context, here, peers));
     TransactionSettings settings = context.atStart().transactions();
     Coordinator<TransactionsState, TransactionCommand> coordinator =
         new Coordinator<>(
@@ -64,7 +70,8 @@ public final class TransactionCoordination implements AutoCloseable {
             context.nodeId(),
             new CoordinatorLogic<>(
                 new TransactionMachine(settings.limits()),
-                new MarkerTasks(context.world(), context::image, queues)),
+                new MarkerTasks(
+                    context.world(), context::image, () -> confirmedImage(context), queues)),
             new CoordinatorOptions(
                 TransactionTopic.NAME,
                 APPEND_TIMEOUT_MS,
@@ -84,5 +91,10 @@ public final class TransactionCoordination implements AutoCloseable {
   public void close() {
     coordinator.close();
     peers.ifPresent(Peers::close);
+  }
+
+  private static CompletableFuture<ClusterImage> confirmedImage(ControlContext context) {
+    return Later.within(context.world(), QUORUM_TIMEOUT_MS, context.controller().readBarrier())
+        .thenApply(_ -> context.image());
   }
 }

@@ -216,6 +216,8 @@ public final class TransactionsRun extends ClusterRun {
   private void check() {
     List<Seen> committed = new ArrayList<>();
     partitions().forEach(partition -> committed.addAll(readAll(partition)));
+    // Its records come and go, but no transaction may stay open there.
+    var _ = readAll(new TopicPartition(WholeClusterRun.RECREATED, 0));
     Map<String, Long> offsets = new HashMap<>();
     for (int i = 0; i < PRODUCERS; i++) {
       String group = "t" + i;

@@ -1,0 +1,149 @@
+package io.barnabas.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.log.LogDirectories;
+import io.barnabas.log.LogDirectory;
+import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.LeaderFetch.Fetched;
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a follower copies a compacted log anew, and when it goes on. */
+class CatchUpTest {
+  private static final Uuid TOPIC = new Uuid(1, 1);
+  private static final long PRODUCER = 5;
+
+  private long nowNanos;
+
+  private static void run(Consumer<Replica> body) {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    PartitionImage partition =
+        new PartitionImage(List.of(2, 1), List.of(2), PartitionImage.NO_LEADER, 0, 0);
+    ClusterImage image =
+        ClusterImage.empty("c")
+            .apply(
+                List.of(
+                    new Fact.TopicCreated("t", TOPIC),
+                    new Fact.PartitionAdded(TOPIC, 0, partition)));
+    RunEnd end =
+        world.run(
+            () -> {
+              try (LogDirectory directory =
+                      LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+                  Replicas replicas =
+                      new Replicas(
+                          world,
+                          LogDirectories.of(directory),
+                          1,
+                          _ -> Map.of(),
+                          ReplicaLinks.none())) {
+                replicas.reconcile(image).join();
+                body.accept(replicas.require(new TopicPartition("t", 0)));
+              }
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  private static ByteBuffer plain(long offset) {
+    return MemoryRecords.withRecords(offset, Compression.NONE, 0, new SimpleRecord(new byte[1]))
+        .buffer();
+  }
+
+  private static ByteBuffer ofTransaction(long offset) {
+    return MemoryRecords.withTransactionalRecords(
+            offset,
+            Compression.NONE,
+            PRODUCER,
+            (short) 0,
+            (int) offset,
+            0,
+            new SimpleRecord(new byte[1]))
+        .buffer();
+  }
+
+  private static ByteBuffer emptiedMarker(long offset) {
+    ByteBuffer batch = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+    DefaultRecordBatch.writeEmptyHeader(
+        batch,
+        (byte) 2,
+        PRODUCER,
+        (short) 0,
+        -1,
+        offset,
+        offset,
+        0,
+        TimestampType.CREATE_TIME,
+        0,
+        true,
+        true);
+    return batch.flip();
+  }
+
+  /** Each answer comes to a new follower, as after a change of the leader. */
+  private long endAfter(Replica replica, ByteBuffer batches, long highWatermark) {
+    FollowedPartition follower = new FollowedPartition(replica, 0, nowNanos);
+    follower.take(
+        new Fetched(replica.id(), Errors.NONE, batches, highWatermark, 0, Optional.empty()),
+        nowNanos);
+    assertThat(follower.trouble()).isEmpty();
+    return replica.view().logEndOffset();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itBeginsAgainIfCompactionMayHaveTakenAMarkerThatItLacks(boolean isEmptied) {
+    run(
+        replica -> {
+          assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
+          assertThat(endAfter(replica, isEmptied ? emptiedMarker(1) : plain(2), 9)).isZero();
+          assertThat(replica.log().producers()).isEmpty();
+        });
+  }
+
+  @Test
+  void aCopyOfACompactedLogBeginsAgainOnlyAfterALongPause() {
+    run(
+        replica -> {
+          assertThat(endAfter(replica, ofTransaction(3), 20)).isEqualTo(4);
+          assertThat(endAfter(replica, ofTransaction(6), 20)).isEqualTo(7);
+          nowNanos += TimeUnit.MINUTES.toNanos(11);
+          assertThat(endAfter(replica, ofTransaction(9), 20)).isZero();
+          assertThat(endAfter(replica, ofTransaction(3), 20)).isEqualTo(4);
+          assertThat(endAfter(replica, ofTransaction(6), 20)).isEqualTo(7);
+        });
+  }
+
+  @Test
+  void itGoesOnWithoutAGapOrAnOpenTransactionAndWhileItIsInSync() {
+    run(
+        replica -> {
+          assertThat(endAfter(replica, plain(0), 1)).isOne();
+          assertThat(endAfter(replica, ofTransaction(3), 4)).as("none is open").isEqualTo(4);
+          assertThat(endAfter(replica, ofTransaction(4), 5)).as("no gap").isEqualTo(5);
+          assertThat(endAfter(replica, ofTransaction(7), 5)).as("in sync").isEqualTo(8);
+        });
+  }
+}

@@ -1,0 +1,37 @@
+package io.barnabas.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.net.Call;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+
+class MarkerLinkTest {
+  /** The caller may be the only thread of a healthy disk. */
+  @Test
+  void aMarkerForAHungDiskOfThisNodeDoesNotHoldItsCallerAndFailsInTime() {
+    ControlHandlersTest.run(
+        context -> {
+          Handler<WriteTxnMarkersRequestData> hung =
+              new Handler<>(ApiKeys.WRITE_TXN_MARKERS, 1, 2) {
+                @Override
+                public void handle(WriteTxnMarkersRequestData request, Call call) {
+                  context.world().threads().sleep(TimeUnit.MINUTES.toNanos(1));
+                  call.answer(new WriteTxnMarkersResponseData());
+                }
+              };
+          CompletableFuture<WriteTxnMarkersResponseData> answer =
+              new MarkerLink(context, hung, Optional.empty())
+                  .write(context.nodeId(), new WriteTxnMarkersRequestData());
+          assertThat(answer).isNotDone();
+          assertThatThrownBy(answer::join).hasCauseInstanceOf(TimeoutException.class);
+        });
+  }
+}
