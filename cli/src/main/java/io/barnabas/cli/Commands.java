@@ -5,6 +5,8 @@ import io.barnabas.cli.client.ClusterInfoCommand;
 import io.barnabas.cli.client.ConsumeCommand;
 import io.barnabas.cli.client.GroupsCommand;
 import io.barnabas.cli.client.ProduceCommand;
+import io.barnabas.cli.client.QuotasCommand;
+import io.barnabas.cli.client.TokensCommand;
 import io.barnabas.cli.client.TopicsCommand;
 import io.barnabas.cli.client.TransactionsCommand;
 import io.barnabas.cli.client.UsersCommand;
@@ -72,6 +74,8 @@ final class Commands implements Callable<Integer> {
     all.put("groups", GroupsCommand::new);
     all.put("users", UsersCommand::new);
     all.put("acls", AclsCommand::new);
+    all.put("quotas", QuotasCommand::new);
+    all.put("tokens", TokensCommand::new);
     all.put("transactions", TransactionsCommand::new);
     all.put("cluster", ClusterInfoCommand::new);
     all.put("log", LogCommand::new);

@@ -84,7 +84,7 @@ final class MissingRights {
               Kind.TRANSACTION.needs("write"),
               Kind.TOPIC.needs("read"),
               Kind.CLUSTER.needs("alter"));
-      case "users list", "acls list", "cluster status", "cluster disks" ->
+      case "users list", "acls list", "cluster status", "cluster disks", "cluster moves" ->
           List.of(Kind.CLUSTER.needs("describe"));
       case "acls test" -> List.of(Kind.CLUSTER.needs("describe", "describe-configs"));
       case "users create",
@@ -92,8 +92,32 @@ final class MissingRights {
           "acls create",
           "acls delete",
           "acls grant",
+          "cluster features upgrade",
+          "cluster features downgrade",
           "cluster elect-leaders" ->
           List.of(Kind.CLUSTER.needs("alter"));
+      default -> needsOfOperators(command);
+    };
+  }
+
+  private static List<Need> needsOfOperators(String command) {
+    return switch (command) {
+      case "groups config get" -> List.of(Kind.GROUP.needs("describe-configs"));
+      case "groups config set", "groups config unset" -> List.of(Kind.GROUP.needs("alter-configs"));
+      case "cluster config get", "cluster client-metrics list", "quotas list" ->
+          List.of(Kind.CLUSTER.needs("describe-configs"));
+      case "cluster config set",
+          "cluster config unset",
+          "cluster client-metrics subscribe",
+          "quotas set",
+          "quotas unset" ->
+          List.of(Kind.CLUSTER.needs("alter-configs"));
+      case "cluster log-level", "cluster client-metrics unsubscribe" ->
+          List.of(Kind.CLUSTER.needs("describe-configs", "alter-configs"));
+      case "cluster add-controller", "cluster remove-controller", "cluster unregister" ->
+          List.of(Kind.CLUSTER.needs("alter"));
+      case "cluster elect-unclean", "cluster move-to-disk" ->
+          List.of(Kind.TOPIC.needs("describe"), Kind.CLUSTER.needs("alter"));
       default -> List.of();
     };
   }

@@ -3,6 +3,7 @@ package io.barnabas.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -149,6 +150,23 @@ class LauncherTest {
     execute("flock", caches.toString(), "true");
     assertThat(run(Map.of(), "produce").errors()).isEmpty();
     assertThat(foldersIn(caches)).isEmpty();
+  }
+
+  @Test
+  @Timeout(300)
+  void anInstalledNodeStartsWhileItsCacheIsPrepared() throws Exception {
+    Files.delete(directory.resolve("pom.xml"));
+    Path prepares = directory.resolve("prepares");
+    Path goesOn = directory.resolve("goes-on");
+    execute("mkfifo", prepares.toString(), goesOn.toString());
+    Process node = launcher(Map.of(), "start", "-o", "controller.quorum.voters=1@h:1").start();
+    assertThat(node.getInputStream()).asString(StandardCharsets.UTF_8).startsWith(" start -o ");
+    assertThat(node.waitFor()).isZero();
+    assertThat(Files.readString(prepares)).isEqualTo("it does\n");
+    Files.writeString(goesOn, "", StandardOpenOption.WRITE);
+    Path caches = directory.resolve("start-cache");
+    execute("flock", caches.toString(), "true");
+    assertThat(caches).isDirectoryContaining("glob:**/several-*.aot");
   }
 
   private static void execute(String... command) throws Exception {

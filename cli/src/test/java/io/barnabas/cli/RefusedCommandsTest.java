@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.server.Node;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.RealWorld;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -44,16 +41,7 @@ class RefusedCommandsTest {
   }
 
   private static String refusal(String command) {
-    PrintStream usual = System.err;
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
-    try {
-      String line = command + " -b 127.0.0.1:" + node.addresses().getFirst().getPort();
-      assertThat(Commands.run(line.split(" ", -1))).isEqualTo(1);
-    } finally {
-      System.setErr(usual);
-    }
-    return err.toString(StandardCharsets.UTF_8);
+    return new Terminal("-b 127.0.0.1:" + node.addresses().getFirst().getPort()).errors(1, command);
   }
 
   @Test
@@ -80,7 +68,12 @@ class RefusedCommandsTest {
     "users list, --cluster describe",
     "acls list --json, --cluster describe",
     "cluster status, --cluster describe",
-    "cluster elect-leaders, --cluster alter"
+    "cluster elect-leaders, --cluster alter",
+    "cluster config set log.retention.ms=1, --cluster alter-configs",
+    "cluster features upgrade group.version=1, --cluster alter",
+    "cluster unregister 2, --cluster alter",
+    "groups config get billing, --group billing describe-configs",
+    "quotas list, --cluster describe-configs"
   })
   void eachCommandNamesItsRight(String command, String question) {
     assertThat(refusal(command)).contains("'barnabas acls test --user NAME " + question + "'");

@@ -27,17 +27,14 @@ final class OverriddenSettings {
         .map(
             one ->
                 ("%s is %s, as the cluster says, although this node was started with %s. To change"
-                        + " it: kafka-configs.sh --bootstrap-server %s:%s --alter --entity-type"
-                        + " brokers %s --add-config %s=%s")
+                        + " it: barnabas cluster config set --bootstrap %s:%s%s %s=%s")
                     .formatted(
                         one.name(),
                         one.value(),
                         one.atStart(),
                         address.host(),
                         address.port(),
-                        one.isOfAllNodes()
-                            ? "--entity-default"
-                            : "--entity-name " + settings.atStart().nodeId(),
+                        one.isOfAllNodes() ? "" : " --node " + settings.atStart().nodeId(),
                         one.name(),
                         one.atStart()))
         .toList();

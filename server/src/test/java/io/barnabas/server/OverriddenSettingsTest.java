@@ -40,13 +40,12 @@ class OverriddenSettingsTest {
             "max.connections", "100");
     assertThat(OverriddenSettings.warnings(new LiveSettings(NodeSettings.parse(file)), image))
         .satisfiesExactly(
-            one -> assertThat(one).startsWith("max.connections is 9, as").contains("-name 7 "),
+            one -> assertThat(one).startsWith("max.connections is 9, as").contains(" --node 7 "),
             one ->
                 assertThat(one)
                     .isEqualTo(
                         "min.insync.replicas is 2, as the cluster says, although this node was"
-                            + " started with 3. To change it: kafka-configs.sh --bootstrap-server"
-                            + " 127.0.0.1:9092 --alter --entity-type brokers --entity-default"
-                            + " --add-config min.insync.replicas=3"));
+                            + " started with 3. To change it: barnabas cluster config set"
+                            + " --bootstrap 127.0.0.1:9092 min.insync.replicas=3"));
   }
 }

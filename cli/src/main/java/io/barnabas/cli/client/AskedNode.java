@@ -21,7 +21,6 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
@@ -194,10 +193,10 @@ final class AskedNode implements Closeable {
     }
   }
 
-  /** How many bytes each broker holds; leaves out brokers that are silent until the deadline. */
-  Map<Integer, Long> bytes(Collection<Node> brokers) {
+  /** The disks of each broker; leaves out brokers that are silent until the deadline. */
+  Map<Integer, Disks> disks(Collection<Node> brokers) {
     DescribeLogDirsRequestData everything = new DescribeLogDirsRequestData().setTopics(null);
-    Map<Integer, Long> bytes = new HashMap<>();
+    Map<Integer, Disks> disks = new HashMap<>();
     List<Node> connected = client.connect(brokers, deadline.beginWait());
     if (connected.size() < brokers.size()) {
       deadline.waitRanOut();
@@ -205,20 +204,8 @@ final class AskedNode implements Closeable {
     client
         .askAll(
             connected, () -> new DescribeLogDirsRequest.Builder(everything), deadline.beginWait())
-        .forEach((id, answer) -> bytes.put(id, bytes((DescribeLogDirsResponse) answer)));
-    return bytes;
-  }
-
-  private static long bytes(DescribeLogDirsResponse answer) {
-    long bytes = 0;
-    for (DescribeLogDirsResult directory : answer.data().results()) {
-      bytes +=
-          directory.topics().stream()
-              .flatMap(topic -> topic.partitions().stream())
-              .mapToLong(partition -> partition.partitionSize())
-              .sum();
-    }
-    return bytes;
+        .forEach((id, answer) -> disks.put(id, Disks.of((DescribeLogDirsResponse) answer)));
+    return disks;
   }
 
   @Override

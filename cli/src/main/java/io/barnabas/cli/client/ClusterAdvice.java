@@ -58,7 +58,24 @@ final class ClusterAdvice {
                   .formatted(nodes(silent))
               + " advertised.listeners there.");
     }
+    for (Member member : view.members()) {
+      member.disks().ifPresent(disks -> advice.addAll(aboutDisks(member.id(), disks)));
+    }
     advice.addAll(aboutReplicas(view));
+    return advice;
+  }
+
+  private static List<String> aboutDisks(int node, Disks disks) {
+    List<String> advice = new ArrayList<>();
+    for (String path : disks.failed()) {
+      advice.add(
+          "Replace the failed disk of %s on node %s, and restart the node.".formatted(path, node));
+    }
+    for (String path : disks.full()) {
+      advice.add(
+          "Make room on the full disk of %s on node %s: lower the retention, or delete topics."
+              .formatted(path, node));
+    }
     return advice;
   }
 

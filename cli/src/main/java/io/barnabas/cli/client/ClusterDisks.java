@@ -30,7 +30,12 @@ final class ClusterDisks extends ClusterCommand.WithAdmin {
   private record Row(int node, String path, LogDirDescription directory) {
     String state() {
       @Nullable ApiException error = directory.error();
-      return error == null ? "ok" : Sentences.of(error);
+      if (error != null) {
+        return Sentences.of(error);
+      }
+      return Disks.isFull(directory.usableBytes().orElse(-1), directory.totalBytes().orElse(-1))
+          ? "full"
+          : "ok";
     }
 
     Map<String, Long> bytesByTopic() {

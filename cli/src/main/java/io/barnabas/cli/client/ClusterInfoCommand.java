@@ -8,14 +8,24 @@ import picocli.CommandLine.Command;
 @Command(
     name = "cluster",
     description =
-        "Show the cluster: its nodes, their health and their disks; balance it; remove nodes.",
+        "Show the cluster; change its settings and features; move replicas; add and remove nodes.",
     subcommands = {
       ClusterStatus.class,
       ClusterBalance.class,
       ClusterElectLeaders.class,
+      ClusterElectUnclean.class,
       ClusterDisks.class,
+      ClusterMoveToDisk.class,
+      ClusterMoves.class,
+      ClusterConfig.class,
+      ClusterLogLevel.class,
+      ClusterClientMetrics.class,
+      ClusterFeatures.class,
       ClusterReadyToStop.class,
+      ClusterAddController.class,
+      ClusterRemoveController.class,
       ClusterRemoveBroker.class,
+      ClusterUnregister.class,
       RecoverCommand.class
     })
 public final class ClusterInfoCommand extends Group {}

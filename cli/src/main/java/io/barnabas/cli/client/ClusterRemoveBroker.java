@@ -7,11 +7,7 @@ import io.barnabas.metadata.BalancePlan.Move;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
-import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,17 +36,19 @@ final class ClusterRemoveBroker extends ClusterCommand.WithAdmin {
 
   @Override
   void run(Admin admin, Output out) {
-    if (find(admin).isEmpty()) {
+    if (Brokers.find(admin, id).isEmpty()) {
       throw new CliException("The cluster has no broker %s.".formatted(id));
     }
     BalanceInput input = BalanceInput.read(admin);
     List<Move> moves = new ReplicaPlan(input.brokers(), input.partitions()).without(id);
     say(out, "%s to be copied to other brokers.".formatted(are(moves.size())));
     BalanceExecution.of(admin, throttle, out).move(moves, input.moving(), AT_ONCE);
-    removeVote(admin, out);
-    if (find(admin).filter(each -> !each.isFenced()).isPresent()) {
+    if (Voters.remove(admin, id)) {
+      say(out, "Node %s has no vote any more.".formatted(id));
+    }
+    if (Brokers.runs(admin, id)) {
       say(out, "Stop node %s now. This command waits for that.".formatted(id));
-      while (find(admin).filter(each -> !each.isFenced()).isPresent()) {
+      while (Brokers.runs(admin, id)) {
         Watch.sleep(PAUSE_MS);
       }
     }
@@ -73,24 +71,6 @@ final class ClusterRemoveBroker extends ClusterCommand.WithAdmin {
     if (!out.isJson()) {
       out.line(line);
       out.flush();
-    }
-  }
-
-  private Optional<Node> find(Admin admin) {
-    DescribeClusterOptions all = new DescribeClusterOptions().includeFencedBrokers(true);
-    return Cluster.await(admin.describeCluster(all).nodes()).stream()
-        .filter(each -> each.id() == id)
-        .findFirst();
-  }
-
-  private void removeVote(Admin admin, Output out) {
-    Optional<ReplicaState> voter =
-        Cluster.await(admin.describeMetadataQuorum().quorumInfo()).voters().stream()
-            .filter(each -> each.replicaId() == id)
-            .findFirst();
-    if (voter.isPresent()) {
-      Cluster.await(admin.removeRaftVoter(id, voter.get().replicaDirectoryId()).all());
-      say(out, "Node %s has no vote any more.".formatted(id));
     }
   }
 }

@@ -145,7 +145,7 @@ final class ClusterStatus extends ClusterCommand {
     json.put("controller", member.isActiveController());
     json.put("leads", member.leads());
     json.put("replicas", member.replicas());
-    json.put("bytes", orNull(member.bytes()));
+    json.put("bytes", member.disks().map(Disks::bytes).orElse(null));
     json.put("metadataLag", orNull(member.lag()));
     return json;
   }
@@ -250,7 +250,7 @@ final class ClusterStatus extends ClusterCommand {
           state(member.state()),
           Amounts.count(member.leads()),
           Amounts.count(member.replicas()),
-          member.bytes().isPresent() ? Amounts.bytes(member.bytes().getAsLong()) : "-",
+          member.disks().map(disks -> Amounts.bytes(disks.bytes())).orElse("-"),
           member.lag().isPresent() ? Amounts.count(member.lag().getAsLong()) : "-");
     }
     return table;

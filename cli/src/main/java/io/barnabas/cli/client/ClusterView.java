@@ -17,7 +17,6 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a cluster, as one of its nodes knows it.
@@ -50,7 +49,7 @@ record ClusterView(
    * A node.
    *
    * @param address where clients reach the node, as host:port; "-" if they do not
-   * @param bytes of all its replicas; empty if it does not answer
+   * @param disks empty if it does not answer
    * @param lag how many entries of the cluster's metadata it has not got yet; empty if that is
    *     unknown
    */
@@ -64,7 +63,7 @@ record ClusterView(
       State state,
       long leads,
       long replicas,
-      OptionalLong bytes,
+      Optional<Disks> disks,
       OptionalLong lag) {
     /** The state of a node. */
     enum State {
@@ -105,14 +104,14 @@ record ClusterView(
     OptionalInt active = isTold ? quorum.leader() : OptionalInt.of(cluster.controllerId());
     OptionalInt reassigning = active.isPresent() ? node.reassigning() : OptionalInt.empty();
     // This question comes last, because a silent broker uses up the time until the deadline.
-    Map<Integer, Long> bytes = node.bytes(worthAsking(brokers.values(), quorum));
+    Map<Integer, Disks> disks = node.disks(worthAsking(brokers.values(), quorum));
     return new ClusterView(
         cluster.clusterId(),
         topics,
         reassigning,
         quorum,
         active,
-        members(brokers, quorum, active, topics, bytes));
+        members(brokers, quorum, active, topics, disks));
   }
 
   /**
@@ -145,7 +144,7 @@ record ClusterView(
       QuorumView quorum,
       OptionalInt active,
       List<Topic> topics,
-      Map<Integer, Long> bytes) {
+      Map<Integer, Disks> disks) {
     Set<Integer> ids = new TreeSet<>(brokers.keySet());
     quorum.voters().forEach(voter -> ids.add(voter.id()));
     List<TopicPartitionInfo> partitions = partitions(topics);
@@ -161,10 +160,10 @@ record ClusterView(
               broker.isPresent(),
               quorum.voters().isEmpty() ? isActive : quorum.isVoter(id),
               isActive,
-              state(id, broker, quorum, bytes),
+              state(id, broker, quorum, disks),
               partitions.stream().filter(partition -> isLedBy(partition, id)).count(),
               partitions.stream().filter(partition -> isOn(partition, id)).count(),
-              optional(bytes.get(id)),
+              Optional.ofNullable(disks.get(id)),
               quorum.lag(id)));
     }
     members.sort(Comparator.comparingInt(Member::id));
@@ -172,11 +171,11 @@ record ClusterView(
   }
 
   private static Member.State state(
-      int id, Optional<Node> broker, QuorumView quorum, Map<Integer, Long> bytes) {
+      int id, Optional<Node> broker, QuorumView quorum, Map<Integer, Disks> disks) {
     if (broker.isPresent() && broker.get().isFenced()) {
       return Member.State.FENCED;
     }
-    boolean isSilent = broker.isPresent() ? !bytes.containsKey(id) : quorum.isSilent(id);
+    boolean isSilent = broker.isPresent() ? !disks.containsKey(id) : quorum.isSilent(id);
     return isSilent ? Member.State.SILENT : Member.State.OK;
   }
 
@@ -187,10 +186,6 @@ record ClusterView(
 
   private static boolean isOn(TopicPartitionInfo partition, int id) {
     return partition.replicas().stream().anyMatch(node -> node.id() == id);
-  }
-
-  private static OptionalLong optional(@Nullable Long value) {
-    return value == null ? OptionalLong.empty() : OptionalLong.of(value);
   }
 
   private static List<TopicPartitionInfo> partitions(Collection<Topic> topics) {

@@ -6,6 +6,12 @@ import picocli.CommandLine.Command;
 /** {@code barnabas groups}. */
 @Command(
     name = "groups",
-    description = "List, describe, reset and delete groups of consumers.",
-    subcommands = {GroupsList.class, GroupsDescribe.class, GroupsReset.class, GroupsDelete.class})
+    description = "List, describe, reset, configure and delete groups of consumers.",
+    subcommands = {
+      GroupsList.class,
+      GroupsDescribe.class,
+      GroupsReset.class,
+      GroupsConfig.class,
+      GroupsDelete.class
+    })
 public final class GroupsCommand extends Group {}

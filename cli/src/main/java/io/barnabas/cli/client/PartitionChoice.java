@@ -3,6 +3,7 @@ package io.barnabas.cli.client;
 import io.barnabas.cli.CliException;
 import io.barnabas.cli.WrongUsageException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param partitions empty for all
  */
 record PartitionChoice(String topic, List<Integer> partitions) {
+  /** By topic, and then by number. */
+  static final Comparator<TopicPartition> ORDER =
+      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
   private static final Pattern FORM = Pattern.compile("([^:]+)(?::([0-9]{1,9}(?:,[0-9]{1,9})*))?");
 
   /**

@@ -59,7 +59,8 @@ final class ReplicaPlan {
   }
 
   /**
-   * The moves that give each partition of a topic this number of replicas. Preferred leaders stay.
+   * The moves that give each partition of a topic this number of replicas. Those on brokers that
+   * are away go first, because the move would wait for them. Otherwise preferred leaders stay.
    *
    * @throws CliException if there are too few brokers
    */
@@ -67,9 +68,8 @@ final class ReplicaPlan {
     List<Move> moves = new ArrayList<>();
     for (Partition partition : partitions) {
       if (partition.id().topic().equals(topic) && partition.replicas().size() != count) {
-        List<Integer> to =
-            new ArrayList<>(
-                partition.replicas().subList(0, Math.min(count, partition.replicas().size())));
+        List<Integer> to = new ArrayList<>(partition.replicas());
+        to.retainAll(to.stream().sorted(Comparator.comparing(this::isAway)).limit(count).toList());
         while (to.size() < count) {
           to.add(choose(partition, to, -1));
         }
@@ -77,6 +77,10 @@ final class ReplicaPlan {
       }
     }
     return moves;
+  }
+
+  private boolean isAway(int broker) {
+    return brokers.stream().noneMatch(each -> each.id() == broker && each.isActive());
   }
 
   private Move move(Partition partition, List<Integer> to, String reason) {

@@ -51,7 +51,7 @@ final class TopicsCreate extends ClusterCommand.WithAdmin {
                 name ->
                     new NewTopic(
                             name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
-                        .configs(TopicsConfig.asWanted(settings)))
+                        .configs(ResourceSettings.asWanted(settings)))
             .toList();
     CreateTopicsResult created = admin.createTopics(topics);
     PerName.run(

@@ -59,7 +59,7 @@ final class TopicsDescribe extends ClusterCommand {
         names,
         name -> {
           TopicDescription topic = Cluster.await(Objects.requireNonNull(topics.get(name)));
-          Map<String, String> settings = TopicsConfig.changed(admin, name);
+          Map<String, String> settings = ResourceSettings.ofTopic(name).own(admin);
           List<Row> rows = rows(admin, topic);
           Optional<ReplicasView> each =
               replicas ? Optional.of(ReplicasView.read(probe, topic)) : Optional.empty();

@@ -31,17 +31,22 @@ final class UserTokens {
   }
 
   private static List<String> end(Admin admin, KafkaPrincipal user, List<DelegationToken> tokens) {
-    ExpireDelegationTokenOptions atOnce =
-        new ExpireDelegationTokenOptions().expiryTimePeriodMs(AT_ONCE);
     List<String> ended = new ArrayList<>();
     for (DelegationToken token : tokens) {
       TokenInformation about = token.tokenInfo();
       if (about.owner().equals(user) || about.tokenRequester().equals(user)) {
-        Cluster.await(admin.expireDelegationToken(token.hmac(), atOnce).expiryTimestamp());
+        end(admin, token.hmac());
         ended.add(about.tokenId());
       }
     }
     return ended;
+  }
+
+  /** Ends one token, and returns the time of its end. */
+  static long end(Admin admin, byte[] hmac) {
+    ExpireDelegationTokenOptions atOnce =
+        new ExpireDelegationTokenOptions().expiryTimePeriodMs(AT_ONCE);
+    return Cluster.await(admin.expireDelegationToken(hmac, atOnce).expiryTimestamp());
   }
 
   private static Optional<List<DelegationToken>> naming(Admin admin, KafkaPrincipal user) {

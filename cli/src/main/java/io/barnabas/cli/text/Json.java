@@ -12,7 +12,7 @@ public final class Json {
   /**
    * The JSON of a value.
    *
-   * @param value null, a string, boolean, whole number, map with keys as strings, or iterable of
+   * @param value null, a string, boolean, finite number, map with keys as strings, or iterable of
    *     these
    * @throws IllegalArgumentException for anything else
    */
@@ -29,6 +29,7 @@ public final class Json {
       case Boolean bool -> out.append(bool.booleanValue());
       case Integer number -> out.append(number.intValue());
       case Long number -> out.append(number.longValue());
+      case Double number when Double.isFinite(number) -> out.append(number.doubleValue());
       case Map<?, ?> map -> appendObject(out, map);
       case Iterable<?> list -> appendArray(out, list);
       default -> throw new IllegalArgumentException("no JSON for " + value.getClass());

@@ -13,8 +13,11 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.junit.jupiter.api.Test;
 
 class ClusterAdviceTest {
@@ -35,18 +38,12 @@ class ClusterAdviceTest {
   }
 
   private static Member member(int id, Member.State state) {
+    return member(id, state, Optional.empty());
+  }
+
+  private static Member member(int id, Member.State state, Optional<Disks> disks) {
     return new Member(
-        id,
-        "h:1",
-        Optional.empty(),
-        true,
-        true,
-        id == 1,
-        state,
-        0,
-        0,
-        OptionalLong.empty(),
-        OptionalLong.empty());
+        id, "h:1", Optional.empty(), true, true, id == 1, state, 0, 0, disks, OptionalLong.empty());
   }
 
   /** A topic with one partition. */
@@ -90,6 +87,31 @@ class ClusterAdviceTest {
       assertThat(ClusterAdvice.of(quorum(state, 3))).containsExactly(WAIT);
     }
     assertThat(ClusterAdvice.of(quorum(State.NO_CLUSTER))).containsExactly(WAIT);
+  }
+
+  @Test
+  void failedAndFullDisksAreNamed() {
+    DescribeLogDirsResponseData answer =
+        new DescribeLogDirsResponseData()
+            .setResults(
+                List.of(
+                    disk("/failed", -1, -1).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()),
+                    disk("/full", 60L << 20, 1L << 40),
+                    disk("/small", 2L << 20, 64L << 20),
+                    disk("/unknown", -1, -1)));
+    Member member =
+        member(1, Member.State.OK, Optional.of(Disks.of(new DescribeLogDirsResponse(answer))));
+    assertThat(ClusterAdvice.of(view(quorum(State.LED), topic("t", 2), member)))
+        .containsExactly(
+            "Replace the failed disk of /failed on node 1, and restart the node.",
+            "Make room on the full disk of /full on node 1: lower the retention, or delete topics.");
+  }
+
+  private static DescribeLogDirsResult disk(String path, long usableBytes, long totalBytes) {
+    return new DescribeLogDirsResult()
+        .setLogDir(path)
+        .setUsableBytes(usableBytes)
+        .setTotalBytes(totalBytes);
   }
 
   @Test

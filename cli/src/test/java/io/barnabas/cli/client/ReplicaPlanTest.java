@@ -49,6 +49,13 @@ class ReplicaPlanTest {
   }
 
   @Test
+  void replicasOnBrokersThatAreAwayGoFirst() {
+    List<Partition> partitions = List.of(partition(0, 5, 1, 3), partition(1, 2, 9, 4, 1));
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).withCount("t", 2)))
+        .containsExactly(List.of(1, 3), List.of(2, 4));
+  }
+
+  @Test
   void thereMustBeBrokersEnough() {
     List<Partition> partitions = List.of(partition(0, 1, 2, 3, 4));
     assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).without(3))

@@ -30,7 +30,7 @@ class StopCheckTest {
         state,
         0,
         0,
-        OptionalLong.empty(),
+        Optional.empty(),
         state == Member.State.OK ? OptionalLong.of(0) : OptionalLong.empty());
   }
 

@@ -209,7 +209,7 @@ public final class NewestRecords implements AutoCloseable {
           "{} partitions have no leader, {} the first: brokers {} have not said yet which records"
               + " they have. Start those brokers, with this release and all data directories that"
               + " they had. To give up what is lost for good: unregister a broker that is gone; for"
-              + " one that runs, use kafka-leader-election.sh --election-type unclean",
+              + " one that runs, use 'barnabas cluster elect-unclean'",
           waiting.count,
           waiting.first,
           waiting.brokers);

@@ -169,8 +169,8 @@ final class ClusterDefinitions {
         MEDIUM,
         "After an upgrade, how long all nodes must have run the new release before the cluster"
             + " raises barnabas.version. Until then nodes can go back to the release before. -1"
-            + " leaves it to kafka-features.sh. The time begins again when another controller"
-            + " becomes active.");
+            + " leaves it to `barnabas cluster features`. The time begins again when another"
+            + " controller becomes active.");
   }
 
   private static void replication(ConfigDef d) {

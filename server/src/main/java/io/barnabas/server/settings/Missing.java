@@ -8,7 +8,7 @@ final class Missing {
       "Clients log in with SASL PLAIN, SCRAM and OAUTHBEARER, nodes with PLAIN and SCRAM: there are"
           + " no Kerberos and no classes of your own.";
   static final String TOKENS = "A token counts only if it has the expected issuer and audience.";
-  static final String QUOTAS = "The quotas that kafka-configs.sh sets are enforced, no others.";
+  static final String QUOTAS = "The quotas that 'barnabas quotas' sets are enforced, no others.";
   static final String POLICIES =
       "No other classes are loaded: no policy would check the topics and settings of clients.";
   static final String METRICS =

@@ -28,7 +28,7 @@ public final class SettingsDocs {
       ## Of a node
 
       The update mode is Kafka's: `cluster-wide` settings can be changed while nodes run, for one of
-      them or for all, with `kafka-configs.sh --entity-type brokers`. Such a change overrides
+      them or for all, with `./barnabas cluster config set`. Such a change overrides
       the file. `read-only` settings are taken from the file, at the next start.
 
       """;

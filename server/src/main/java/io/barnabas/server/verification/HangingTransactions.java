@@ -113,7 +113,9 @@ public final class HangingTransactions implements AutoCloseable {
     try {
       look();
     } catch (CompletionException e) {
-      LOG.debug("Not all coordinators of transactions answer", e);
+      LOG.warn(
+          "Silent transactions stay open, because not all coordinators answer: {}",
+          String.valueOf(e.getCause()));
       forget();
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.error("A defect: hanging transactions are not found now", e);

@@ -1,0 +1,46 @@
+package io.barnabas.cli.client;
+
+import io.barnabas.cli.text.Output;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas cluster log-level}. */
+@Command(
+    name = "log-level",
+    description = "Show how much a node's loggers write, or change that until the node stops.")
+final class ClusterLogLevel extends ClusterCommand.WithAdmin {
+  @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the node.")
+  private int id;
+
+  @Parameters(
+      index = "1..*",
+      arity = "0..*",
+      paramLabel = "LOGGER=LEVEL",
+      description = "New levels: trace, debug, info, warn or error. Default: show all loggers.")
+  private Map<String, String> levels = new LinkedHashMap<>();
+
+  @Override
+  void run(Admin admin, Output out) {
+    ResourceSettings loggers =
+        ResourceSettings.ofNode(admin, ConfigResource.Type.BROKER_LOGGER, id);
+    if (!levels.isEmpty()) {
+      levels.replaceAll((_, level) -> level.toUpperCase(Locale.ROOT));
+      loggers.alter(admin, levels, List.of());
+    }
+    Map<String, String> now = loggers.own(admin);
+    if (!levels.isEmpty()) {
+      now.keySet().retainAll(levels.keySet());
+    }
+    if (out.isJson()) {
+      out.json(now);
+    } else {
+      now.forEach((logger, level) -> out.line(logger + "=" + level));
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.barnabas.cli.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
+
+/**
+ * The data directories of one broker, as it describes them.
+ *
+ * @param bytes of all its replicas
+ */
+record Disks(long bytes, List<String> failed, List<String> full) {
+  /** A node refuses records with so little room, or with this part of a small disk. */
+  private static final long RESERVED_BYTES = 64L << 20;
+
+  private static final long RESERVED_PART = 64;
+
+  /** Copies the lists. */
+  Disks {
+    failed = List.copyOf(failed);
+    full = List.copyOf(full);
+  }
+
+  static Disks of(DescribeLogDirsResponse answer) {
+    long bytes = 0;
+    List<String> failed = new ArrayList<>();
+    List<String> full = new ArrayList<>();
+    for (DescribeLogDirsResult directory : answer.data().results()) {
+      bytes +=
+          directory.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .mapToLong(partition -> partition.partitionSize())
+              .sum();
+      if (directory.errorCode() != Errors.NONE.code()) {
+        failed.add(directory.logDir());
+      } else if (isFull(directory.usableBytes(), directory.totalBytes())) {
+        full.add(directory.logDir());
+      }
+    }
+    return new Disks(bytes, failed, full);
+  }
+
+  /** Whether a disk is too full for records. An unknown size is negative. */
+  static boolean isFull(long usableBytes, long totalBytes) {
+    return usableBytes >= 0
+        && totalBytes > 0
+        && usableBytes <= Math.min(RESERVED_BYTES, totalBytes / RESERVED_PART);
+  }
+}

@@ -1,0 +1,100 @@
+package io.barnabas.cli.client;
+
+import io.barnabas.cli.CliException;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** Gives nodes a vote in the quorum of the controllers, and takes it away. */
+final class Voters {
+  /** The request must name an address. The quorum ignores it, because it knows its followers. */
+  private static final RaftVoterEndpoint KNOWN_TO_THE_QUORUM =
+      new RaftVoterEndpoint("CONTROLLER", "unknown.invalid", 1);
+
+  private static final int MOST_TRIES = 5;
+  private static final long PAUSE_MS = 1_000;
+
+  private Voters() {}
+
+  /**
+   * Gives a node a vote.
+   *
+   * @return false if it had one
+   * @throws CliException if the node does not follow the quorum
+   */
+  static boolean add(Admin admin, int id) {
+    return untilKnown(() -> tryToAdd(admin, id));
+  }
+
+  private static boolean tryToAdd(Admin admin, int id) {
+    QuorumInfo quorum = Cluster.await(admin.describeMetadataQuorum().quorumInfo());
+    if (withId(quorum.voters(), id).isPresent()) {
+      return false;
+    }
+    ReplicaState observer =
+        withId(quorum.observers(), id)
+            .orElseThrow(
+                () ->
+                    new CliException(
+                        ("Node %s does not follow the controllers. Start it with the role"
+                                + " controller and their addresses in controller.quorum.voters.")
+                            .formatted(id)));
+    Cluster.await(
+        admin.addRaftVoter(id, observer.replicaDirectoryId(), Set.of(KNOWN_TO_THE_QUORUM)).all());
+    return true;
+  }
+
+  /** Takes a node's vote away. Returns false if it had none. */
+  static boolean remove(Admin admin, int id) {
+    return untilKnown(() -> tryToRemove(admin, id));
+  }
+
+  private static boolean tryToRemove(Admin admin, int id) {
+    Optional<ReplicaState> voter =
+        withId(Cluster.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id);
+    voter.ifPresent(
+        each -> Cluster.await(admin.removeRaftVoter(id, each.replicaDirectoryId()).all()));
+    return voter.isPresent();
+  }
+
+  /**
+   * A change of the voters may cost the active controller its place, and then it cannot tell the
+   * outcome. Each try first looks whether the change is still needed.
+   */
+  private static boolean untilKnown(BooleanSupplier change) {
+    for (int tries = 1; ; tries++) {
+      try {
+        return change.getAsBoolean() || tries > 1;
+      } catch (TimeoutException e) {
+        if (tries == MOST_TRIES) {
+          throw e;
+        }
+        Watch.sleep(PAUSE_MS);
+      }
+    }
+  }
+
+  /** After a change of its disk a node may be listed twice. The one that was heard last runs. */
+  private static Optional<ReplicaState> withId(List<ReplicaState> members, int id) {
+    return members.stream()
+        .filter(each -> each.replicaId() == id)
+        .max(Comparator.comparingLong(each -> each.lastFetchTimestamp().orElse(-1)));
+  }
+
+  /** The outcome of a change, for programs. */
+  static Map<String, Object> json(int id, boolean isChanged) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("node", id);
+    json.put("changed", isChanged);
+    return json;
+  }
+}

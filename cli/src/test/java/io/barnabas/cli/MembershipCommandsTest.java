@@ -1,0 +1,122 @@
+package io.barnabas.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.server.Node;
+import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.world.RealWorld;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands that change the members and replicas of a cluster. Node 1 founds it. */
+@Timeout(600)
+class MembershipCommandsTest {
+  private static final int NODES = 2;
+
+  @TempDir private Path directory = Path.of("none");
+  private final List<Integer> quorumPorts = new ArrayList<>();
+  private final Map<Integer, Node> nodes = new HashMap<>();
+  private Terminal terminal = new Terminal("");
+
+  @BeforeEach
+  void start() throws Exception {
+    try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerSocket two = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      quorumPorts.addAll(List.of(one.getLocalPort(), two.getLocalPort()));
+    }
+    terminal = new Terminal("-b 127.0.0.1:" + start(1).addresses().getFirst().getPort());
+    start(NODES);
+    terminal.await(
+        "cluster status", status -> status.contains(" 2 nodes") && !status.contains("fenced"));
+  }
+
+  private Node start(int id) throws Exception {
+    String voters = id == 1 ? "" : ",2@127.0.0.1:" + quorumPorts.getLast();
+    Node node =
+        Node.start(
+            RealWorld.create(),
+            NodeSettings.parse(
+                Map.of(
+                    "node.id",
+                    Integer.toString(id),
+                    "listeners",
+                    "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + quorumPorts.get(id - 1),
+                    "controller.quorum.voters",
+                    "1@127.0.0.1:" + quorumPorts.getFirst() + voters,
+                    "log.dirs",
+                    directory.resolve("node-" + id).toString())));
+    nodes.put(id, node);
+    assertThat(node.awaitReady()).isTrue();
+    return node;
+  }
+
+  private void stop(int id) {
+    Objects.requireNonNull(nodes.remove(id)).close();
+  }
+
+  @AfterEach
+  void stop() {
+    for (int id = NODES; id >= 1; id--) {
+      if (nodes.containsKey(id)) {
+        stop(id);
+      }
+    }
+  }
+
+  @Test
+  void aControllerGetsAVoteLosesItAndIsForgotten() {
+    assertThat(terminal.errors(1, "cluster add-controller 7")).contains("Node 7 does not follow");
+    assertThat(terminal.output("cluster add-controller 2")).isEqualTo("Node 2 has a vote now.\n");
+    assertThat(terminal.output("cluster add-controller 2 --json"))
+        .isEqualTo("{\"node\":2,\"changed\":false}\n");
+    Terminal.Result needed = terminal.run("cluster ready-to-stop 2");
+    assertThat(needed.exitCode()).isEqualTo(3);
+    assertThat(needed.output()).contains("2 of the 2 controllers must run");
+    assertThat(terminal.output("cluster remove-controller 2"))
+        .isEqualTo("Node 2 has no vote any more.\n");
+    terminal.await("cluster ready-to-stop 2", "Node 2 may be stopped now.\n"::equals);
+    assertThat(terminal.errors(1, "cluster unregister 2")).contains("Node 2 runs.");
+    stop(2);
+    terminal.await("cluster status", status -> status.contains("fenced"));
+    assertThat(terminal.output("cluster unregister 2"))
+        .isEqualTo("The cluster has forgotten node 2.\n");
+    terminal.await("cluster status", status -> status.contains(" 1 node,"));
+  }
+
+  @Test
+  void aTopicGetsMoreReplicasAndFewerAndThenABrokerIsRemoved() {
+    terminal.output("topics create t --partitions 2 --replicas 1");
+    assertThat(terminal.output("topics replicas t 2")).endsWith("t has 2 replicas now.\n");
+    assertThat(terminal.output("cluster elect-unclean t:1"))
+        .isEqualTo("t-1 has a leader already.\n");
+    assertThat(terminal.output("topics replicas t 1")).endsWith("t has 1 replica now.\n");
+    terminal.output("topics replicas t 2");
+    stop(2);
+    terminal.await("cluster status", status -> status.contains("fenced"));
+    assertThat(terminal.output("topics replicas t 1")).endsWith("t has 1 replica now.\n");
+    assertThat(terminal.output("cluster remove-broker 2"))
+        .endsWith("The cluster has forgotten node 2.\n");
+  }
+
+  @Test
+  void aPartitionWithoutARunningReplicaGetsNoLeaderEvenByAnUncleanElection() {
+    terminal.output("topics create t --partitions 2 --replicas 1");
+    stop(2);
+    terminal.await("cluster status", status -> status.contains("1 partition without leader"));
+    Terminal.Result result = terminal.run("cluster elect-unclean t");
+    assertThat(result.exitCode()).isOne();
+    assertThat(result.output()).containsPattern("t-[01] has a leader already");
+    assertThat(result.errors()).containsPattern("t-[01]: .*ELIGIBLE_LEADERS_NOT_AVAILABLE");
+  }
+}

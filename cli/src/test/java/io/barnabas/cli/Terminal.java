@@ -1,0 +1,57 @@
+package io.barnabas.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
+
+/**
+ * Runs commands in this JVM.
+ *
+ * @param options added to each command, such as the cluster's address
+ */
+record Terminal(String options) {
+  /** The end of a command. */
+  record Result(int exitCode, String output, String errors) {}
+
+  /** Runs a command. Its arguments have no spaces. */
+  Result run(String command) {
+    PrintStream usualOut = System.out;
+    PrintStream usualErr = System.err;
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
+    System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
+    try {
+      int exitCode = Commands.run((command + " " + options).split(" ", -1));
+      return new Result(
+          exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    } finally {
+      System.setOut(usualOut);
+      System.setErr(usualErr);
+    }
+  }
+
+  /** The output of a command that must succeed. */
+  String output(String command) {
+    Result result = run(command);
+    assertThat(result.exitCode()).as("%s: %s", command, result).isZero();
+    return result.output();
+  }
+
+  /** The errors of a command that must end with this code. */
+  String errors(int exitCode, String command) {
+    Result result = run(command);
+    assertThat(result.exitCode()).as("%s: %s", command, result).isEqualTo(exitCode);
+    return result.errors();
+  }
+
+  /** Asks until the cluster is in the wanted state. The test's time limit ends the wait. */
+  void await(String command, Predicate<String> wanted) {
+    while (!wanted.test(run(command).output())) {
+      assertThat(Thread.currentThread().isInterrupted()).as("the time for " + command).isFalse();
+    }
+  }
+}
