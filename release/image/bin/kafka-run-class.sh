@@ -28,6 +28,7 @@ declare -A classes=(
   [kafka-reassign-partitions]=$tools.reassign.ReassignPartitionsCommand
   [kafka-replica-verification]=$tools.ReplicaVerificationTool
   [kafka-streams-application-reset]=$tools.StreamsResetter
+  [kafka-streams-groups]=$tools.streams.StreamsGroupCommand
   [kafka-transactions]=$tools.TransactionsCommand
   [kafka-topics]=$tools.TopicCommand
   [kafka-verifiable-consumer]=$tools.VerifiableConsumer
