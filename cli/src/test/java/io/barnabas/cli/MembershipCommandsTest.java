@@ -77,12 +77,10 @@ class MembershipCommandsTest {
   @Test
   void aControllerGetsAVoteLosesItAndIsForgotten() {
     assertThat(terminal.errors(1, "cluster add-controller 7")).contains("Node 7 does not follow");
-    assertThat(terminal.output("cluster add-controller 2")).isEqualTo("Node 2 has a vote now.\n");
-    assertThat(terminal.output("cluster add-controller 2 --json"))
-        .isEqualTo("{\"node\":2,\"changed\":false}\n");
-    Terminal.Result needed = terminal.run("cluster ready-to-stop 2");
-    assertThat(needed.exitCode()).isEqualTo(3);
-    assertThat(needed.output()).contains("2 of the 2 controllers must run");
+    // The node registers as a controller apart from its registration as a broker.
+    terminal.await("cluster add-controller 2", "Node 2 has a vote now.\n"::equals);
+    terminal.await("cluster add-controller 2 --json", "{\"node\":2,\"changed\":false}\n"::equals);
+    terminal.await("cluster ready-to-stop 2", why -> why.contains("2 of the 2 controllers must"));
     assertThat(terminal.output("cluster remove-controller 2"))
         .isEqualTo("Node 2 has no vote any more.\n");
     terminal.await("cluster ready-to-stop 2", "Node 2 may be stopped now.\n"::equals);
@@ -107,6 +105,16 @@ class MembershipCommandsTest {
     assertThat(terminal.output("topics replicas t 1")).endsWith("t has 1 replica now.\n");
     assertThat(terminal.output("cluster remove-broker 2"))
         .endsWith("The cluster has forgotten node 2.\n");
+  }
+
+  @Test
+  void theReplicasOfAnUnregisteredBrokerAreStillLookedAfter() {
+    terminal.output("topics create t --replicas 2");
+    stop(2);
+    terminal.await("cluster status", status -> status.contains("fenced"));
+    terminal.output("cluster unregister 2");
+    assertThat(terminal.errors(1, "cluster remove-broker 2")).contains("no other broker for a replica of t-0");
+    assertThat(terminal.errors(1, "cluster remove-broker 7")).contains("has no broker 7");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -13,6 +14,8 @@ import java.util.function.Predicate;
  * @param options added to each command, such as the cluster's address
  */
 record Terminal(String options) {
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
   /** The end of a command. */
   record Result(int exitCode, String output, String errors) {}
 
@@ -48,10 +51,11 @@ record Terminal(String options) {
     return result.errors();
   }
 
-  /** Asks until the cluster is in the wanted state. The test's time limit ends the wait. */
+  /** Asks until the cluster is in the wanted state. Each question waits for its answer. */
   void await(String command, Predicate<String> wanted) {
-    while (!wanted.test(run(command).output())) {
-      assertThat(Thread.currentThread().isInterrupted()).as("the time for " + command).isFalse();
+    long beganNanos = System.nanoTime();
+    for (Result result = run(command); !wanted.test(result.output()); result = run(command)) {
+      assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).as("%s: %s", command, result).isLessThan(PATIENCE);
     }
   }
 }

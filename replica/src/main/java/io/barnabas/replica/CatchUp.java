@@ -1,8 +1,10 @@
 package io.barnabas.replica;
 
 import io.barnabas.log.PartitionLog;
+import io.barnabas.log.producer.ActiveProducer;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -17,52 +19,68 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * copy begin again.
  */
 final class CatchUp {
-  /** After a longer pause between two answers, the follower counts as having been away. */
-  private static final long AWAY_NANOS = TimeUnit.MINUTES.toNanos(10);
-
   private static final long NOT_BEGUN = Long.MAX_VALUE;
 
-  /** The follower has fetched all from this offset on in one go. */
+  /** The log's end when the follower was first seen to be behind. */
   private volatile long fromOffset = NOT_BEGUN;
 
-  private volatile long answeredNanos;
+  /** A copy begins again only once, or a slow one might never end. */
+  private volatile boolean hasBegunAgain;
+
+  private volatile long deleteRetentionMs;
+
+  void takeDeleteRetention(long ms) {
+    deleteRetentionMs = ms;
+  }
 
   /**
-   * Takes note of an answer before its batches are appended.
-   *
-   * @return whether they were compacted while a transaction from before the catch-up was open here
+   * Looks at an answer before its batches are appended. Returns whether the log must be emptied.
    */
-  boolean mayLackMarker(PartitionLog log, ByteBuffer batches, long highWatermark, long nowNanos) {
+  boolean mustBeginAgain(PartitionLog log, ByteBuffer batches, long highWatermark) {
     long end = log.view().logEndOffset();
     if (end >= highWatermark) {
       // Compaction stays below the high watermark. And a replica in sync must keep its records.
       done();
       return false;
     }
-    long from = nowNanos - answeredNanos > AWAY_NANOS ? end : Math.min(fromOffset, end);
-    fromOffset = from;
-    answeredNanos = nowNanos;
-    return isCompacted(batches, end)
-        && log.producers().stream()
-            .anyMatch(
-                each -> each.currentTxnStartOffset() >= 0 && each.currentTxnStartOffset() < from);
+    fromOffset = Math.min(fromOffset, end);
+    if (hasBegunAgain) {
+      return false;
+    }
+    Set<Long> ended = new HashSet<>();
+    long next = end;
+    for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
+      boolean isEmpty = Integer.valueOf(0).equals(batch.countOrNull());
+      if (batch.baseOffset() > next || (batch.isControlBatch() && isEmpty)) {
+        hasBegunAgain = !ended.containsAll(withOldTransactions(log));
+        return hasBegunAgain;
+      }
+      if (batch.isControlBatch()) {
+        ended.add(batch.producerId());
+      }
+      next = batch.nextOffset();
+    }
+    return false;
   }
 
   /** Notes that the follower has all records up to the leader's high watermark. */
   void done() {
     fromOffset = NOT_BEGUN;
+    hasBegunAgain = false;
   }
 
-  /** Whether a batch is missing, or a marker has lost its outcome. */
-  private static boolean isCompacted(ByteBuffer batches, long endOffset) {
-    long next = endOffset;
-    for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
-      boolean isEmpty = Integer.valueOf(0).equals(batch.countOrNull());
-      if (batch.baseOffset() > next || (batch.isControlBatch() && isEmpty)) {
-        return true;
+  /**
+   * The producers with an open transaction that may be older than its marker's retention. A log
+   * does not know how long it was closed, so each one from before the catch-up counts.
+   */
+  private Set<Long> withOldTransactions(PartitionLog log) {
+    Set<Long> producers = new HashSet<>();
+    for (ActiveProducer each : log.producers()) {
+      if (each.currentTxnStartOffset() >= 0 && each.currentTxnStartOffset() < fromOffset) {
+        producers.add(each.producerId());
       }
-      next = batch.nextOffset();
     }
-    return false;
+    log.silentTransactions(deleteRetentionMs).forEach(each -> producers.add(each.producerId()));
+    return producers;
   }
 }

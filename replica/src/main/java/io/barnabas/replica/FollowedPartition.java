@@ -152,7 +152,7 @@ final class FollowedPartition {
   void take(Fetched fetched, long nowNanos) {
     try {
       switch (fetched.error()) {
-        case NONE -> takeGood(fetched, nowNanos);
+        case NONE -> takeGood(fetched);
         case OFFSET_OUT_OF_RANGE -> startAnew(fetched.logStartOffset());
         default -> throw fetched.error().exception();
       }
@@ -175,7 +175,7 @@ final class FollowedPartition {
     notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(failures++, MOST_DOUBLINGS));
   }
 
-  private void takeGood(Fetched fetched, long nowNanos) throws IOException {
+  private void takeGood(Fetched fetched) throws IOException {
     long leadersStart = fetched.logStartOffset();
     if (fetched.divergingEpoch().isPresent()) {
       leaderStart = Math.max(leaderStart, leadersStart);
@@ -184,7 +184,7 @@ final class FollowedPartition {
     }
     replica.fetching().record(fetched.records().remaining());
     ByteBuffer batches = wholeBatches(fetched.records());
-    if (replica.catchUp().mayLackMarker(log, batches, fetched.highWatermark(), nowNanos)) {
+    if (replica.catchUp().mustBeginAgain(log, batches, fetched.highWatermark())) {
       LOG.info(
           "{} has an open transaction, and its leader has compacted the following records."
               + " That may have removed the marker, so the log is copied anew from offset {}",

@@ -478,6 +478,7 @@ public final class Replica {
     deletable = !config.log().compacted() || config.log().cleanupPolicy().contains("delete");
     sending.apply(config.throttledSenders().contains(id().partition(), context.nodeId()));
     fetching.apply(config.throttledFetchers().contains(id().partition(), context.nodeId()));
+    catchUp.takeDeleteRetention(config.log().deleteRetentionMs());
     log.updateConfig(config.log());
   }
 

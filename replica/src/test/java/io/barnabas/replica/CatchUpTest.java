@@ -24,7 +24,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
@@ -36,10 +38,9 @@ class CatchUpTest {
   private static final Uuid TOPIC = new Uuid(1, 1);
   private static final long PRODUCER = 5;
 
-  private long nowNanos;
+  private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
 
-  private static void run(Consumer<Replica> body) {
-    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+  private void run(Consumer<Replica> body) {
     PartitionImage partition =
         new PartitionImage(List.of(2, 1), List.of(2), PartitionImage.NO_LEADER, 0, 0);
     ClusterImage image =
@@ -58,7 +59,7 @@ class CatchUpTest {
                           world,
                           LogDirectories.of(directory),
                           1,
-                          _ -> Map.of(),
+                          _ -> Map.of("delete.retention.ms", "60000"),
                           ReplicaLinks.none())) {
                 replicas.reconcile(image).join();
                 body.accept(replicas.require(new TopicPartition("t", 0)));
@@ -103,11 +104,10 @@ class CatchUpTest {
   }
 
   /** Each answer comes to a new follower, as after a change of the leader. */
-  private long endAfter(Replica replica, ByteBuffer batches, long highWatermark) {
-    FollowedPartition follower = new FollowedPartition(replica, 0, nowNanos);
+  private static long endAfter(Replica replica, ByteBuffer batches, long highWatermark) {
+    FollowedPartition follower = new FollowedPartition(replica, 0, 0);
     follower.take(
-        new Fetched(replica.id(), Errors.NONE, batches, highWatermark, 0, Optional.empty()),
-        nowNanos);
+        new Fetched(replica.id(), Errors.NONE, batches, highWatermark, 0, Optional.empty()), 0);
     assertThat(follower.trouble()).isEmpty();
     return replica.view().logEndOffset();
   }
@@ -124,15 +124,32 @@ class CatchUpTest {
   }
 
   @Test
-  void aCopyOfACompactedLogBeginsAgainOnlyAfterALongPause() {
+  void aCopyOfACompactedLogBeginsAgainOnlyAfterALongPauseAndOnlyOnce() {
     run(
         replica -> {
           assertThat(endAfter(replica, ofTransaction(3), 20)).isEqualTo(4);
           assertThat(endAfter(replica, ofTransaction(6), 20)).isEqualTo(7);
-          nowNanos += TimeUnit.MINUTES.toNanos(11);
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(61));
           assertThat(endAfter(replica, ofTransaction(9), 20)).isZero();
           assertThat(endAfter(replica, ofTransaction(3), 20)).isEqualTo(4);
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(61));
           assertThat(endAfter(replica, ofTransaction(6), 20)).isEqualTo(7);
+        });
+  }
+
+  @Test
+  void itGoesOnIfTheMarkerComesBeforeTheFirstGap() {
+    run(
+        replica -> {
+          assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
+          EndTransactionMarker abort = new EndTransactionMarker(ControlRecordType.ABORT, 0);
+          ByteBuffer batches =
+              ByteBuffer.allocate(1_000)
+                  .put(
+                      MemoryRecords.withEndTransactionMarker(1, 0, 0, PRODUCER, (short) 0, abort)
+                          .buffer())
+                  .put(plain(5));
+          assertThat(endAfter(replica, batches.flip(), 9)).isEqualTo(6);
         });
   }
 

@@ -124,7 +124,8 @@ final class ClusterAdvice {
     return named(controllers.stream().map(Controller::id).toList());
   }
 
-  private static String named(List<Integer> ids) {
+  /** The nodes with these ids, for a sentence. */
+  static String named(List<Integer> ids) {
     String last = String.valueOf(ids.getLast());
     return ids.size() == 1
         ? "node " + last

@@ -24,7 +24,7 @@ final class ClusterConfig extends Group {
     @Option(
         names = "--node",
         paramLabel = "NODE",
-        description = "The node.id of one node. Default: the values for all nodes.")
+        description = "The node.id of one broker. Default: the values for all nodes.")
     private @Nullable Integer node;
 
     final ResourceSettings settings(Admin admin) {

@@ -30,12 +30,11 @@ final class ClusterDisks extends ClusterCommand.WithAdmin {
   private record Row(int node, String path, LogDirDescription directory) {
     String state() {
       @Nullable ApiException error = directory.error();
-      if (error != null) {
-        return Sentences.of(error);
-      }
-      return Disks.isFull(directory.usableBytes().orElse(-1), directory.totalBytes().orElse(-1))
-          ? "full"
-          : "ok";
+      return error == null ? "ok" : Sentences.of(error);
+    }
+
+    boolean isFull() {
+      return Disks.isFull(directory.usableBytes().orElse(-1), directory.totalBytes().orElse(-1));
     }
 
     Map<String, Long> bytesByTopic() {
@@ -69,6 +68,7 @@ final class ClusterDisks extends ClusterCommand.WithAdmin {
     json.put("node", row.node());
     json.put("directory", row.path());
     json.put("state", row.state());
+    json.put("full", row.isFull());
     json.put("replicas", row.directory().replicaInfos().size());
     json.put("bytes", used(row.directory()));
     json.put("totalBytes", orNull(row.directory().totalBytes()));
@@ -96,7 +96,7 @@ final class ClusterDisks extends ClusterCommand.WithAdmin {
           Amounts.bytes(used(row.directory())),
           bytes(row.directory().usableBytes()),
           bytes(row.directory().totalBytes()),
-          row.state());
+          row.isFull() ? "full" : row.state());
     }
     return table;
   }

@@ -13,9 +13,9 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas cluster log-level}. */
 @Command(
     name = "log-level",
-    description = "Show how much a node's loggers write, or change that until the node stops.")
+    description = "Show how much a broker's loggers write, or change that until the node stops.")
 final class ClusterLogLevel extends ClusterCommand.WithAdmin {
-  @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the node.")
+  @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
   private int id;
 
   @Parameters(

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     name = "move-to-disk",
     description = {
       "Begin to move replicas to another data directory of their node. They are served meanwhile.",
-      "'barnabas cluster moves' shows how far they are."
+      "'barnabas cluster moves' shows how far they are. A move back calls a move off."
     })
 final class ClusterMoveToDisk extends ClusterCommand.WithAdmin {
   @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
@@ -80,11 +80,11 @@ final class ClusterMoveToDisk extends ClusterCommand.WithAdmin {
       directories.keySet().retainAll(Set.of(source));
     }
     directories.remove(target);
+    // Unfinished copies count, too. For them the request calls the move off.
     Set<TopicPartition> named = PartitionChoice.read(admin, choices);
     return directories.values().stream()
-        .flatMap(directory -> directory.replicaInfos().entrySet().stream())
-        .filter(replica -> !replica.getValue().isFuture())
-        .map(Map.Entry::getKey)
+        .flatMap(directory -> directory.replicaInfos().keySet().stream())
+        .distinct()
         .filter(id -> choices.isEmpty() || named.contains(id))
         .toList();
   }

@@ -36,11 +36,13 @@ final class ClusterRemoveBroker extends ClusterCommand.WithAdmin {
 
   @Override
   void run(Admin admin, Output out) {
-    if (Brokers.find(admin, id).isEmpty()) {
-      throw new CliException("The cluster has no broker %s.".formatted(id));
-    }
+    boolean isRegistered = Brokers.find(admin, id).isPresent();
     BalanceInput input = BalanceInput.read(admin);
     List<Move> moves = new ReplicaPlan(input.brokers(), input.partitions()).without(id);
+    // Partitions stay assigned to a broker that was unregistered.
+    if (!isRegistered && moves.isEmpty()) {
+      throw new CliException("The cluster has no broker %s.".formatted(id));
+    }
     say(out, "%s to be copied to other brokers.".formatted(are(moves.size())));
     BalanceExecution.of(admin, throttle, out).move(moves, input.moving(), AT_ONCE);
     if (Voters.remove(admin, id)) {
@@ -52,7 +54,9 @@ final class ClusterRemoveBroker extends ClusterCommand.WithAdmin {
         Watch.sleep(PAUSE_MS);
       }
     }
+    if (isRegistered) {
     Cluster.await(admin.unregisterBroker(id).all());
+}
     if (out.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("node", id);

@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Make the cluster forget a node that is gone for good. Partitions do not wait for it any"
           + " more, so records that only this node has are given up.",
-      "For a broker that runs, use remove-broker: it copies the replicas first."
+      "For a broker that runs, use remove-broker: it copies the replicas first. After this command,"
+          + " remove-broker gives the partitions other replicas."
     })
 final class ClusterUnregister extends ClusterCommand.WithAdmin {
   @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
@@ -24,6 +25,10 @@ final class ClusterUnregister extends ClusterCommand.WithAdmin {
     if (Brokers.runs(admin, id)) {
       throw new CliException(
           "Node %s runs. Remove it with 'barnabas cluster remove-broker %s'.".formatted(id, id));
+    }
+    if (Voters.has(admin, id)) {
+      throw new CliException(
+          "Node %s has a vote. First take it away: 'barnabas cluster remove-controller %s'.".formatted(id, id));
     }
     Cluster.await(admin.unregisterBroker(id).all());
     if (out.isJson()) {

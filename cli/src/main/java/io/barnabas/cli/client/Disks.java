@@ -12,10 +12,10 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
  * @param bytes of all its replicas
  */
 record Disks(long bytes, List<String> failed, List<String> full) {
-  /** A node refuses records with so little room, or with this part of a small disk. */
-  private static final long RESERVED_BYTES = 64L << 20;
+  /** A node that refuses records waits for this much room, or for this part of a small disk. */
+  private static final long ENOUGH_BYTES = 128L << 20;
 
-  private static final long RESERVED_PART = 64;
+  private static final long ENOUGH_PART = 32;
 
   /** Copies the lists. */
   Disks {
@@ -42,10 +42,10 @@ record Disks(long bytes, List<String> failed, List<String> full) {
     return new Disks(bytes, failed, full);
   }
 
-  /** Whether a disk is too full for records. An unknown size is negative. */
+  /** Whether a disk is full or nearly so. An unknown size is negative. */
   static boolean isFull(long usableBytes, long totalBytes) {
     return usableBytes >= 0
         && totalBytes > 0
-        && usableBytes <= Math.min(RESERVED_BYTES, totalBytes / RESERVED_PART);
+        && usableBytes <= Math.min(ENOUGH_BYTES, totalBytes / ENOUGH_PART);
   }
 }

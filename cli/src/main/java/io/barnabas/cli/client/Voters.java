@@ -1,5 +1,7 @@
 package io.barnabas.cli.client;
 
+import java.util.Collections;
+import java.util.HashMap;
 import io.barnabas.cli.CliException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,6 +22,7 @@ final class Voters {
   private static final RaftVoterEndpoint KNOWN_TO_THE_QUORUM =
       new RaftVoterEndpoint("CONTROLLER", "unknown.invalid", 1);
 
+  private static final long SILENT_MS = 3_000;
   private static final int MOST_TRIES = 5;
   private static final long PAUSE_MS = 1_000;
 
@@ -53,17 +56,62 @@ final class Voters {
     return true;
   }
 
-  /** Takes a node's vote away. Returns false if it had none. */
+  /**
+   * Takes a node's vote away.
+   *
+   * @return false if it had none
+   * @throws CliException if most of the other voters do not run
+   */
   static boolean remove(Admin admin, int id) {
     return untilKnown(() -> tryToRemove(admin, id));
   }
 
   private static boolean tryToRemove(Admin admin, int id) {
-    Optional<ReplicaState> voter =
-        withId(Cluster.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id);
-    voter.ifPresent(
-        each -> Cluster.await(admin.removeRaftVoter(id, each.replicaDirectoryId()).all()));
+    QuorumInfo quorum = Cluster.await(admin.describeMetadataQuorum().quorumInfo());
+    Optional<ReplicaState> voter = withId(quorum.voters(), id);
+    if (voter.isPresent()) {
+      checkMajority(quorum, id);
+      Cluster.await(admin.removeRaftVoter(id, voter.get().replicaDirectoryId()).all());
+    }
     return voter.isPresent();
+  }
+
+  /** Whether a node has a vote. */
+  static boolean has(Admin admin, int id) {
+    return withId(Cluster.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id).isPresent();
+  }
+
+  /** Without a majority of the remaining voters, the cluster could not change anything any more. */
+  private static void checkMajority(QuorumInfo quorum, int leaving) {
+    Map<Integer, Long> heardMs = new HashMap<>();
+    quorum.voters().forEach(each -> heardMs.put(each.replicaId(), heardMs(each)));
+    List<Integer> missed = missedWithout(leaving, quorum.leaderId(), heardMs);
+    if (!missed.isEmpty()) {
+      throw new CliException(
+          "Without node %s too few controllers would run. First start or remove %s."
+              .formatted(leaving, ClusterAdvice.named(missed)));
+    }
+  }
+
+  /**
+   * The silent ones among the remaining voters; empty if the others are a majority.
+   *
+   * @param heardMs when the leader last heard each voter; -1 for never
+   */
+  static List<Integer> missedWithout(int leaving, int leader, Map<Integer, Long> heardMs) {
+    long newestMs = Collections.max(heardMs.values());
+    List<Integer> silent =
+        heardMs.entrySet().stream()
+            .filter(each -> each.getValue() < 0 || newestMs - each.getValue() > SILENT_MS)
+            .map(Map.Entry::getKey)
+            .filter(id -> id != leaving && id != leader)
+            .sorted()
+            .toList();
+    return 2 * silent.size() >= heardMs.size() - 1 ? silent : List.of();
+  }
+
+  private static long heardMs(ReplicaState member) {
+    return member.lastFetchTimestamp().orElse(-1);
   }
 
   /**
@@ -87,7 +135,7 @@ final class Voters {
   private static Optional<ReplicaState> withId(List<ReplicaState> members, int id) {
     return members.stream()
         .filter(each -> each.replicaId() == id)
-        .max(Comparator.comparingLong(each -> each.lastFetchTimestamp().orElse(-1)));
+        .max(Comparator.comparingLong(Voters::heardMs));
   }
 
   /** The outcome of a change, for programs. */

@@ -96,15 +96,15 @@ class ClusterAdviceTest {
             .setResults(
                 List.of(
                     disk("/failed", -1, -1).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()),
-                    disk("/full", 60L << 20, 1L << 40),
-                    disk("/small", 2L << 20, 64L << 20),
+                    disk("/full", 65L << 20, 1L << 40),
+                    disk("/small", 3L << 20, 64L << 20),
                     disk("/unknown", -1, -1)));
     Member member =
         member(1, Member.State.OK, Optional.of(Disks.of(new DescribeLogDirsResponse(answer))));
     assertThat(ClusterAdvice.of(view(quorum(State.LED), topic("t", 2), member)))
         .containsExactly(
             "Replace the failed disk of /failed on node 1, and restart the node.",
-            "Make room on the full disk of /full on node 1: lower the retention, or delete topics.");
+            "Make room on the full disk of /full on node 1: lower the retention," + " or delete topics.");
   }
 
   private static DescribeLogDirsResult disk(String path, long usableBytes, long totalBytes) {

@@ -5,6 +5,7 @@ import io.barnabas.net.peers.Peers;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -17,6 +18,10 @@ final class MarkerLink implements MarkerQueues.Brokers {
   /** A little longer than the leaders' own time limit. */
   private static final int TIMEOUT_MS = WriteTxnMarkersHandler.TIMEOUT_MS + 5_000;
 
+  /** Each try that a hung disk holds beyond its time limit keeps a thread. */
+  private static final int MOST_APPENDERS = 4;
+
+  private final Semaphore appenders = new Semaphore(MOST_APPENDERS);
   private final ControlContext context;
   private final Handler<WriteTxnMarkersRequestData> here;
   private final Optional<Peers> peers;
@@ -45,11 +50,17 @@ final class MarkerLink implements MarkerQueues.Brokers {
    * acknowledged the previous markers.
    */
   private CompletableFuture<ApiMessage> writeHere(WriteTxnMarkersRequestData request) {
+    if (!appenders.tryAcquire()) {
+      return CompletableFuture.failedFuture(new IOException("Earlier markers wait for a disk"));
+    }
     CompletableFuture<CompletableFuture<ApiMessage>> appended = new CompletableFuture<>();
-    context
-        .world()
-        .threads()
-        .startVirtual("markers", () -> appended.complete(context.askHere(here, VERSION, request)));
+    Runnable append =
+        () -> {
+          CompletableFuture<ApiMessage> answer = context.askHere(here, VERSION, request);
+          appenders.release();
+          appended.complete(answer);
+        };
+    context.world().threads().startVirtual("markers", append);
     return Later.within(context.world(), TIMEOUT_MS, appended.thenCompose(answer -> answer));
   }
 

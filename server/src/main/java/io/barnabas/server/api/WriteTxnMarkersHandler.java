@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
@@ -73,6 +74,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
       return;
     }
     WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
+    long deadlineNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
     List<Writing> all = new ArrayList<>();
     Countdown countdown =
         new Countdown(
@@ -93,7 +95,13 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
           all.add(writing);
           ofTopic.partitions().add(writing.result);
           countdown.add();
-          write(new TopicPartition(topic.name(), partition), marker, writing);
+          if (world.clock().nanoTime() - deadlineNanos < 0) {
+            write(new TopicPartition(topic.name(), partition), marker, writing);
+          } else {
+            // A hung disk has held this request, and the coordinator has sent the marker again.
+            // By now it could end the next transaction of a producer that keeps its epoch.
+            writing.accept(Errors.REQUEST_TIMED_OUT);
+          }
         }
       }
     }

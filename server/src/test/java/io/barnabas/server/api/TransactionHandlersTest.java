@@ -1,5 +1,7 @@
 package io.barnabas.server.api;
 
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.DelayRange;
 import static io.barnabas.server.api.Wire.at;
 import static io.barnabas.server.api.Wire.only;
 import static io.barnabas.server.api.Wire.valuesOf;
@@ -171,6 +173,32 @@ class TransactionHandlersTest {
           assertThat(latest(node, 0)).isEqualTo(3);
           assertThat(latest(node, COMMITTED)).isEqualTo(1);
         });
+  }
+
+  /** The coordinator has sent it again by then, and the producer may be in its next transaction. */
+  @Test
+  void aMarkerThatAHungDiskHasHeldBeyondTheTimeLimitIsNotWritten() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    DataNode.Body body =
+        node -> {
+          node.topic("hung", 1, Map.of());
+          node.topic(TOPIC, 1, Map.of());
+          write(node, 5, 0, 0, "a");
+          int micros = 1_000 * (WriteTxnMarkersHandler.TIMEOUT_MS + 1);
+          world.disk().hang(DelayRange.ofMicros(micros, micros), path -> path.toString().contains("hung-0"));
+          List<WritableTxnMarker> markers = List.of(marker("hung", 4, 1, true), marker(TOPIC, 5, 1, true));
+          FakeCall call = new FakeCall(2);
+          try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
+          new WriteTxnMarkersHandler(node.world, node.replicas, new Groups(groups))
+              .handle(new WriteTxnMarkersRequestData().setMarkers(markers), call);
+          }
+          world.disk().heal();
+          var second = call.await(WriteTxnMarkersResponseData.class).markers().getLast();
+          assertThat(second.topics().getFirst().partitions().getFirst().errorCode())
+              .isEqualTo(Errors.REQUEST_TIMED_OUT.code());
+          assertThat(latest(node, 0)).isOne();
+        };
+    assertThat(world.run(() -> DataNode.with(world, 10, body))).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test
