@@ -48,6 +48,7 @@ class MeasuredValuesTest {
       "kafka_server_replicafetchermanager_maxlag{clientid=\"Replica\"}";
   private static final String FETCH_RATE =
       "kafka_server_replicafetchermanager_minfetchrate{clientid=\"Replica\"}";
+  private static final String TRAFFIC = "kafka_server_brokertopicmetrics_";
   private static final int SLOW_MICROS = 50_000;
 
   @Test
@@ -81,6 +82,24 @@ class MeasuredValuesTest {
                 .containsEntry(sample.formatted("Heartbeat", "NOT_COORDINATOR"), "1")
                 .containsEntry(sample.formatted("Metadata", unknown), "2");
           }
+        });
+  }
+
+  /** Kafka counts such a write, too, and does not call it failed. */
+  @Test
+  void countsAWriteThatIsTooLarge() {
+    run(
+        11,
+        Map.of("message.max.bytes", "20"),
+        node -> {
+          completeWithTopic(node);
+          node.send(produce(0));
+          assertThat(node.samples())
+              .containsEntry(
+                  REQUESTS + "errors_total{request=\"Produce\",error=\"MESSAGE_TOO_LARGE\"}", "1")
+              .containsEntry(TRAFFIC + "totalproducerequests_total", "1")
+              .containsEntry(TRAFFIC + "failedproducerequests_total", "0")
+              .containsEntry(TRAFFIC + "bytesin_total", "0");
         });
   }
 
@@ -222,6 +241,7 @@ class MeasuredValuesTest {
           String events = "kafka_controller_controllereventmanager_eventqueue";
           String errors = "kafka_controller_kafkacontroller_metadataerrorcount";
           assertThat(node.value(errors)).isZero();
+          assertThat(node.value("kafka_server_raft_metrics_commit_latency_max")).isPositive();
           Controller controller = node.parts().controller();
           // A slow listener delays the answer to the first command, and the second command waits.
           controller.onImage(_ -> node.pass(2));
@@ -307,6 +327,7 @@ class MeasuredValuesTest {
                           second -> {
                             elect(first, second);
                             follow(first, second);
+                            sizes(first, second);
                             lag(first, second);
                           }));
             });
@@ -323,6 +344,17 @@ class MeasuredValuesTest {
     double leader = first.value("kafka_server_raftmetrics_current_leader");
     assertThat(first.value("kafka_server_raftmetrics_current_vote")).isEqualTo(leader);
     assertThat(second.value("kafka_server_raftmetrics_current_vote")).isEqualTo(leader);
+  }
+
+  /** The dashboards of jmx-monitoring-stacks take the average of these values over all nodes. */
+  private static void sizes(StartedNode first, StartedNode second) throws Exception {
+    String cluster = "kafka_controller_kafkacontroller_";
+    for (StartedNode each : List.of(first, second)) {
+      assertThat(each.samples())
+          .containsEntry(cluster + "activebrokercount", "2")
+          .containsEntry(cluster + "globaltopiccount", "1")
+          .containsEntry(cluster + "globalpartitioncount", "1");
+    }
   }
 
   private static void lag(StartedNode first, StartedNode second) throws Exception {
@@ -360,6 +392,10 @@ class MeasuredValuesTest {
     follower.machine().disk().heal();
     first.pass(30);
     assertThat(follower.value(LAG)).isZero();
+    double written = leader.value(TRAFFIC + "bytesin_total");
+    assertThat(leader.value(TRAFFIC + "replicationbytesout_total")).isEqualTo(written);
+    assertThat(follower.value(TRAFFIC + "replicationbytesin_total")).isEqualTo(written);
+    assertThat(leader.value(TRAFFIC + "bytesout_total")).isZero();
     // A leader without new records answers twice in a second.
     assertThat(follower.value(FETCH_RATE)).isBetween(1.5, 2.5);
     assertThat(leader.value("kafka_server_fetchsessioncache_numincrementalfetchsessions"))

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class LeaderFetcher {
   private final LeaderFetch.Line line;
   private final LongSupplier brokerEpoch;
   private final RaisedStarts starts;
+  private final LongAdder fetchedBytes;
   private final Monitor monitor;
   private final WorldThread thread;
 
@@ -77,6 +79,7 @@ final class LeaderFetcher {
     this.leader = leader;
     this.brokerEpoch = brokerEpoch;
     this.starts = starts;
+    fetchedBytes = world.counters().count(Traffic.REPLICATION_IN);
     plan = new FetchPlan(links.fetchWaitMaxMs(), now());
     answeredFetches = new RecentValues(now());
     troubles = new Troubles(leader);
@@ -290,6 +293,7 @@ final class LeaderFetcher {
       monitor.unlock();
     }
     try {
+      fetchedBytes.add(fetched.records().remaining());
       partition.take(fetched, now());
       troubles.note(partition);
     } finally {

@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Counts what clients write to and read from the partitions on this node, by topic and for all
- * topics together. Thread-safe.
+ * topics together. Also counts the bytes that followers get. Thread-safe.
  */
 public final class Traffic {
   /** A number that is counted. */
@@ -41,14 +41,22 @@ public final class Traffic {
     }
   }
 
+  /** The counter of the bytes that this node has fetched from leaders. */
+  public static final String REPLICATION_IN = "replication-bytes-in";
+
+  /** The counter of the bytes that this node has sent to followers. */
+  public static final String REPLICATION_OUT = "replication-bytes-out";
+
   private static final int KINDS = Kind.values().length;
 
   // The arrays have the order of the kinds.
   private final LongAdder[] all = new LongAdder[KINDS];
   private final Map<String, LongAdder[]> byTopic = new ConcurrentHashMap<>();
+  private final LongAdder toFollowers;
 
   /** The counters for all topics are among those of the world. */
   Traffic(Counters counters) {
+    toFollowers = counters.count(REPLICATION_OUT);
     for (Kind kind : Kind.values()) {
       all[kind.index()] = counters.count(kind.counter());
     }
@@ -66,6 +74,11 @@ public final class Traffic {
   public void add(String topic, Kind kind, long amount) {
     byTopic.computeIfAbsent(topic, _ -> zeros())[kind.index()].add(amount);
     all[kind.index()].add(amount);
+  }
+
+  /** Counts the bytes of batches that were sent to a follower. */
+  public void sentToFollower(int bytes) {
+    toFollowers.add(bytes);
   }
 
   /** The number for all topics since the node's start, including deleted topics. */

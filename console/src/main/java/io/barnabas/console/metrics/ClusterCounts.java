@@ -11,7 +11,8 @@ import java.util.Objects;
 
 /**
  * Counts the cluster's brokers and partitions in one pass, because the maps of an image are slow to
- * go through. Only the active controller counts; on other nodes all is 0 or empty.
+ * go through. Each node counts the active brokers and all partitions. Only the active controller
+ * fills the other fields.
  */
 final class ClusterCounts {
   final boolean isActive;
@@ -32,9 +33,7 @@ final class ClusterCounts {
 
   private ClusterCounts(Controller controller, boolean withTopics) {
     isActive = controller.isActive();
-    if (isActive) {
-      count(controller.image(), withTopics);
-    }
+    count(controller.image(), withTopics);
   }
 
   static ClusterCounts of(Controller controller) {
@@ -48,13 +47,18 @@ final class ClusterCounts {
 
   private void count(ClusterImage image, boolean withTopics) {
     for (BrokerImage broker : image.brokers().values()) {
-      brokers.add(broker);
       activeBrokers += broker.fenced() ? 0 : 1;
-      fencedBrokers += broker.fenced() ? 1 : 0;
+      if (isActive) {
+        brokers.add(broker);
+        fencedBrokers += broker.fenced() ? 1 : 0;
+      }
     }
     if (withTopics) {
       for (TopicImage topic : image.topics().values()) {
-        count(topic);
+        partitions += topic.partitions().size();
+        if (isActive) {
+          count(topic);
+        }
       }
     }
   }
@@ -63,7 +67,6 @@ final class ClusterCounts {
     Labels labels = Labels.NONE.andTopic(topic.name());
     int size = topic.partitions().size();
     topics.add(new Row(labels, size));
-    partitions += size;
     // An iterator for each topic would cost more than these lookups.
     for (int number = 0; number < size; number++) {
       PartitionImage partition = Objects.requireNonNull(topic.partitions().get(number));

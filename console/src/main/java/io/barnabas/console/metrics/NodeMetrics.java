@@ -10,8 +10,9 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /**
- * The metrics of Kafka's MBeans that have one value for the whole node. Those of the cluster come
- * from the active controller alone, so that a sum over all nodes is right; the others report 0.
+ * The metrics of Kafka's MBeans that have one value for the whole node. Dashboards add up the
+ * cluster's faults, so only the active controller reports these. They take the average of the
+ * cluster's sizes, so each node reports those.
  */
 public final class NodeMetrics {
   private final NodeParts parts;
@@ -39,6 +40,7 @@ public final class NodeMetrics {
     metrics.traffic();
     metrics.replicas(() -> replicas);
     metrics.cluster(() -> cluster);
+    metrics.replication();
     metrics.conversions();
     metrics.fetchSessions();
     metrics.defects();
@@ -85,6 +87,20 @@ public final class NodeMetrics {
                 meaning,
                 () -> traffic.total(kind))
             .byTopic(kind));
+  }
+
+  private void replication() {
+    String type = "BrokerTopicMetrics";
+    addCounter(
+        new KafkaName("server", type, "ReplicationBytesInPerSec"),
+        "bytes",
+        "Bytes of batches fetched from leaders.",
+        Traffic.REPLICATION_IN);
+    addCounter(
+        new KafkaName("server", type, "ReplicationBytesOutPerSec"),
+        "bytes",
+        "Bytes of batches sent to followers.",
+        Traffic.REPLICATION_OUT);
   }
 
   /** Records have one format, so a node converts none. The same holds for Kafka 4. */
@@ -164,7 +180,7 @@ public final class NodeMetrics {
         () -> parts.directories().failed().size() + parts.directories().missing().size());
   }
 
-  // --- the cluster, as the active controller sees it
+  // --- the cluster
 
   private void cluster(Supplier<ClusterCounts> counts) {
     String type = "KafkaController";
@@ -191,7 +207,7 @@ public final class NodeMetrics {
         type,
         "GlobalTopicCount",
         "Topics of the cluster.",
-        () -> parts.controller().isActive() ? parts.controller().image().topics().size() : 0);
+        () -> parts.controller().image().topics().size());
     add(
         "controller",
         type,

@@ -2,6 +2,7 @@ package io.barnabas.console.metrics;
 
 import io.barnabas.world.Counters;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.internals.Topic;
 
@@ -32,6 +33,14 @@ final class WorkTimes {
     String leaderless = "Milliseconds in which this node knew no leader of the quorum.";
     averageAndMax(QuorumMetrics.PREFIX + "election_latency", leaderless, elections, text);
     averageAndMax(QuorumMetrics.PREFIX_IN_STACKS + "election_latency", leaderless, elections, text);
+    double commitMs = recent.of("metadata-commit").maxMs();
+    for (String prefix : List.of(QuorumMetrics.PREFIX, QuorumMetrics.PREFIX_IN_STACKS)) {
+      text.single(
+          prefix + "commit_latency_max",
+          MetricType.GAUGE,
+          "Most milliseconds from a decision of the active controller to its commit.",
+          commitMs);
+    }
     loads("transaction", Topic.TRANSACTION_STATE_TOPIC_NAME, text);
     loads("group", Topic.GROUP_METADATA_TOPIC_NAME, text);
   }

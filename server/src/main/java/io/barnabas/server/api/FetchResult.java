@@ -194,6 +194,7 @@ final class FetchResult {
         traffic.add(topic, Traffic.Kind.READS, 1);
         if (toFollower) {
           replica.sent(sentBytes);
+          traffic.sentToFollower(sentBytes);
         } else {
           traffic.add(topic, Traffic.Kind.BYTES_OUT, sentBytes);
         }

@@ -306,6 +306,9 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
       ApiException reason,
       @Nullable Replica replica) {
     response.setErrorCode(error.code()).setErrorMessage(Refusal.messageOf(reason));
+    if (replica != null) {
+      replicas.traffic().add(replica.id().topic(), Traffic.Kind.WRITES, 1);
+    }
     switch (error) {
       case UNKNOWN_TOPIC_OR_PARTITION,
           UNKNOWN_TOPIC_ID,
@@ -317,7 +320,6 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
           KAFKA_STORAGE_ERROR -> {}
       default -> {
         if (replica != null) {
-          replicas.traffic().add(replica.id().topic(), Traffic.Kind.WRITES, 1);
           replicas.traffic().add(replica.id().topic(), Traffic.Kind.FAILED_WRITES, 1);
           response.setLogStartOffset(replica.view().logStartOffset());
         }
