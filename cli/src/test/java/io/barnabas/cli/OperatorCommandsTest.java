@@ -112,7 +112,8 @@ class OperatorCommandsTest {
         .isEqualTo("Set consumer.session.timeout.ms for the group readers.\n");
     assertThat(admin.output("groups config get readers --own --json"))
         .isEqualTo(
-            "[{\"setting\":\"consumer.session.timeout.ms\"," + "\"value\":\"50000\",\"from\":\"group\"}]\n");
+            "[{\"setting\":\"consumer.session.timeout.ms\","
+                + "\"value\":\"50000\",\"from\":\"group\"}]\n");
     admin.output("groups config unset readers consumer.session.timeout.ms");
     assertThat(admin.output("groups config get readers --own --json")).isEqualTo("[]\n");
   }
@@ -121,7 +122,8 @@ class OperatorCommandsTest {
   void quotasAreSetListedAndRemoved() {
     assertThat(
             admin.output(
-                "quotas set --user bob --default-client-id" + " producer_byte_rate=1MiB request_percentage=12.5"))
+                "quotas set --user bob --default-client-id"
+                    + " producer_byte_rate=1MiB request_percentage=12.5"))
         .isEqualTo("Set producer_byte_rate, request_percentage for user bob, default client-id.\n");
     admin.output("quotas set --ip 192.0.2.7 connection_creation_rate=5");
     assertThat(admin.output("quotas list"))
@@ -136,7 +138,8 @@ class OperatorCommandsTest {
     admin.output("quotas unset --user bob --default-client-id producer_byte_rate");
     assertThat(admin.output("quotas list --json"))
         .isEqualTo(
-            "[{\"entity\":{\"user\":\"bob\",\"client-id\":null}," + "\"quotas\":{\"request_percentage\":12.5}}]\n");
+            "[{\"entity\":{\"user\":\"bob\",\"client-id\":null},"
+                + "\"quotas\":{\"request_percentage\":12.5}}]\n");
     assertThat(admin.errors(2, "quotas set producer_byte_rate=1")).contains("Say for which");
     assertThat(admin.errors(2, "quotas set --user a --default-user producer_byte_rate=1"))
         .contains("not both");
@@ -162,7 +165,8 @@ class OperatorCommandsTest {
   @Test
   void subscriptionsToClientsMetricsAreCreatedAndDeleted() {
     admin.output(
-        "cluster client-metrics subscribe producers org.apache.kafka.producer." + " --match client_id=orders.* --interval 1m");
+        "cluster client-metrics subscribe producers org.apache.kafka.producer."
+            + " --match client_id=orders.* --interval 1m");
     admin.output("cluster client-metrics subscribe all *");
     assertThat(admin.output("cluster client-metrics list"))
         .containsPattern("all +\\* +all +300000")

@@ -1,11 +1,11 @@
 package io.barnabas.cli;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
@@ -55,7 +55,9 @@ record Terminal(String options) {
   void await(String command, Predicate<String> wanted) {
     long beganNanos = System.nanoTime();
     for (Result result = run(command); !wanted.test(result.output()); result = run(command)) {
-      assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).as("%s: %s", command, result).isLessThan(PATIENCE);
+      assertThat(Duration.ofNanos(System.nanoTime() - beganNanos))
+          .as("%s: %s", command, result)
+          .isLessThan(PATIENCE);
     }
   }
 }

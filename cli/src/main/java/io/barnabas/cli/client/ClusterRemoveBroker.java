@@ -55,8 +55,8 @@ final class ClusterRemoveBroker extends ClusterCommand.WithAdmin {
       }
     }
     if (isRegistered) {
-    Cluster.await(admin.unregisterBroker(id).all());
-}
+      Cluster.await(admin.unregisterBroker(id).all());
+    }
     if (out.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("node", id);

@@ -28,7 +28,8 @@ final class ClusterUnregister extends ClusterCommand.WithAdmin {
     }
     if (Voters.has(admin, id)) {
       throw new CliException(
-          "Node %s has a vote. First take it away: 'barnabas cluster remove-controller %s'.".formatted(id, id));
+          "Node %s has a vote. First take it away: 'barnabas cluster remove-controller %s'."
+              .formatted(id, id));
     }
     Cluster.await(admin.unregisterBroker(id).all());
     if (out.isJson()) {

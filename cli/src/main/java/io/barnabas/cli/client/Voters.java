@@ -1,9 +1,9 @@
 package io.barnabas.cli.client;
 
-import java.util.Collections;
-import java.util.HashMap;
 import io.barnabas.cli.CliException;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,8 @@ final class Voters {
 
   /** Whether a node has a vote. */
   static boolean has(Admin admin, int id) {
-    return withId(Cluster.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id).isPresent();
+    return withId(Cluster.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id)
+        .isPresent();
   }
 
   /** Without a majority of the remaining voters, the cluster could not change anything any more. */

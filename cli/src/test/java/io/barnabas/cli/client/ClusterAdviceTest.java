@@ -104,7 +104,8 @@ class ClusterAdviceTest {
     assertThat(ClusterAdvice.of(view(quorum(State.LED), topic("t", 2), member)))
         .containsExactly(
             "Replace the failed disk of /failed on node 1, and restart the node.",
-            "Make room on the full disk of /full on node 1: lower the retention," + " or delete topics.");
+            "Make room on the full disk of /full on node 1: lower the retention,"
+                + " or delete topics.");
   }
 
   private static DescribeLogDirsResult disk(String path, long usableBytes, long totalBytes) {

@@ -15,6 +15,7 @@ class VotersTest {
     assertThat(Voters.missedWithout(1, 1, oneSilent)).containsExactly(3);
     assertThat(Voters.missedWithout(3, 1, oneSilent)).isEmpty();
     assertThat(Voters.missedWithout(2, 1, Map.of(1, NOW_MS, 2, NOW_MS, 3, -1L))).containsExactly(3);
-    assertThat(Voters.missedWithout(2, 1, Map.of(1, NOW_MS, 2, NOW_MS, 3, -1L, 4, NOW_MS))).isEmpty();
+    assertThat(Voters.missedWithout(2, 1, Map.of(1, NOW_MS, 2, NOW_MS, 3, -1L, 4, NOW_MS)))
+        .isEmpty();
   }
 }

@@ -1,7 +1,5 @@
 package io.barnabas.server.api;
 
-import io.barnabas.world.simulated.RunEnd;
-import io.barnabas.world.simulated.DelayRange;
 import static io.barnabas.server.api.Wire.at;
 import static io.barnabas.server.api.Wire.only;
 import static io.barnabas.server.api.Wire.valuesOf;
@@ -18,6 +16,8 @@ import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.server.settings.SettingsException;
+import io.barnabas.world.simulated.DelayRange;
+import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.nio.ByteBuffer;
@@ -185,12 +185,16 @@ class TransactionHandlersTest {
           node.topic(TOPIC, 1, Map.of());
           write(node, 5, 0, 0, "a");
           int micros = 1_000 * (WriteTxnMarkersHandler.TIMEOUT_MS + 1);
-          world.disk().hang(DelayRange.ofMicros(micros, micros), path -> path.toString().contains("hung-0"));
-          List<WritableTxnMarker> markers = List.of(marker("hung", 4, 1, true), marker(TOPIC, 5, 1, true));
+          world
+              .disk()
+              .hang(
+                  DelayRange.ofMicros(micros, micros), path -> path.toString().contains("hung-0"));
+          List<WritableTxnMarker> markers =
+              List.of(marker("hung", 4, 1, true), marker(TOPIC, 5, 1, true));
           FakeCall call = new FakeCall(2);
           try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
-          new WriteTxnMarkersHandler(node.world, node.replicas, new Groups(groups))
-              .handle(new WriteTxnMarkersRequestData().setMarkers(markers), call);
+            new WriteTxnMarkersHandler(node.world, node.replicas, new Groups(groups))
+                .handle(new WriteTxnMarkersRequestData().setMarkers(markers), call);
           }
           world.disk().heal();
           var second = call.await(WriteTxnMarkersResponseData.class).markers().getLast();
