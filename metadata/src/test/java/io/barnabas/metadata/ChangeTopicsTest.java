@@ -159,7 +159,12 @@ class ChangeTopicsTest {
 
   @Test
   void theStateOfTransactionsGetsNoMorePartitions() {
-    ClusterImage used = withTopic(image, TransactionTopic.NAME, 2);
+    PartitionImage partition = new PartitionImage(List.of(1), List.of(1), 1, 0, 0);
+    ClusterImage used =
+        image.apply(
+            List.of(
+                new Fact.TopicCreated(TransactionTopic.NAME, UNKNOWN),
+                new Fact.PartitionAdded(UNKNOWN, 0, partition)));
     Decision<List<CreatePartitions.TopicResult>> decision =
         new CreatePartitions(List.of(grow(TransactionTopic.NAME, 3)), false).decide(used, 0);
     assertThat(decision.facts()).isEmpty();
