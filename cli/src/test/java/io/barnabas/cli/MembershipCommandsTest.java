@@ -113,6 +113,7 @@ class MembershipCommandsTest {
     stop(2);
     terminal.await("cluster status", status -> status.contains("fenced"));
     terminal.output("cluster unregister 2");
+    terminal.await("cluster status", status -> status.contains("cluster remove-broker 2'"));
     assertThat(terminal.errors(1, "cluster remove-broker 2"))
         .contains("no other broker for a replica of t-0");
     assertThat(terminal.errors(1, "cluster remove-broker 7")).contains("has no broker 7");

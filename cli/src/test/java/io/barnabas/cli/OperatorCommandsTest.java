@@ -206,6 +206,7 @@ class OperatorCommandsTest {
     admin.output("produce spread pom.xml");
     String records = admin.output("consume spread");
     admin.output("cluster config set --node 1 cordoned.log.dirs=" + second);
+    assertThat(admin.output("cluster disks")).containsPattern("second .* cordoned\n");
     assertThat(admin.errors(1, "cluster move-to-disk 1 %s --topic spread".formatted(second)))
         .contains("cordoned.log.dirs");
     assertThat(admin.errors(1, "cluster move-to-disk 1 /nowhere --topic spread"))

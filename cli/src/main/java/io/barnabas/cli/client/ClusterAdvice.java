@@ -5,6 +5,8 @@ import io.barnabas.cli.client.QuorumView.Controller;
 import io.barnabas.cli.text.Amounts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Advice on the state of a cluster: one or two sentences for each problem. */
@@ -51,6 +53,7 @@ final class ClusterAdvice {
     } else if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
       advice.add("'barnabas topics list' shows the topics of these partitions.");
     }
+    advice.addAll(aboutUnregistered(view));
     List<Member> silent = view.members(Member.State.SILENT);
     if (!silent.isEmpty()) {
       advice.add(
@@ -63,6 +66,20 @@ final class ClusterAdvice {
     }
     advice.addAll(aboutReplicas(view));
     return advice;
+  }
+
+  /** Partitions stay assigned to a broker that was unregistered. */
+  private static List<String> aboutUnregistered(ClusterView view) {
+    Set<Integer> ids = new TreeSet<>();
+    view.partitions().forEach(each -> each.replicas().forEach(node -> ids.add(node.id())));
+    view.members().stream().filter(Member::isBroker).forEach(member -> ids.remove(member.id()));
+    return ids.stream()
+        .map(
+            id ->
+                ("Replace the replicas of the unregistered node %s:"
+                        + " 'barnabas cluster remove-broker %s'.")
+                    .formatted(id, id))
+        .toList();
   }
 
   private static List<String> aboutDisks(int node, Disks disks) {

@@ -33,6 +33,14 @@ final class ClusterDisks extends ClusterCommand.WithAdmin {
       return error == null ? "ok" : Sentences.of(error);
     }
 
+    /** Programs get these as fields of their own, because any other state means a failure. */
+    String stateForPeople() {
+      if (isFull()) {
+        return "full";
+      }
+      return directory.isCordoned() ? "cordoned" : state();
+    }
+
     boolean isFull() {
       return Disks.isFull(directory.usableBytes().orElse(-1), directory.totalBytes().orElse(-1));
     }
@@ -69,6 +77,7 @@ final class ClusterDisks extends ClusterCommand.WithAdmin {
     json.put("directory", row.path());
     json.put("state", row.state());
     json.put("full", row.isFull());
+    json.put("cordoned", row.directory().isCordoned());
     json.put("replicas", row.directory().replicaInfos().size());
     json.put("bytes", used(row.directory()));
     json.put("totalBytes", orNull(row.directory().totalBytes()));
@@ -96,7 +105,7 @@ final class ClusterDisks extends ClusterCommand.WithAdmin {
           Amounts.bytes(used(row.directory())),
           bytes(row.directory().usableBytes()),
           bytes(row.directory().totalBytes()),
-          row.isFull() ? "full" : row.state());
+          row.stateForPeople());
     }
     return table;
   }

@@ -60,7 +60,11 @@ final class ClusterElectUnclean extends ClusterCommand.WithAdmin {
       json.put("elected", isElected);
       out.json(json);
     } else {
-      out.line("%s has a leader %s.".formatted(id, isElected ? "now" : "already"));
+      out.line(
+          id
+              + (isElected
+                  ? " has a leader now. Records that this replica lacked are lost."
+                  : " has a leader already."));
     }
   }
 }

@@ -36,7 +36,9 @@ public final class QuotasCommand extends Group {
     if (name.endsWith("_byte_rate")) {
       return (double) Throttle.parse(value);
     }
-    throw new WrongUsageException("The value of %s is no number: '%s'.".formatted(name, value));
+    throw new WrongUsageException(
+        ("The value of %s is no number: '%s'." + " Only quotas named like *_byte_rate take a unit.")
+            .formatted(name, value));
   }
 
   private static Number withoutZeros(double value) {

@@ -29,9 +29,9 @@ final class NamedVoters {
     List<Integer> coming = Stream.concat(real.stream(), invited.stream()).sorted().toList();
     if (!coming.equals(named) && !real.equals(told)) {
       LOG.warn(
-          "The quorum's voters are the nodes {}, but controller.quorum.voters names {}: give those"
-              + " that lack it a vote (kafka-metadata-quorum add-controller), or correct the"
-              + " setting",
+          "The quorum's voters are the nodes {}, but controller.quorum.voters names {}: correct"
+              + " the setting, or change the voters with 'barnabas cluster add-controller' or"
+              + " 'remove-controller'",
           real,
           named);
     }
