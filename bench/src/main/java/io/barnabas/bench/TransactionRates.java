@@ -101,6 +101,9 @@ final class TransactionRates implements AutoCloseable {
       // The commit fails if a record has failed.
       var _ = producer.send(NumberedRecords.to(TOPIC, number));
     }
+    // Without this, Kafka's producer can send the commit ahead of the records. Its sender looks for
+    // unsent records before it takes the lock of the transaction.
+    producer.flush();
     producer.commitTransaction();
   }
 
