@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,16 +96,30 @@ class MembershipCommandsTest {
   @Test
   void aTopicGetsMoreReplicasAndFewerAndThenABrokerIsRemoved() {
     terminal.output("topics create t --partitions 2 --replicas 1");
-    assertThat(terminal.output("topics replicas t 2")).endsWith("t has 2 replicas now.\n");
+    changeReplicas(2);
     assertThat(terminal.output("cluster elect-unclean t:1"))
         .isEqualTo("t-1 has a leader already.\n");
-    assertThat(terminal.output("topics replicas t 1")).endsWith("t has 1 replica now.\n");
-    terminal.output("topics replicas t 2");
+    changeReplicas(1);
+    changeReplicas(2);
     stop(2);
     terminal.await("cluster status", status -> status.contains("fenced"));
-    assertThat(terminal.output("topics replicas t 1")).endsWith("t has 1 replica now.\n");
+    changeReplicas(1);
     assertThat(terminal.output("cluster remove-broker 2"))
         .endsWith("The cluster has forgotten node 2.\n");
+  }
+
+  /** A command may ask any node, so each node must know the last change first. */
+  private void changeReplicas(int count) {
+    awaitOnEachNode(status -> status.contains(" 1 topic,"));
+    assertThat(terminal.output("topics replicas t " + count)).contains("t has " + count + " repl");
+    awaitOnEachNode(status -> status.contains("a second replica") == (count == 1));
+  }
+
+  private void awaitOnEachNode(Predicate<String> wanted) {
+    for (Node node : nodes.values()) {
+      new Terminal("-b 127.0.0.1:" + node.addresses().getFirst().getPort())
+          .await("cluster status", wanted);
+    }
   }
 
   @Test

@@ -15,8 +15,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * ones, or hold consumers up for ever. So it must copy the log anew. A cut at the transaction's
  * start would not do: it would remove the markers of earlier transactions, too.
  *
- * <p>For one fetcher at a time. It outlasts changes of the leader, so that these do not make a long
- * copy begin again.
+ * <p>One fetcher uses it at a time. A change of the leader does not restart a long copy.
  */
 final class CatchUp {
   private static final long NOT_BEGUN = Long.MAX_VALUE;
@@ -52,8 +51,7 @@ final class CatchUp {
     for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
       boolean isEmpty = Integer.valueOf(0).equals(batch.countOrNull());
       if (batch.baseOffset() > next || (batch.isControlBatch() && isEmpty)) {
-        hasBegunAgain = !ended.containsAll(withOldTransactions(log));
-        return hasBegunAgain;
+        return !ended.containsAll(withOldTransactions(log));
       }
       if (batch.isControlBatch()) {
         ended.add(batch.producerId());
@@ -61,6 +59,11 @@ final class CatchUp {
       next = batch.nextOffset();
     }
     return false;
+  }
+
+  /** Notes that the log was emptied. If that has failed, the next answer demands it again. */
+  void begunAgain() {
+    hasBegunAgain = true;
   }
 
   /** Notes that the follower has all records up to the leader's high watermark. */

@@ -191,6 +191,7 @@ final class FollowedPartition {
           id(),
           leadersStart);
       restartAt(leadersStart);
+      replica.catchUp().begunAgain();
       return;
     }
     append(batches, leadersStart);

@@ -138,6 +138,21 @@ class CatchUpTest {
   }
 
   @Test
+  void aLogThatCouldNotBeEmptiedIsEmptiedAtTheNextAnswer() {
+    run(
+        replica -> {
+          assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
+          replica.log().beginToFollow(1);
+          Fetched gap = new Fetched(replica.id(), Errors.NONE, plain(2), 9, 0, Optional.empty());
+          FollowedPartition deposed = new FollowedPartition(replica, 0, 0);
+          deposed.take(gap, 0);
+          assertThat(deposed.isGood()).isFalse();
+          new FollowedPartition(replica, 1, 0).take(gap, 0);
+          assertThat(replica.view().logEndOffset()).isZero();
+        });
+  }
+
+  @Test
   void itGoesOnIfTheMarkerComesBeforeTheFirstGap() {
     run(
         replica -> {

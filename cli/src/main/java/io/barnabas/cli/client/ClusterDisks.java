@@ -33,7 +33,7 @@ final class ClusterDisks extends ClusterCommand.WithAdmin {
       return error == null ? "ok" : Sentences.of(error);
     }
 
-    /** Programs get these as fields of their own, because any other state means a failure. */
+    /** JSON has fields for full and cordoned, because programs take other states for failures. */
     String stateForPeople() {
       if (isFull()) {
         return "full";

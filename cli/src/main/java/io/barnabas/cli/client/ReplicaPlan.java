@@ -59,8 +59,9 @@ final class ReplicaPlan {
   }
 
   /**
-   * The moves that give each partition of a topic this number of replicas. Those on brokers that
-   * are away go first, because the move would wait for them. Otherwise preferred leaders stay.
+   * The moves that give each partition of a topic this number of replicas. Replicas on absent
+   * brokers are removed first, because the move would wait for them. Otherwise preferred leaders
+   * stay.
    *
    * @throws CliException if there are too few brokers
    */

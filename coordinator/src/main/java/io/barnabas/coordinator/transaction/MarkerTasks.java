@@ -113,8 +113,8 @@ public final class MarkerTasks
   }
 
   /**
-   * Those of the partitions that the cluster does not have either. This node's image may be between
-   * the deletion of a topic and its creation anew, and the transaction's records in the new one.
+   * The missing partitions that the quorum confirms as deleted. This node's image may lack a topic
+   * that was created anew, and has records of the transaction.
    */
   private List<TopicPartition> deleted(List<TopicPartition> missing) {
     if (missing.isEmpty()) {

@@ -98,7 +98,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
           if (world.clock().nanoTime() - deadlineNanos < 0) {
             write(new TopicPartition(topic.name(), partition), marker, writing);
           } else {
-            // A hung disk has held this request, and the coordinator has sent the marker again.
+            // A hung disk has held this request. The coordinator may have sent the marker again.
             // By now it could end the next transaction of a producer that keeps its epoch.
             writing.accept(Errors.REQUEST_TIMED_OUT);
           }
