@@ -90,7 +90,28 @@ final class ClusterFaults {
       // It may have happened all the same, so it is undone all the same.
       what += ", perhaps: " + e.getCause();
     }
-    return new Wound(what, () -> untilDone(() -> assign(before)));
+    return new Wound(what, () -> untilDone(() -> giveBack(before)));
+  }
+
+  /**
+   * Cancels the removals that still wait, and then assigns the replicas. Kafka may keep such a
+   * removal if the new target equals the present replicas, and carry it out later.
+   */
+  private void giveBack(Map<TopicPartition, List<Integer>> replicas)
+      throws InterruptedException, ExecutionException {
+    Map<TopicPartition, Optional<NewPartitionReassignment>> cancelled = new HashMap<>();
+    admin
+        .listPartitionReassignments(replicas.keySet())
+        .reassignments()
+        .get()
+        .forEach(
+            (id, move) -> {
+              if (move.addingReplicas().isEmpty()) {
+                cancelled.put(id, Optional.empty());
+              }
+            });
+    admin.alterPartitionReassignments(cancelled).all().get();
+    assign(replicas);
   }
 
   /** A copy of the partitions' homes. Two faults may ask at once. */
