@@ -2,6 +2,8 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.Clock;
+import io.barnabas.world.RealWorld;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -53,9 +55,10 @@ record Terminal(String options) {
 
   /** Asks until the cluster is in the wanted state. Each question waits for its answer. */
   void await(String command, Predicate<String> wanted) {
-    long beganNanos = System.nanoTime();
+    Clock clock = RealWorld.create().clock();
+    long beganNanos = clock.nanoTime();
     for (Result result = run(command); !wanted.test(result.output()); result = run(command)) {
-      assertThat(Duration.ofNanos(System.nanoTime() - beganNanos))
+      assertThat(Duration.ofNanos(clock.nanoTime() - beganNanos))
           .as("%s: %s", command, result)
           .isLessThan(PATIENCE);
     }
