@@ -30,7 +30,19 @@ final class EngineBounds {
   /** The offset below which all records are acknowledged and must survive every crash. */
   private volatile long safeEnd;
 
-  /** Whether a truncation is lowering that offset. */
+  /** The offset below which all records were forced in the log's own files. */
+  private volatile long forcedEnd;
+
+  /** The state of the journal that the next start finds. */
+  private enum JournalState {
+    WHOLE,
+    DAMAGED,
+    LOOKS_TORN
+  }
+
+  private JournalState journal = JournalState.WHOLE;
+
+  /** Whether a truncation is lowering these offsets. */
   private volatile boolean cutting;
 
   /** The lowest offset at which the log may start. */
@@ -113,6 +125,7 @@ final class EngineBounds {
     long start = log.view().logStartOffset();
     long end = log.view().logEndOffset();
     script.add("opened with %s to %s, safe to %s", start, end, safeEnd);
+    allowForJournal(log);
     if (restart.isPresent() && start == end) {
       // It had come to that, or to where all that was there before is gone; not on disk, perhaps.
       return;
@@ -136,6 +149,32 @@ final class EngineBounds {
               : List.of();
       cutTo(end);
     }
+    if (restart.isEmpty() && start == end && model.end() < end) {
+      // The log's start was raised into a batch that only the damaged journal had.
+      restartAt(end);
+    }
+  }
+
+  /**
+   * A round of the journal is damaged.
+   *
+   * @param looksTorn whether it is the newest, so that no start can tell it from a torn write
+   */
+  void journalDamaged(boolean looksTorn) {
+    journal = looksTorn ? JournalState.LOOKS_TORN : JournalState.DAMAGED;
+  }
+
+  boolean hasDamagedJournal() {
+    return journal != JournalState.WHOLE;
+  }
+
+  /** Records that only a damaged journal had may be gone, if the directory admits the damage. */
+  private void allowForJournal(PartitionLog log) {
+    boolean isAdmitted = Samples.directory(log).unforcedTopics().isEmpty();
+    if (journal == JournalState.LOOKS_TORN || (journal == JournalState.DAMAGED && isAdmitted)) {
+      safeEnd = Math.min(safeEnd, Math.max(forcedEnd, log.view().logEndOffset()));
+    }
+    journal = JournalState.WHOLE;
   }
 
   private void takeBack(PartitionLog log) throws IOException {
@@ -186,6 +225,7 @@ final class EngineBounds {
     if (!cutting) {
       boolean all = log.config().flushMessages() == 1;
       safeEnd = Math.max(safeEnd, all ? log.acknowledgedEnd() : log.durableEnd());
+      forcedEnd = log.durableEnd();
     }
   }
 

@@ -82,6 +82,16 @@ final class EnginePartition {
     changeRole();
   }
 
+  /** As {@link EngineBounds#journalDamaged}. */
+  void journalDamaged(boolean looksTorn) {
+    bounds.journalDamaged(looksTorn);
+  }
+
+  /** Whether the log was not opened since its journal was damaged. */
+  boolean hasDamagedJournal() {
+    return bounds.hasDamagedJournal();
+  }
+
   /** Compares the log with the model. */
   void check(String what) throws IOException {
     raiseWhole();

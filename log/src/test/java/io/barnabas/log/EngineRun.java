@@ -22,6 +22,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationException;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,13 +37,14 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 /**
  * A run of one seed: the log engine of a node with two data directories, over some starts. Each
  * start ends with a clean stop, a kill, or a power loss at a random operation of the disk. Disks
- * may also fail or be full. After each start and before each clean stop the log is compared with
- * the model.
+ * may also fail or be full, and a bit of the journal may flip between two starts. After each start
+ * and before each clean stop the log is compared with the model.
  */
 final class EngineRun {
   /** Lines of the script that tell how far the run came. */
   static final String CRASHED = "the machine crashed";
 
+  static final String FLIPPED = "a bit of the journal flips";
   static final String COMPACTED = "compacted below %s";
   static final String MOVED = "moved to %s";
 
@@ -123,7 +125,32 @@ final class EngineRun {
       disk.limitOpenFiles(Integer.MAX_VALUE);
       disk.crashAtOperation(-1, CrashMode.KEEP_ALL);
       restartMachineIfItMustBe();
+      if (random.nextInt(3) == 0 && !partition.hasDamagedJournal()) {
+        flipBitOfJournal();
+      }
     }
+  }
+
+  private void flipBitOfJournal() {
+    try {
+      List<JournalRounds.Round> rounds = JournalRounds.in(disk, path(home));
+      if (!rounds.isEmpty()) {
+        // Mostly one of the newest, which a replay still needs.
+        int among = random.nextInt(2) == 0 ? rounds.size() : Math.min(4, rounds.size());
+        int age = random.nextInt(among);
+        JournalRounds.Round round = rounds.reversed().get(age);
+        script.add(FLIPPED);
+        script.add("in %s, with %s newer ones", round, age);
+        round.flip(disk, random.nextInt(round.bytes() * Byte.SIZE));
+        partition.journalDamaged(age == 0);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Path path(Uuid directory) {
+    return Path.of("/data" + DIRECTORIES.indexOf(directory));
   }
 
   /**
@@ -191,8 +218,7 @@ final class EngineRun {
   private LogDirectories open(SimulatedWorld world) throws IOException {
     Map<Uuid, LogDirectory> byId = new LinkedHashMap<>();
     for (Uuid id : DIRECTORIES) {
-      Path path = Path.of("/data" + DIRECTORIES.indexOf(id));
-      open.add(LogDirectory.open(world, path, options));
+      open.add(LogDirectory.open(world, path(id), options));
       byId.put(id, open.getLast());
     }
     LogDirectories directories = new LogDirectories(byId, List.of());

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * The log engine under random loads, with kills, power losses, full and failing disks. After each
- * start a log has all records that it must have, and no others.
+ * The log engine under random loads, with kills, power losses, full and failing disks, and flipped
+ * bits in the journal. After each start a log has all records that it must have, and no others.
  *
  * <p>{@code -Dsimulation.seeds=100000} tries more seeds than the normal build. {@code
  * -Dsimulation.first=17} begins at another seed.
@@ -20,14 +20,17 @@ class EngineSimulationTest {
     long crashes = 0;
     long compactions = 0;
     long moves = 0;
+    long flips = 0;
     for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
       Script script = EngineRun.run(seed);
       crashes += script.count(EngineRun.CRASHED);
       compactions += script.count(EngineRun.COMPACTED);
       moves += script.count(EngineRun.MOVED);
+      flips += script.count(EngineRun.FLIPPED);
     }
     assertThat(crashes).as("crashes").isGreaterThan(SEEDS);
     assertThat(compactions).as("compactions made by hand").isGreaterThan(SEEDS / 4);
+    assertThat(flips).as("flipped bits of a journal").isGreaterThan(SEEDS / 8);
     assertThat(moves).as("moves that came to their end").isGreaterThan(SEEDS / 4);
   }
 

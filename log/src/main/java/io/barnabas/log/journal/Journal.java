@@ -312,10 +312,12 @@ public final class Journal {
     if (!log.isInJournalSince(ring.oldestRound())) {
       return;
     }
-    while (!addForgetting(log, baseOffset, position)) {
+    for (int copy = 0; copy < JournalEntry.FORGETTING_COPIES; copy++) {
+      while (!addForgetting(log, baseOffset, position)) {
+        write();
+      }
       write();
     }
-    write();
     if (hasEnded()) {
       throw new IOException("The journal has failed");
     }

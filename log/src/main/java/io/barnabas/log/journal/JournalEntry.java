@@ -19,6 +19,12 @@ record JournalEntry(Uuid topicId, String folder, long baseOffset, int position, 
   /** The size of the fields between the log's name and the data. */
   static final int PLACE_BYTES = 16;
 
+  /**
+   * An entry without bytes is in so many rounds. If damage took the only one, a replay would write
+   * old records over the newer ones that have their place.
+   */
+  static final int FORGETTING_COPIES = 2;
+
   private static final int NAME_BYTES = 18;
 
   /** The bytes with which all entries of a log begin. */

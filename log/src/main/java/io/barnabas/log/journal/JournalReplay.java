@@ -83,13 +83,17 @@ public final class JournalReplay {
     damage.ifPresent(what -> LOG.error("The journal is damaged: {}", what));
     Path read = Path.of("");
     long bytes = 0;
+    long missing = rounds.getLast().round.sequence() - oldest + 1 - rounds.size();
+    long expected = oldest;
     for (Place place : rounds) {
+      missing -= place.round.sequence() - expected;
+      expected = place.round.sequence() + 1;
       if (!place.file.equals(read)) {
         read = place.file;
         read(read);
       }
       bytes += place.round.length();
-      replay(place.round);
+      replay(place.round, missing >= JournalEntry.FORGETTING_COPIES);
     }
     LOG.info("{} rounds with {} bytes of the journal were replayed", rounds.size(), bytes);
     return damage.isEmpty();
@@ -142,12 +146,17 @@ public final class JournalReplay {
     return Optional.empty();
   }
 
-  private void replay(RoundHeader round) throws IOException {
+  /**
+   * Writes the entries of a round that are still needed.
+   *
+   * @param isDoubtful whether so many later rounds are gone that an entry may be void unnoticed
+   */
+  private void replay(RoundHeader round, boolean isDoubtful) throws IOException {
     ByteBuffer entries = round.entriesOf(buffer);
     for (int i = 0; i < round.entries(); i++) {
       JournalEntry entry = JournalEntry.read(entries);
       if (!entry.isForgetting() && isNeeded(entry, round.sequence(), i)) {
-        target.write(entry);
+        target.write(entry, isDoubtful);
       }
     }
   }

@@ -6,9 +6,11 @@ import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +38,7 @@ final class ReplayedFiles implements Closeable {
   private final Path directory;
   private final FolderOwners owners;
   private final Map<Owned, Boolean> owned = new HashMap<>();
+  private final Set<Owned> changed = new HashSet<>();
   private final Map<Path, DiskFile> open = new LinkedHashMap<>();
   private final Set<Path> written = new LinkedHashSet<>();
 
@@ -45,10 +48,16 @@ final class ReplayedFiles implements Closeable {
     this.owners = owners;
   }
 
-  /** Writes an entry's bytes where they were. */
-  void write(JournalEntry entry) throws IOException {
+  /**
+   * Writes an entry's bytes where they were.
+   *
+   * @param isDoubtful whether the log may have been cut or compacted since. If its file has other
+   *     bytes there, they stay, and the log gets no more doubtful entries
+   */
+  void write(JournalEntry entry, boolean isDoubtful) throws IOException {
     Path folder = directory.resolve(entry.folder());
-    if (!isOwned(new Owned(entry.folder(), entry.topicId()), folder)) {
+    Owned log = new Owned(entry.folder(), entry.topicId());
+    if (!isOwned(log, folder) || (isDoubtful && changed.contains(log))) {
       return;
     }
     Path path = folder.resolve(String.format(Locale.ROOT, "%020d.log", entry.baseOffset()));
@@ -56,18 +65,32 @@ final class ReplayedFiles implements Closeable {
       return;
     }
     DiskFile file = open(path);
-    // A gap before this entry was never forced, so no record behind it was acknowledged.
-    if (entry.position() <= file.size()) {
+    if (isDoubtful && hasOtherBytes(file, entry)) {
+      changed.add(log);
+    } else if (entry.position() <= file.size()) {
+      // A gap before an entry was never forced, so no record behind it was acknowledged.
       file.overwrite(entry.bytes(), entry.position());
       written.add(path);
     }
   }
 
-  private boolean isOwned(Owned whose, Path folder) throws IOException {
-    Boolean known = owned.get(whose);
+  /** Zeros do not count: a file has them where its pages did not reach the disk. */
+  private static boolean hasOtherBytes(DiskFile file, JournalEntry entry) throws IOException {
+    ByteBuffer found = ByteBuffer.allocate(entry.bytes().remaining());
+    file.read(found, entry.position());
+    for (int i = 0; i < found.position(); i++) {
+      if (found.get(i) != 0 && found.get(i) != entry.bytes().get(i)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isOwned(Owned log, Path folder) throws IOException {
+    Boolean known = owned.get(log);
     if (known == null) {
-      known = owners.isOf(folder, whose.topicId);
-      owned.put(whose, known);
+      known = owners.isOf(folder, log.topicId);
+      owned.put(log, known);
     }
     return known;
   }

@@ -37,11 +37,14 @@ final class Ring {
   /** The oldest round that is needed by the round that is being written. */
   private long announcedOldest = Long.MAX_VALUE;
 
-  /**
-   * The oldest needed round, as the newest round on the disk names it. A replay reads all rounds
-   * from there on.
-   */
+  /** The oldest needed round, as the newest round on the disk names it. */
   private long oldestOnDisk = Long.MAX_VALUE;
+
+  /**
+   * The same, as the round before names it. A replay begins there if the newest round is damaged,
+   * because that looks like a torn write.
+   */
+  private long oldestReplayed = Long.MAX_VALUE;
 
   Ring(JournalOptions options) {
     this.options = options;
@@ -123,6 +126,7 @@ final class Ring {
   void written(JournalRound round, long sequence) {
     lock.lock();
     try {
+      oldestReplayed = Math.min(oldestOnDisk, announcedOldest);
       oldestOnDisk = announcedOldest;
       free.addAll(announced);
       announced.clear();
@@ -135,9 +139,9 @@ final class Ring {
     }
   }
 
-  /** The round from which on a replay would read all; above all rounds if there is none. */
+  /** The round from which on a replay may read all; above all rounds if there is none. */
   long oldestRound() {
-    return locked(() -> oldestOnDisk);
+    return locked(() -> oldestReplayed);
   }
 
   /** How many files there are. */
