@@ -68,9 +68,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
     // would bring it back, and with it a partition that has moved since.
     disk.forceDirectory(path);
     Folders folders = new Folders(disk, path);
-    boolean isJournalWhole = JournalReplay.run(world, disk, path, folders::isOf);
+    JournalReplay.Outcome replay = JournalReplay.run(world, disk, path, folders::isOf);
     files = DirectoryFiles.read(disk, path);
-    if (!isJournalWhole) {
+    if (!replay.isWhole()) {
       files.unforced().noteAll();
     }
     JournalReplay.remove(disk, path);
@@ -80,7 +80,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
     services =
         new DirectoryServices(
             world, this, options, disk, files, failure, reserve, journal, this::checkpointed);
-    logs = new OpenLogs(services, new Scrubber(world.clock(), services.housekeeper(), options));
+    logs =
+        new OpenLogs(
+            services,
+            new Scrubber(world.clock(), services.housekeeper(), options),
+            replay.forced());
     cleaner =
         options.cleaner().enabled()
             ? Optional.of(new Cleaner(world, options.cleaner(), logs.parts()))

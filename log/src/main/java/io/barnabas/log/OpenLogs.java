@@ -56,6 +56,9 @@ final class OpenLogs {
   private final DirectoryFiles files;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentHashMap<>();
 
+  /** The files that the replay has forced, until their folder is first opened. */
+  private final Map<Path, List<Path>> replayed;
+
   /** Threads that open logs share this lock. All other work holds it alone. */
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
@@ -70,8 +73,10 @@ final class OpenLogs {
    * None are open yet.
    *
    * @param scrubber reads the logs that are open, to find damage
+   * @param replayed by folder, the files that the replay of the journal has forced
    */
-  OpenLogs(DirectoryServices directory, Scrubber scrubber) {
+  OpenLogs(DirectoryServices directory, Scrubber scrubber, Map<Path, List<Path>> replayed) {
+    this.replayed = new ConcurrentHashMap<>(replayed);
     this.directory = directory;
     this.scrubber = scrubber;
     files = directory.files();
@@ -255,7 +260,7 @@ final class OpenLogs {
     directory.noteSettings(id, config);
     if (!files.folders().isMarked(folder)) {
       create(folder, id);
-    } else {
+    } else if (!files.folders().isMarkedAs(folder, id.topicId())) {
       checkOwner(folder, id);
     }
     OffsetCheckpoints.Bounds bounds = files.bounds().of(id.topicPartition());
@@ -267,7 +272,8 @@ final class OpenLogs {
             bounds.recoveryPoint(),
             readAll,
             gapIsDamage,
-            files.failure().isFound());
+            files.failure().isFound(),
+            Objects.requireNonNullElse(replayed.remove(folder), List.of()));
     PartitionLog log = new PartitionLog(directory, id, folder, config, known);
     // The log may have lost its end, or the checkpoints may be from an earlier topic of this name.
     try {

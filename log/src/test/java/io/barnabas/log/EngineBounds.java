@@ -172,7 +172,7 @@ final class EngineBounds {
   private void allowForJournal(PartitionLog log) {
     boolean isAdmitted = Samples.directory(log).unforcedTopics().isEmpty();
     if (journal == JournalState.LOOKS_TORN || (journal == JournalState.DAMAGED && isAdmitted)) {
-      safeEnd = Math.min(safeEnd, Math.max(forcedEnd, log.view().logEndOffset()));
+      safeEnd = Math.min(safeEnd, forcedEnd);
     }
     journal = JournalState.WHOLE;
   }

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -267,8 +268,9 @@ class JournalTest {
     return new TopicIdPartition(new Uuid(1, 2), partition, "topic");
   }
 
-  @Test
-  void aBusyLogIsForcedAfterEachMebibyte() {
+  /** Appends records of 50,000 bytes to a log with one record; returns how many are forced. */
+  private long forcedOfBusyLog(int records, int pauseMs) {
+    AtomicLong forced = new AtomicLong();
     live(
         RunEnd.FINISHED,
         world -> {
@@ -276,12 +278,43 @@ class JournalTest {
           disk.resize(1L << 40);
           try (LogDirectory logs = open(world)) {
             PartitionLog log = journalledLog(world, logs);
-            for (int i = 0; i < 30; i++) {
+            for (int i = 0; i < records; i++) {
               log.append(batch("x".repeat(50_000)), CLIENT);
               flushed(log);
+              world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(pauseMs));
             }
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-            assertThat(log.durableEnd()).isBetween(22L, 29L);
+            forced.set(log.durableEnd());
+          }
+        });
+    return forced.get();
+  }
+
+  @Test
+  void aBusyLogIsForcedAfterEachMebibyte() {
+    assertThat(forcedOfBusyLog(30, 20)).isBetween(22L, 29L);
+  }
+
+  @Test
+  void aVeryBusyLogIsForcedAfterFourMebibytes() {
+    assertThat(forcedOfBusyLog(100, 0)).isBetween(85L, 99L);
+  }
+
+  @Test
+  void aLogStaysOutOfTheJournalUntilOneOfItsForcesIsSmall() {
+    live(
+        RunEnd.FINISHED,
+        world -> {
+          disk.resize(1L << 40);
+          try (LogDirectory logs = open(world)) {
+            PartitionLog log = journalledLog(world, logs);
+            List<Long> forcedEnds = new ArrayList<>();
+            for (String value : List.of("x".repeat(100_000), "small", "small")) {
+              log.append(batch(value), CLIENT);
+              flushed(log);
+              forcedEnds.add(log.durableEnd());
+            }
+            assertThat(forcedEnds).containsExactly(2L, 3L, 3L);
           }
         });
   }

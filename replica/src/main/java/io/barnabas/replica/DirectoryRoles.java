@@ -5,6 +5,8 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.world.World;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,10 +69,14 @@ final class DirectoryRoles {
     for (ImageDiff.Changed topic : diff.begin(wanted, wasCutShort)) {
       tell(topic.now(), topic.before(), wanted);
     }
+    Map<Uuid, OptionalInt> enough = new HashMap<>();
     for (Replica each = newcomers.poll(); each != null; each = newcomers.poll()) {
       TopicImage topic = wanted.topics().get(each.id().topicId());
       if (topic != null) {
-        tell(topic, each.id().partition(), minInsyncReplicas(topic, wanted));
+        tell(
+            topic,
+            each.id().partition(),
+            enough.computeIfAbsent(topic.id(), _ -> minInsyncReplicas(topic, wanted)));
       }
     }
     fetchers.hurry();

@@ -34,6 +34,9 @@ final class Troubles {
 
   /** The line for the operator, once one of the failures has lasted. */
   Optional<String> lasting(Predicate<FollowedPartition> isFollowed, long nowNanos) {
+    if (untold.isEmpty()) {
+      return Optional.empty();
+    }
     untold.removeIf(isFollowed.negate());
     if (untold.stream().noneMatch(each -> each.badNanos(nowNanos) >= PATIENCE_NANOS)) {
       return Optional.empty();

@@ -155,7 +155,7 @@ public final class DirectoryServices {
 
   /** Whether a partition's log in a folder is a copy that has not taken the partition's place. */
   public boolean isFuture(TopicIdPartition id, Path folder) {
-    return folder.equals(files.folders().future(id));
+    return files.folders().isFuture(id, folder);
   }
 
   /**

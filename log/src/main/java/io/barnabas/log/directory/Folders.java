@@ -115,6 +115,11 @@ public final class Folders {
     return renamed(of(id), "." + id.topicId() + FUTURE);
   }
 
+  /** Whether a folder is that one. */
+  boolean isFuture(TopicIdPartition id, Path folder) {
+    return folder.toString().endsWith(FUTURE) && folder.equals(future(id));
+  }
+
   /** The new name of a partition's folder that is in the way. */
   public Path aside(Path folder, Uuid unique) {
     return renamed(folder, "." + unique + STRAY);
@@ -133,6 +138,9 @@ public final class Folders {
     try {
       if (!isMarked(folder)) {
         return false;
+      }
+      if (isMarkedAs(folder, topicId)) {
+        return true;
       }
       Uuid owner = topicId(folder);
       return owner.equals(topicId) || isMisspelt(owner, topicId);
@@ -177,16 +185,22 @@ public final class Folders {
 
   /** Writes that file, durably. */
   public void mark(Path folder, TopicIdPartition id) throws IOException {
-    Checkpoints.replace(disk, mark(folder), marking(id));
+    Checkpoints.replace(disk, mark(folder), marking(id.topicId()));
   }
 
-  private static String marking(TopicIdPartition id) {
-    return "version: 0\ntopic_id: " + id.topicId();
+  private static String marking(Uuid topicId) {
+    return "version: 0\ntopic_id: " + topicId;
+  }
+
+  /** Whether a folder's file is just as {@link #mark} writes it for this topic. */
+  public boolean isMarkedAs(Path folder, Uuid topicId) throws IOException {
+    return Checkpoints.readText(disk, mark(folder)).equals(marking(topicId));
   }
 
   /** Whether a folder's file names this partition with one wrong letter. */
   public boolean isMisspelt(Path folder, TopicIdPartition id) throws IOException {
-    return isMisspelt(String.join("\n", Checkpoints.readLines(disk, mark(folder))), marking(id));
+    return isMisspelt(
+        String.join("\n", Checkpoints.readLines(disk, mark(folder))), marking(id.topicId()));
   }
 
   /**

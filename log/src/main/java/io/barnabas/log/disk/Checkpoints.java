@@ -97,7 +97,7 @@ public final class Checkpoints {
     return readText(disk, path).lines().toList();
   }
 
-  private static String readText(Disk disk, Path path) throws IOException {
+  public static String readText(Disk disk, Path path) throws IOException {
     return StandardCharsets.UTF_8.decode(read(disk, path)).toString();
   }
 

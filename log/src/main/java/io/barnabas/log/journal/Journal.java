@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +42,7 @@ public final class Journal {
   private final Consumer<IOException> onFailure;
   private final long id;
 
-  /** Held by the thread that writes a round. */
-  private final ReentrantLock writing = new ReentrantLock();
+  private final WriteTurns turns;
 
   private final Monitor monitor;
 
@@ -59,9 +57,11 @@ public final class Journal {
   private volatile boolean isUrgent;
 
   private boolean ended;
-  private long rounds;
 
-  /** The newest round on the disk. While writing. */
+  /** Written under the monitor: how many rounds were begun. */
+  private volatile long rounds;
+
+  /** The newest round on the disk. Used in a turn. */
   private long newestRound;
 
   /**
@@ -88,6 +88,7 @@ public final class Journal {
     JournalFiles files = new JournalFiles(disk, directory, this.options, id);
     keeper = new JournalKeeper(world, options.delayMs(), files, mark, ring, this::knownLogs);
     monitor = world.threads().newMonitor();
+    turns = new WriteTurns(world.threads().newMonitor());
   }
 
   /**
@@ -156,7 +157,8 @@ public final class Journal {
     JournalRound round = filling;
     if (round == null) {
       round = spare.isEmpty() ? new JournalRound(options.mostRoundBytes()) : spare.pop();
-      round.clear(rounds++);
+      round.clear(rounds);
+      rounds = round.number() + 1;
       filling = round;
     }
     return round;
@@ -207,19 +209,23 @@ public final class Journal {
   }
 
   /**
-   * Writes the waiting entries on this thread. When it returns, all earlier entries are on the
-   * disk, unless the journal has failed. Only for platform threads.
+   * Writes the waiting entries on this thread, unless another one does so first. When it returns,
+   * all earlier entries are on the disk, unless the journal has failed. Only for platform threads.
    */
   public void write() {
+    if (!turns.take(rounds)) {
+      return;
+    }
     JournalRound round;
-    writing.lock();
+    long written = 0;
     try {
       round = take();
       if (round == null || !write(round)) {
         return;
       }
+      written = round.number() + 1;
     } finally {
-      writing.unlock();
+      turns.end(written);
     }
     for (JournalRound.Part part : round.parts()) {
       if (part.owner != null) {
@@ -400,11 +406,11 @@ public final class Journal {
       monitor.unlock();
     }
     last.ifPresent(WorldThread::join);
-    writing.lock();
+    var _ = turns.take(Long.MAX_VALUE);
     try {
       ring.close();
     } finally {
-      writing.unlock();
+      turns.end(0);
     }
   }
 

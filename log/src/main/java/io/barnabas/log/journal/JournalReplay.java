@@ -28,20 +28,35 @@ import org.slf4j.LoggerFactory;
 public final class JournalReplay {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 
-  /** Where a round is. */
-  private record Place(Path file, RoundHeader round) {}
+  /**
+   * What a replay has found and done.
+   *
+   * @param isWhole false if the journal is damaged, so that any log may lack acknowledged records
+   * @param forced by folder, the segments' files that are on the disk with all their bytes, and
+   *     with their names
+   */
+  public record Outcome(boolean isWhole, Map<Path, List<Path>> forced) {}
+
+  /**
+   * Where a round is.
+   *
+   * @param file its number in {@link #files}
+   */
+  private record Place(int file, RoundHeader round) {}
 
   /** An entry after which earlier ones of its log may not be needed. */
   private record Forgetting(long sequence, int index, JournalEntry entry) {}
 
-  private final Disk disk;
-  private final ReplayedFiles target;
+  private final List<DiskFile> files = new ArrayList<>();
+  private final ReplayedLogs target;
   private final List<Place> rounds = new ArrayList<>();
   private final Map<String, List<Forgetting>> forgettings = new HashMap<>();
   private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-  private JournalReplay(Disk disk, ReplayedFiles target) {
-    this.disk = disk;
+  /** The file whose content the buffer has. */
+  private int buffered = -1;
+
+  private JournalReplay(ReplayedLogs target) {
     this.target = target;
   }
 
@@ -49,19 +64,25 @@ public final class JournalReplay {
    * Replays the journal of a directory, if there is one.
    *
    * @param owners tells which folders are still those of the logs that the journal names
-   * @return false if the journal is damaged, so that any log may lack acknowledged records
    */
-  public static boolean run(World world, Disk disk, Path directory, FolderOwners owners)
+  public static Outcome run(World world, Disk disk, Path directory, FolderOwners owners)
       throws IOException {
-    List<Path> files = JournalFiles.in(disk, directory);
-    boolean isWhole = true;
-    if (!files.isEmpty()) {
-      try (ReplayedFiles target = new ReplayedFiles(disk, directory, owners)) {
-        isWhole = new JournalReplay(disk, target).run(files);
-        target.force(world);
+    List<Path> paths = JournalFiles.in(disk, directory);
+    if (paths.isEmpty()) {
+      return new Outcome(true, Map.of());
+    }
+    JournalReplay replay = new JournalReplay(new ReplayedLogs(disk, directory, owners));
+    try {
+      for (Path path : paths) {
+        replay.findRounds(disk.openForRead(path), JournalFiles.journalId(path));
+      }
+      boolean isWhole = replay.sortEntries();
+      return new Outcome(isWhole, replay.target.write(world, replay.files));
+    } finally {
+      for (DiskFile file : replay.files) {
+        file.close();
       }
     }
-    return isWhole;
   }
 
   /** Removes the journal after its replay, once it is noted whether it was damaged. */
@@ -69,10 +90,8 @@ public final class JournalReplay {
     JournalFiles.removeAll(disk, directory);
   }
 
-  private boolean run(List<Path> files) throws IOException {
-    for (Path file : files) {
-      findRounds(file);
-    }
+  /** Passes the needed entries on; returns whether no round is missing. */
+  private boolean sortEntries() throws IOException {
     rounds.sort(Comparator.comparingLong(place -> place.round.sequence()));
     if (rounds.isEmpty()) {
       return true;
@@ -81,40 +100,35 @@ public final class JournalReplay {
     rounds.removeIf(place -> place.round.sequence() < oldest);
     Optional<String> damage = damage(oldest);
     damage.ifPresent(what -> LOG.error("The journal is damaged: {}", what));
-    Path read = Path.of("");
+    long newest = rounds.getLast().round.sequence();
     long bytes = 0;
-    long missing = rounds.getLast().round.sequence() - oldest + 1 - rounds.size();
-    long expected = oldest;
-    for (Place place : rounds) {
-      missing -= place.round.sequence() - expected;
-      expected = place.round.sequence() + 1;
-      if (!place.file.equals(read)) {
-        read = place.file;
-        read(read);
-      }
+    for (int i = 0; i < rounds.size(); i++) {
+      Place place = rounds.get(i);
+      long missingLater = newest - place.round.sequence() - (rounds.size() - 1 - i);
+      sortEntries(place, missingLater >= JournalEntry.FORGETTING_COPIES);
       bytes += place.round.length();
-      replay(place.round, missing >= JournalEntry.FORGETTING_COPIES);
     }
-    LOG.info("{} rounds with {} bytes of the journal were replayed", rounds.size(), bytes);
+    LOG.info("Replaying {} rounds with {} bytes of the journal", rounds.size(), bytes);
     return damage.isEmpty();
   }
 
-  private void read(Path file) throws IOException {
-    try (DiskFile opened = disk.openForRead(file)) {
-      int bytes = Math.toIntExact(opened.size());
+  private void read(int file) throws IOException {
+    if (file != buffered) {
+      int bytes = Math.toIntExact(files.get(file).size());
       if (buffer.capacity() < bytes) {
-        buffer = ByteBuffer.allocate(bytes);
+        buffer = ByteBuffer.allocateDirect(bytes);
       }
-      buffer.clear().limit(bytes);
-      opened.read(buffer, 0);
+      files.get(file).read(buffer.clear().limit(bytes), 0);
       buffer.flip();
+      buffered = file;
     }
   }
 
-  private void findRounds(Path file) throws IOException {
-    read(file);
-    for (RoundHeader round : RoundHeader.all(buffer, JournalFiles.journalId(file))) {
-      rounds.add(new Place(file, round));
+  private void findRounds(DiskFile opened, long journalId) throws IOException {
+    files.add(opened);
+    read(files.size() - 1);
+    for (RoundHeader round : RoundHeader.all(buffer, journalId)) {
+      rounds.add(new Place(buffered, round));
       noteForgettings(round);
     }
   }
@@ -147,16 +161,21 @@ public final class JournalReplay {
   }
 
   /**
-   * Writes the entries of a round that are still needed.
+   * Passes on the entries of a round that are still needed.
    *
    * @param isDoubtful whether so many later rounds are gone that an entry may be void unnoticed
    */
-  private void replay(RoundHeader round, boolean isDoubtful) throws IOException {
-    ByteBuffer entries = round.entriesOf(buffer);
-    for (int i = 0; i < round.entries(); i++) {
+  private void sortEntries(Place place, boolean isDoubtful) throws IOException {
+    read(place.file);
+    ByteBuffer entries = place.round.entriesOf(buffer);
+    int first = place.round.position() + JournalRound.HEADER_BYTES;
+    for (int i = 0; i < place.round.entries(); i++) {
       JournalEntry entry = JournalEntry.read(entries);
-      if (!entry.isForgetting() && isNeeded(entry, round.sequence(), i)) {
-        target.write(entry, isDoubtful);
+      if (!entry.isForgetting() && isNeeded(entry, place.round.sequence(), i)) {
+        int length = entry.bytes().remaining();
+        int from = first + entries.position() - length;
+        target.add(
+            entry, new ReplayedBytes.Piece(place.file, from, entry.position(), length, isDoubtful));
       }
     }
   }

@@ -114,7 +114,7 @@ public final class LogCore {
     long start = Math.max(startOffset, segments.getFirst().baseOffset);
     state = new LogState(segments, start, loaded.logEndOffset, segments.getLast().size());
     ProducerLoader.Producers known =
-        new ProducerLoader(disk, folder, producers, segments, nowMs())
+        new ProducerLoader(disk, folder, loaded.names(), producers, segments, nowMs())
             .open(start, loaded.logEndOffset);
     unstable = producers.unstable(start);
     if (known.misleading() || loaded.misleading) {

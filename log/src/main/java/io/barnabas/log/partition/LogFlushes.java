@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Forces a log, and keeps its ends on disk and the callbacks that wait for them. */
 public final class LogFlushes implements Flusher.Forced, Checkpointed {
+  /** A log that was only opened saves its epochs so much later, when the start is over. */
+  private static final long OPENED_EPOCHS_MS = 15_000;
+
   private final LogCore core;
   private final OffsetWaiters<Runnable> waiters = new OffsetWaiters<>(_ -> false);
   private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
@@ -295,7 +298,7 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
       } else if (savingEpochs.compareAndSet(false, true)) {
         // No caller waits for this: after a crash, the batches above the recovery point give their
         // epochs.
-        core.directory.later(0, this::saveEpochsAlone);
+        core.directory.later(taken.bytes() == 0 ? OPENED_EPOCHS_MS : 0, this::saveEpochsAlone);
       }
       acknowledgedEnd = Math.max(acknowledgedEnd, promised(core.state.endOffset()));
       ready = waiters.takeUpTo(acknowledgedEnd);

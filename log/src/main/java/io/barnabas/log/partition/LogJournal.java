@@ -5,6 +5,7 @@ import io.barnabas.log.journal.Journal;
 import io.barnabas.log.journal.JournalledLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -24,7 +25,13 @@ final class LogJournal {
    * The log's file is forced in the background after so many journalled bytes. A write to the
    * journal waits behind such a force, so each must be short.
    */
-  private static final int MOST_UNFORCED_BYTES = 1 << 20;
+  private static final int USUAL_UNFORCED_BYTES = 1 << 20;
+
+  /** A log that gets those bytes faster than in this time is forced in larger parts. */
+  private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** Measured: with such parts a disk takes an eighth more records, with larger ones no more. */
+  private static final int MOST_UNFORCED_BYTES = 4 << 20;
 
   private final LogCore core;
   private final Owner owner;
@@ -36,6 +43,13 @@ final class LogJournal {
   private long appendedBytes;
   private long safeBytes;
   private long unforcedBytes;
+  private long unforcedSinceNanos;
+
+  /**
+   * Whether too many bytes waited for the last force. The next one is likely to have as many, and
+   * would write again what the journal took until they have gathered.
+   */
+  private boolean isCrowded;
 
   /**
    * The journal of a log that has just been opened.
@@ -100,17 +114,31 @@ final class LogJournal {
     if (!offer(batches, position, endOffset, soon)) {
       return false;
     }
+    if (unforcedBytes == 0) {
+      unforcedSinceNanos = nanoTime();
+    }
     unforcedBytes += batches.remaining();
-    if (unforcedBytes >= MOST_UNFORCED_BYTES) {
+    if (isForceDue()) {
       unforcedBytes = 0;
       owner.forceSoon();
     }
     return true;
   }
 
+  private boolean isForceDue() {
+    return unforcedBytes >= MOST_UNFORCED_BYTES
+        || (unforcedBytes >= USUAL_UNFORCED_BYTES
+            && nanoTime() - unforcedSinceNanos >= LEAST_PAUSE_NANOS);
+  }
+
+  private long nanoTime() {
+    return core.directory.world().clock().nanoTime();
+  }
+
   private boolean offer(ByteBuffer batches, int position, long endOffset, boolean soon) {
     return !isCopy
         && core.config.flushMessages() == 1
+        && !isCrowded
         && appendedBytes - safeBytes <= MOST_WAITING_BYTES
         && journal.add(
             log,
@@ -128,6 +156,7 @@ final class LogJournal {
    */
   long forceBegins() {
     unforcedBytes = 0;
+    isCrowded = appendedBytes - safeBytes > MOST_WAITING_BYTES;
     return appendedBytes;
   }
 

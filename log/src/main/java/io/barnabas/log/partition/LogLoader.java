@@ -12,7 +12,6 @@ import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LaterBatches;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
-import io.barnabas.log.segment.SegmentSwap;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.Disk;
 import java.io.IOException;
@@ -28,7 +27,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,8 +45,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogLoader {
   private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
-  private static final int NAME_DIGITS = 20;
-  private static final Pattern NAME = Pattern.compile("\\d{20}\\.(log|index|snapshot)");
 
   private final WatchedDisk disk;
   private final Path folder;
@@ -60,6 +56,8 @@ public final class LogLoader {
   private final boolean gapIsDamage;
   private final boolean endIsDoubtful;
   private final boolean rebuildEpochs;
+  private final List<Path> forced;
+  private final FoundFiles found;
 
   /** The epochs below the recovery point, by where they begin. */
   private final NavigableMap<Long, Integer> notedEpochs;
@@ -102,15 +100,17 @@ public final class LogLoader {
    *     ones behind it
    * @param endIsDoubtful whether the data above the recovery point may be in memory only and has to
    *     be written anew: see {@link FailureMark}
+   * @param forced segments' files that were forced since their last change, with their names
    */
   public record Known(
       long startOffset,
       long recoveryPoint,
       boolean readAll,
       boolean gapIsDamage,
-      boolean endIsDoubtful) {}
+      boolean endIsDoubtful,
+      List<Path> forced) {}
 
-  /** Loads the epochs. */
+  /** Loads the epochs, and looks into the folder. */
   LogLoader(WatchedDisk disk, Path folder, LogConfig config, long nowMs, Known known)
       throws IOException {
     this.disk = disk;
@@ -121,6 +121,7 @@ public final class LogLoader {
     readAll = known.readAll();
     gapIsDamage = known.gapIsDamage();
     endIsDoubtful = known.endIsDoubtful();
+    forced = known.forced();
     // Segments below the start may be gone. A recovery point there says nothing about later
     // segments.
     recoveryPoint = known.recoveryPoint() < logStartOffset ? 0 : known.recoveryPoint();
@@ -131,6 +132,7 @@ public final class LogLoader {
     // were cut away.
     epochs.truncateFromEnd(recoveryPoint);
     notedEpochs = epochs.byStart();
+    found = FoundFiles.tidied(disk, folder, nowMs);
   }
 
   private static Optional<EpochCache> loadEpochs(Disk disk, Path file) throws IOException {
@@ -159,7 +161,6 @@ public final class LogLoader {
   }
 
   private void loadSegments() throws IOException {
-    SegmentSwap.complete(disk, folder, nowMs);
     NavigableMap<Long, Path> files = findSegments();
     while (files.size() > 1 && files.higherKey(files.firstKey()) <= logStartOffset) {
       SegmentFiles.delete(disk, folder, files.pollFirstEntry().getKey());
@@ -206,9 +207,16 @@ public final class LogLoader {
       segments.add(Segment.create(disk, folder, logEndOffset, nowMs));
       cut = true;
     }
+    if (!cut && !endIsDoubtful && segments.stream().allMatch(this::isOnDisk)) {
+      segments.forEach(segment -> segment.dirty = false);
+    }
     segments.getLast().loadFirstTimestamp();
     epochs.truncateFromEnd(logEndOffset);
     epochs.truncateFromStart(logStartOffset);
+  }
+
+  private boolean isOnDisk(Segment segment) {
+    return !segment.dirty || forced.contains(segment.path(".log"));
   }
 
   /** Repairs the segments that stay, once it is known that no records are lost. */
@@ -221,7 +229,7 @@ public final class LogLoader {
       segment.file.force();
       segment.dirty = false;
     }
-    for (Segment segment : misindexed) {
+    for (Segment segment : found.hasIndexFiles() ? misindexed : List.<Segment>of()) {
       filesRemoved |= SegmentFiles.deleteIndexes(disk, folder, segment.baseOffset);
     }
     if (endIsDoubtful) {
@@ -238,6 +246,12 @@ public final class LogLoader {
     if (first != null) {
       segment.file.rewrite(first.position());
     }
+  }
+
+  /** The files of the folder after the load, but for indexes of batches, which may be gone. */
+  List<Path> names() throws IOException {
+    boolean hasSameSegments = !cut && segments.size() == found.segments().size();
+    return hasSameSegments ? found.names() : disk.list(folder);
   }
 
   /** Whether the flusher has to force the folder. */
@@ -294,21 +308,8 @@ public final class LogLoader {
   }
 
   private NavigableMap<Long, Path> findSegments() throws IOException {
-    TreeMap<Long, Path> logs = new TreeMap<>();
-    NavigableSet<Long> indexed = new TreeSet<>();
-    for (Path name : disk.list(folder)) {
-      String text = name.toString();
-      if (text.endsWith(".deleted") || text.endsWith(".tmp")) {
-        disk.delete(folder.resolve(name));
-      } else if (NAME.matcher(text).matches()) {
-        long base = Long.parseLong(text, 0, NAME_DIGITS, 10);
-        if (text.endsWith(".log")) {
-          logs.put(base, folder.resolve(name));
-        } else if (text.endsWith(".index")) {
-          indexed.add(base);
-        }
-      }
-    }
+    NavigableMap<Long, Path> logs = new TreeMap<>(found.segments());
+    NavigableSet<Long> indexed = new TreeSet<>(found.indexed());
     // The index is removed before its data, so that one without data says that data was lost.
     indexed.removeAll(logs.keySet());
     for (long base : indexed) {
@@ -335,7 +336,11 @@ public final class LogLoader {
     long knownBelow = Math.min(next, recoveryPoint);
     long before = logEndOffset;
     boolean indexed =
-        !rebuildEpochs && !readAll && knownBelow > before && segment.loadIndexes(disk, knownBelow);
+        !rebuildEpochs
+            && !readAll
+            && knownBelow > before
+            && found.indexed().contains(segment.baseOffset)
+            && segment.loadIndexes(disk, knownBelow);
     int unread = segment.offsetIndex.lastPosition();
     int good = indexed ? walk(segment, unread, next) : 0;
     if (good < segment.size() && (good == 0 || logEndOffset < knownBelow)) {

@@ -51,7 +51,8 @@ public record LogParts(
     }
     long start = core.state.startOffset();
     long end = core.state.endOffset();
-    boolean dirty = core.folderDirty;
+    // The flusher also raises the recovery point of a log whose files a replay has forced.
+    boolean dirty = core.folderDirty || (!known.forced().isEmpty() && end > known.recoveryPoint());
     // Not raised to the start: the files may not be on disk yet.
     long durable = dirty ? Math.min(known.recoveryPoint(), end) : end;
     LogFlushes flushes = new LogFlushes(core, durable);

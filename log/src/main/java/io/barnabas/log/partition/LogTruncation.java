@@ -200,7 +200,13 @@ public final class LogTruncation {
     core.epochs.truncateFromEnd(end);
     long start = Math.min(old.startOffset(), end);
     ProducerLoader.Producers known =
-        new ProducerLoader(core.disk, core.folder, core.producers, segments, core.nowMs())
+        new ProducerLoader(
+                core.disk,
+                core.folder,
+                core.disk.list(core.folder),
+                core.producers,
+                segments,
+                core.nowMs())
             .afterCut(start, end);
     if (known.removed()) {
       core.disk.forceDirectory(core.folder);

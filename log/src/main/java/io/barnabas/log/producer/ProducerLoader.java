@@ -39,15 +39,24 @@ public final class ProducerLoader {
   private boolean removed;
   private boolean misleading;
 
+  /**
+   * Loads nothing yet.
+   *
+   * @param names of the files in the folder
+   */
   public ProducerLoader(
-      Disk disk, Path folder, ProducerStates producers, List<Segment> segments, long nowMs)
-      throws IOException {
+      Disk disk,
+      Path folder,
+      List<Path> names,
+      ProducerStates producers,
+      List<Segment> segments,
+      long nowMs) {
     this.disk = disk;
     this.folder = folder;
     this.producers = producers;
     this.segments = segments;
     this.nowMs = nowMs;
-    for (Path name : disk.list(folder)) {
+    for (Path name : names) {
       String text = name.toString();
       if (SNAPSHOT.matcher(text).matches()) {
         snapshots.put(base(text), folder.resolve(name));

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * read up to a size that the log has published.
  */
 public final class Segment {
+  private static final int NAME_DIGITS = 20;
   private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
 
   private static final int SCAN_BYTES = 256 * 1024;
@@ -79,7 +79,9 @@ public final class Segment {
   }
 
   public static String name(long offset, String suffix) {
-    return String.format(Locale.ROOT, "%020d%s", offset, suffix);
+    // Without a formatter, which a start with many logs would spend much time in.
+    String digits = Long.toString(offset);
+    return "0".repeat(NAME_DIGITS - digits.length()) + digits + suffix;
   }
 
   public Path path(String suffix) {

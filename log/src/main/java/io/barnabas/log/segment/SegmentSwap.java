@@ -58,6 +58,16 @@ public final class SegmentSwap {
     disk.forceDirectory(folder);
   }
 
+  /** Whether a folder with these files has anything for {@link #complete} to do. */
+  public static boolean isUnfinished(List<Path> names) {
+    for (Path name : names) {
+      if (name.toString().endsWith(".cleaned") || name.toString().endsWith(SWAP)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
    * Removes or completes an interrupted replacement, when a log is opened.
    *

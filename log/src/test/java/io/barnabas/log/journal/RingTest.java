@@ -69,6 +69,8 @@ class RingTest {
     assertThat(ring.oldestRound()).isEqualTo(1);
     assertThat(log.isInJournalSince(ring.oldestRound())).isTrue();
     assertThat(write()).isTrue();
+    assertThat(ring.oldestRound()).as("while damage to one round would bring it back").isEqualTo(1);
+    ring.written(new JournalRound(BLOCK), ++rounds);
     assertThat(ring.oldestRound()).isEqualTo(2);
   }
 }

@@ -1,0 +1,125 @@
+package io.barnabas.log.journal;
+
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Copies the bytes of logs from a journal to where they were, and forces them. Entries that follow
+ * each other in a segment take one write. For one thread.
+ */
+final class ReplayWriter {
+  private static final int BUFFER_BYTES = 128 << 10;
+  private static final int NAME_DIGITS = 20;
+
+  private final Disk disk;
+  private final List<DiskFile> journal;
+  private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+
+  /** Where the buffer's bytes belong in the segment. */
+  private long bufferPosition;
+
+  /** Whether the present log has other bytes than a doubtful entry. It takes no more of those. */
+  private boolean hasChanged;
+
+  /** Reads from the files of a journal, which stay open meanwhile. */
+  ReplayWriter(Disk disk, List<DiskFile> journal) {
+    this.disk = disk;
+    this.journal = journal;
+  }
+
+  /**
+   * Writes the segments of one log, by their base offsets.
+   *
+   * @return the files that are now on the disk with all their bytes, and with their names
+   */
+  List<Path> write(Path folder, Map<Long, ReplayedBytes> segments) throws IOException {
+    List<Path> forced = new ArrayList<>(1);
+    hasChanged = false;
+    for (Map.Entry<Long, ReplayedBytes> segment : segments.entrySet()) {
+      String digits = segment.getKey().toString();
+      Path path = folder.resolve("0".repeat(NAME_DIGITS - digits.length()) + digits + ".log");
+      if (segment.getValue().hasBeginning() || disk.exists(path)) {
+        try (DiskFile file = disk.openForAppend(path)) {
+          write(segment.getValue(), file);
+          file.force();
+        }
+        forced.add(path);
+      }
+    }
+    if (!forced.isEmpty()) {
+      disk.forceDirectory(folder);
+    }
+    return forced;
+  }
+
+  private void write(ReplayedBytes bytes, DiskFile file) throws IOException {
+    bufferPosition = 0;
+    for (int i = 0; i < bytes.count(); i++) {
+      ReplayedBytes.Piece piece = bytes.get(i);
+      if (piece.isDoubtful() || piece.position() != bufferPosition + buffer.position()) {
+        drain(file);
+        if (!fits(piece, file)) {
+          continue;
+        }
+        bufferPosition = piece.position();
+      }
+      for (int done = 0; done < piece.length(); ) {
+        if (!buffer.hasRemaining()) {
+          drain(file);
+        }
+        done += read(piece, done, buffer);
+      }
+    }
+    drain(file);
+  }
+
+  private boolean fits(ReplayedBytes.Piece piece, DiskFile file) throws IOException {
+    if (piece.isDoubtful() && (hasChanged || hasOtherBytes(piece, file))) {
+      hasChanged = true;
+      return false;
+    }
+    // A gap before an entry was never forced, so no record behind it was acknowledged.
+    return piece.position() <= file.size();
+  }
+
+  /** Zeros do not count: a file has them where its pages did not reach the disk. */
+  private boolean hasOtherBytes(ReplayedBytes.Piece piece, DiskFile file) throws IOException {
+    ByteBuffer journalled = ByteBuffer.allocate(piece.length());
+    ByteBuffer found = ByteBuffer.allocate(piece.length());
+    read(piece, 0, journalled);
+    file.read(found, piece.position());
+    for (int i = 0; i < found.position(); i++) {
+      if (found.get(i) != 0 && found.get(i) != journalled.get(i)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Reads as much of the rest of a piece as there is room for; returns how much. */
+  private int read(ReplayedBytes.Piece piece, int done, ByteBuffer target) throws IOException {
+    int length = Math.min(piece.length() - done, target.remaining());
+    ByteBuffer part = target.slice(target.position(), length);
+    if (journal.get(piece.file()).read(part, (long) piece.from() + done) < length) {
+      throw new EOFException("A file of the journal has become shorter during its replay");
+    }
+    target.position(target.position() + length);
+    return length;
+  }
+
+  private void drain(DiskFile file) throws IOException {
+    int length = buffer.position();
+    if (length > 0) {
+      file.overwrite(buffer.flip(), bufferPosition);
+      buffer.clear();
+      bufferPosition += length;
+    }
+  }
+}

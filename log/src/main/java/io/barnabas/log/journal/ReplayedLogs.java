@@ -1,0 +1,85 @@
+package io.barnabas.log.journal;
+
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Sorts the entries of a replay by their logs, so that each file is opened once. Then writes
+ * several logs at a time. Folders are not made: without one, the partition is gone.
+ */
+final class ReplayedLogs {
+  /** A disk takes little longer for so many forces at once than for one. */
+  private static final int MOST_THREADS = 16;
+
+  private record Owned(String folder, Uuid topicId) {}
+
+  private final Disk disk;
+  private final Path directory;
+  private final FolderOwners owners;
+  private final Map<Owned, Map<Long, ReplayedBytes>> logs = new LinkedHashMap<>();
+  private final Map<Path, List<Path>> forced = new ConcurrentHashMap<>();
+  private final Queue<IOException> failures = new ConcurrentLinkedQueue<>();
+
+  ReplayedLogs(Disk disk, Path directory, FolderOwners owners) {
+    this.disk = disk;
+    this.directory = directory;
+    this.owners = owners;
+  }
+
+  /** Takes the next entry that is needed. */
+  void add(JournalEntry entry, ReplayedBytes.Piece piece) {
+    logs.computeIfAbsent(new Owned(entry.folder(), entry.topicId()), _ -> new LinkedHashMap<>(2))
+        .computeIfAbsent(entry.baseOffset(), _ -> new ReplayedBytes())
+        .add(piece);
+  }
+
+  /**
+   * Writes all entries where they were.
+   *
+   * @param journal the files that the pieces name
+   * @return by folder, the segments' files that are now on the disk
+   */
+  Map<Path, List<Path>> write(World world, List<DiskFile> journal) throws IOException {
+    Queue<Map.Entry<Owned, Map<Long, ReplayedBytes>>> left =
+        new ConcurrentLinkedQueue<>(logs.entrySet());
+    List<WorldThread> threads = new ArrayList<>();
+    for (int i = 0; i < Math.min(MOST_THREADS, logs.size()); i++) {
+      ReplayWriter writer = new ReplayWriter(disk, journal);
+      threads.add(world.threads().startPlatform("barnabas-replay-" + i, () -> write(left, writer)));
+    }
+    threads.forEach(WorldThread::join);
+    IOException failure = failures.peek();
+    if (failure != null) {
+      throw failure;
+    }
+    return forced;
+  }
+
+  private void write(Queue<Map.Entry<Owned, Map<Long, ReplayedBytes>>> left, ReplayWriter writer) {
+    try {
+      for (var log = left.poll(); log != null && failures.isEmpty(); log = left.poll()) {
+        Path folder = directory.resolve(log.getKey().folder);
+        if (owners.isOf(folder, log.getKey().topicId)) {
+          forced.put(folder, writer.write(folder, log.getValue()));
+        }
+      }
+    } catch (IOException e) {
+      failures.add(e);
+    } catch (RuntimeException e) {
+      // The journal must not be removed, whatever has kept a log from being written.
+      failures.add(new IOException("The journal could not be replayed", e));
+    }
+  }
+}
