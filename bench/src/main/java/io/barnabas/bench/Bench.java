@@ -47,9 +47,10 @@ public final class Bench implements Runnable {
       split = ",",
       description =
           "What to measure: produce-100, produce-1000, latency, partitions, many-partitions,"
-              + " forced, cold-readers, consume, start, security, scrape, cluster-produce,"
-              + " cluster-paced, failover, cluster-restart, groups, transactions,"
-              + " cluster-transactions, transactional-ids, cluster-transactional-ids."
+              + " forced, growth, cold-readers, consume, start, crash-start, security, scrape,"
+              + " cluster-produce, cluster-paced, failover, cluster-restart, groups,"
+              + " transactions, cluster-transactions, transactional-ids,"
+              + " cluster-transactional-ids."
               + " By default all but security.")
   private List<String> measures = List.of();
 
@@ -72,7 +73,9 @@ public final class Bench implements Runnable {
   @Option(names = "--tool-mib", description = "Data of a load by Kafka's client, MiB.")
   private int toolMiB;
 
-  @Option(names = "--many-partitions", description = "Partitions of many-partitions and scrape.")
+  @Option(
+      names = "--many-partitions",
+      description = "Most partitions of many-partitions, growth, crash-start and scrape.")
   private int manyPartitions;
 
   @Option(names = "--cold-mib", description = "Data that cold-readers sweep through, MiB.")

@@ -7,6 +7,9 @@ package io.barnabas.bench;
 final class ClusterPacedMeasure implements ClusterMeasure {
   private static final String FIGURE = "three nodes, Java producer, 5000/s of 1000 B, acks=all";
 
+  /** Three JVMs and the client take about so many such loads to compile their code. */
+  private static final int COMPILING_LOADS = 4;
+
   @Override
   public String name() {
     return "cluster-paced";
@@ -18,6 +21,7 @@ final class ClusterPacedMeasure implements ClusterMeasure {
     int seconds = trial.turn().sizes().fixedRateSeconds();
     int warmUp = seconds * PacedProducer.PER_SECOND / 3;
     int records = warmUp + seconds * PacedProducer.PER_SECOND;
+    var _ = PacedProducer.run(trial.connection(), "paced", PARTITIONS, COMPILING_LOADS * records);
     trial.metered(
         FIGURE,
         () -> {

@@ -3,7 +3,7 @@ package io.barnabas.bench;
 /** Records per second and the CPU of all nodes, by Kafka's ProducerPerformance with acks=all. */
 final class ClusterProduceMeasure implements ClusterMeasure {
   private static final int RECORD_BYTES = 1_000;
-  private static final int WARM_UP_SHARE = 8;
+  private static final int WARM_UP_SHARE = 2;
   private static final String FIGURE = "three nodes, ProducerPerformance, 1000 B, acks=all";
 
   @Override

@@ -1,21 +1,19 @@
 package io.barnabas.bench;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /**
  * What it costs that records are on disk before they are acknowledged: one producer or many, one
- * partition or many, acks=all. Each request has a batch for each partition, and each producer has
- * as many requests under way as Kafka's client has.
+ * partition or many, acks=all. Each request has a batch for each partition. The disk's own figures
+ * are taken in the same turn.
  */
 final class ForcedMeasure implements NodeMeasure {
   private static final int RECORD_BYTES = 1_000;
   private static final int BATCH_BYTES = 16_384;
+  private static final int MANY_PRODUCERS = 20;
+  private static final int WARM_UP_PARTITIONS = 6;
+
+  /** What Kafka's client has under way at most. */
   private static final int IN_FLIGHT = 5;
 
   /** What Kafka's client has in a request at most. */
@@ -33,44 +31,41 @@ final class ForcedMeasure implements NodeMeasure {
 
   @Override
   public void run(Trial trial) throws Exception {
+    DiskProbe disk = new DiskProbe(trial.turn().directory());
+    trial.add("disk: a file is overwritten, MB/s", disk.overwrittenMegabytesPerSecond());
+    trial.add("disk: a file grows and is forced, MB/s", disk.appendedMegabytesPerSecond());
+    warmUp(trial);
     for (int partitions : new int[] {1, 6, 100}) {
-      for (int producers : new int[] {1, 20}) {
-        String topic = "forced-" + partitions + "-" + producers;
-        trial.createTopic(topic, partitions, Map.of());
-        int batch = Math.min(BATCH_BYTES, REQUEST_BYTES / partitions / 2);
-        measure(
-            trial,
-            new RawProducer.Load(topic, partitions, RECORD_BYTES, batch, (short) -1, IN_FLIGHT),
-            producers);
-        trial.deleteTopic(topic);
-      }
+      String topic = "forced-" + partitions;
+      String into = partitions + (partitions == 1 ? " partition, " : " partitions, ");
+      trial.createTopic(topic, partitions, Map.of());
+      RawProducer.Load single = load(topic, partitions, 1);
+      int requestBytes = Math.toIntExact(single.recordsPerRequest() * RECORD_BYTES);
+      trial.add(into + "disk: journal write of a request, ms", disk.journalWriteMs(requestBytes));
+      measure(trial, into + "1 request at a time", single, 1);
+      measure(trial, into + "1 producer", load(topic, partitions, IN_FLIGHT), 1);
+      measure(trial, into + "20 producers", load(topic, partitions, IN_FLIGHT), MANY_PRODUCERS);
+      trial.deleteTopic(topic);
     }
   }
 
-  private static void measure(Trial trial, RawProducer.Load load, int producers) throws Exception {
-    String figure =
-        "%s %s, %s %s, 1000 B, acks=all"
-            .formatted(
-                load.partitions(),
-                load.partitions() == 1 ? "partition" : "partitions",
-                producers,
-                producers == 1 ? "producer" : "producers");
-    int seconds = trial.sizes().forcedSeconds();
-    Callable<RawProducer.Outcome> producer =
-        () -> RawProducer.run(trial.client(), load, Integer.MAX_VALUE, seconds);
-    double perSecond = 0;
-    List<Latencies> latencies = new ArrayList<>();
-    try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      List<Callable<RawProducer.Outcome>> all = new ArrayList<>();
-      for (int i = 0; i < producers; i++) {
-        all.add(producer);
-      }
-      for (Future<RawProducer.Outcome> done : threads.invokeAll(all)) {
-        perSecond += done.get().recordsPerSecond();
-        latencies.add(done.get().latencies());
-      }
-    }
-    trial.add(figure + ": records/s", perSecond);
-    Latencies.together(latencies).report(trial, figure, 0);
+  /** Small requests have the node compile its code, and leave little data behind. */
+  private static void warmUp(Trial trial) throws Exception {
+    trial.createTopic("warm-up", WARM_UP_PARTITIONS, Map.of());
+    RawProducer.Load small =
+        new RawProducer.Load("warm-up", WARM_UP_PARTITIONS, RECORD_BYTES, 1, (short) -1, 1);
+    var _ = new RawProducers(small, 1).run(trial.client(), 2 * trial.sizes().forcedSeconds());
+    trial.deleteTopic("warm-up");
+  }
+
+  private static RawProducer.Load load(String topic, int partitions, int inFlight) {
+    int batch = Math.min(BATCH_BYTES, REQUEST_BYTES / partitions / 2);
+    return new RawProducer.Load(topic, partitions, RECORD_BYTES, batch, (short) -1, inFlight);
+  }
+
+  private static void measure(Trial trial, String figure, RawProducer.Load load, int producers)
+      throws Exception {
+    new RawProducers(load, producers)
+        .measure(trial, figure + ", 1000 B, acks=all", trial.sizes().forcedSeconds());
   }
 }

@@ -49,8 +49,13 @@ final class LatencyMeasure implements NodeMeasure {
   }
 
   private static long java(Trial trial, int records, int warmUp) throws Exception {
+    double stolenBefore = ProcessUsage.stolenSeconds();
     Latencies latencies =
         PacedProducer.run(trial.client().settings(), "latency", PARTITIONS, records);
+    double stolen = ProcessUsage.stolenSeconds() - stolenBefore;
+    double available = (double) records / PER_SECOND * Runtime.getRuntime().availableProcessors();
+    trial.add(
+        "Java producer, 5000/s: time taken by the machine's host, %", 100 * stolen / available);
     latencies.report(trial, "Java producer, 5000/s of 1000 B, acks=all", warmUp);
     return (long) records * RECORD_BYTES;
   }

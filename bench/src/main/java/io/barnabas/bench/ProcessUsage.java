@@ -17,6 +17,11 @@ record ProcessUsage(double cpuSeconds, double residentMiB) {
   private static final double TICKS_PER_SECOND = 100;
   private static final int USER_TICKS_AFTER_NAME = 11;
 
+  /** User, nice, system, interrupts and soft interrupts. */
+  private static final List<Integer> BUSY_FIELDS = List.of(1, 2, 3, 6, 7);
+
+  private static final int STOLEN_FIELD = 8;
+
   /** User and system time of several processes together, seconds. */
   static double cpuSeconds(List<Long> pids) throws IOException {
     double sum = 0;
@@ -24,6 +29,21 @@ record ProcessUsage(double cpuSeconds, double residentMiB) {
       sum += of(pid).cpuSeconds();
     }
     return sum;
+  }
+
+  /** The time for which all processors have worked, also for the kernel's own threads, seconds. */
+  static double machineCpuSeconds() throws IOException {
+    return machineSeconds(BUSY_FIELDS);
+  }
+
+  /** The time for which a virtual machine's host has kept processors from working, seconds. */
+  static double stolenSeconds() throws IOException {
+    return machineSeconds(List.of(STOLEN_FIELD));
+  }
+
+  private static double machineSeconds(List<Integer> wanted) throws IOException {
+    String[] fields = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +", -1);
+    return wanted.stream().mapToLong(at -> Long.parseLong(fields[at])).sum() / TICKS_PER_SECOND;
   }
 
   /** How many files, sockets and the like a process has open. */

@@ -2,6 +2,9 @@ package io.barnabas.bench;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -19,8 +22,8 @@ import org.apache.kafka.common.requests.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the same prepared Produce request over and over on one connection, several in flight, so
- * that the client costs next to nothing and the broker is what is measured.
+ * Sends prepared Produce requests over and over on one connection, several in flight, so that the
+ * client costs next to nothing and the broker is what is measured.
  */
 final class RawProducer {
   static final short VERSION = 12;
@@ -38,6 +41,21 @@ final class RawProducer {
 
     long recordsPerRequest() {
       return (long) recordsPerBatch() * partitions;
+    }
+  }
+
+  /** Prepared requests of the same size as a load's, which are sent in turn. */
+  record Requests(Load load, List<ByteBuffer> frames) {
+    static Requests of(Load load) {
+      return new Requests(
+          load, List.of(RawConnection.frame(ApiKeys.PRODUCE, VERSION, request(load))));
+    }
+
+    /** The same, beginning with another one. */
+    Requests from(int first) {
+      List<ByteBuffer> turned = new ArrayList<>(frames);
+      Collections.rotate(turned, -first);
+      return new Requests(load, turned);
     }
   }
 
@@ -93,9 +111,15 @@ final class RawProducer {
   /** The same on a connection that stays open. */
   static Outcome run(RawConnection connection, Load load, long records, int limitSeconds)
       throws IOException {
+    return run(connection, Requests.of(load), records, limitSeconds);
+  }
+
+  /** The same with several requests. */
+  static Outcome run(RawConnection connection, Requests prepared, long records, int limitSeconds)
+      throws IOException {
+    Load load = prepared.load();
     long requests =
         Math.max(1, (records + load.recordsPerRequest() - 1) / load.recordsPerRequest());
-    ByteBuffer frame = RawConnection.frame(ApiKeys.PRODUCE, VERSION, request(load));
     AtomicLong expected = new AtomicLong(requests);
     InFlight inFlight =
         new InFlight(
@@ -113,7 +137,7 @@ final class RawProducer {
         expected.set(sent + 1);
       }
       inFlight.sentNanos.add(System.nanoTime());
-      connection.send(frame);
+      connection.send(prepared.frames().get((int) (sent % prepared.frames().size())));
     }
     join(reader);
     Throwable failed = failure.get();

@@ -71,6 +71,13 @@ public final class LoopDisk implements Closeable {
     }
   }
 
+  /** Drops all that was not written to the disk yet. Processes that use it must have ended. */
+  public void cutPower() throws IOException {
+    Ioctl.shutDown(mountPoint);
+    SystemCommand.run("umount", mountPoint.toString());
+    SystemCommand.run("mount", "-o", "loop", file.toString(), mountPoint.toString());
+  }
+
   /** Removes it with all its files; processes that use them must have ended. */
   @Override
   public void close() {

@@ -1,4 +1,4 @@
-package io.barnabas.chaos.site;
+package io.barnabas.conformance.faults;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -11,7 +11,7 @@ import java.nio.file.Path;
 
 /** What Linux does to a whole mounted file system. */
 @SuppressWarnings("restricted") // Native calls are the only way to these.
-final class Ioctl {
+public final class Ioctl {
   private static final long FREEZE = 0xC0045877L;
   private static final long THAW = 0xC0045878L;
   private static final long EXT4_SHUTDOWN = 0x8004587DL;
@@ -49,18 +49,18 @@ final class Ioctl {
     return LINKER.downcallHandle(address, descriptor, options);
   }
 
-  /** Lets nobody write to a file system until it is thawed; whoever tries waits. */
-  static void freeze(Path mount) throws IOException {
+  /** Makes all writes to a file system wait until it is thawed. */
+  public static void freeze(Path mount) throws IOException {
     call(mount, FREEZE, 0);
   }
 
   /** Ends {@link #freeze}. */
-  static void thaw(Path mount) throws IOException {
+  public static void thaw(Path mount) throws IOException {
     call(mount, THAW, 0);
   }
 
   /** Ends an ext4 file system as a power cut does: what is not on its device is lost. */
-  static void shutDown(Path mount) throws IOException {
+  public static void shutDown(Path mount) throws IOException {
     call(mount, EXT4_SHUTDOWN, WITHOUT_FLUSHING_THE_JOURNAL);
   }
 

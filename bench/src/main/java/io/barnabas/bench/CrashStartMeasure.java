@@ -1,0 +1,90 @@
+package io.barnabas.bench;
+
+import io.barnabas.conformance.faults.LoopDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A node dies under a load that keeps its journal in use. The time runs from its next launch until
+ * every partition has acknowledged a record. A power loss needs root, and a file system in a file.
+ */
+final class CrashStartMeasure implements Measure {
+  /** Twice as many bytes as a journal holds. */
+  private static final int RECORDS = 256_000;
+
+  private static final int LOAD_LIMIT_SECONDS = 120;
+  private static final Pattern REPLAYED =
+      Pattern.compile("rounds with (\\d+) bytes of the journal");
+  private static final int DISK_MIB = 4_096;
+
+  @Override
+  public String name() {
+    return "crash-start";
+  }
+
+  @Override
+  public boolean concerns(Contender contender) {
+    return contender.isDefault();
+  }
+
+  @Override
+  public void take(Turn turn) throws Exception {
+    try (Trial trial = Trial.start(turn, "killed", Map.of())) {
+      crashes(trial, Optional.empty());
+    }
+    Optional<String> missing = LoopDisk.missing();
+    if (missing.isPresent()) {
+      System.err.println("Power losses are left out: " + missing.get() + ".");
+      return;
+    }
+    Path folder = Files.createDirectories(turn.directory().resolve("cut"));
+    try (LoopDisk disk = LoopDisk.create(folder.resolve("data"), DISK_MIB);
+        Trial trial = Trial.start(turn, "cut", Map.of())) {
+      crashes(trial, Optional.of(disk));
+    }
+  }
+
+  private static void crashes(Trial trial, Optional<LoopDisk> losesPower) throws Exception {
+    int existing = 0;
+    for (int count : new int[] {100, 1_000, trial.sizes().veryManyPartitions()}) {
+      if (count <= existing) {
+        continue;
+      }
+      ActivePartitions active = new ActivePartitions(count);
+      active.create(trial, existing);
+      existing = count;
+      killUnderLoad(trial, active);
+      if (losesPower.isPresent()) {
+        losesPower.get().cutPower();
+      }
+      trial.broker().restart();
+      active.awaitAcknowledged(trial.client());
+      double seconds = (System.nanoTime() - trial.broker().launchedNanos()) / 1e9;
+      String figure =
+          "%s active partitions, restart after %s"
+              .formatted(count, losesPower.isPresent() ? "a power loss" : "SIGKILL");
+      trial.add(figure + ": the last one written to, s", seconds);
+      trial.add(figure + ": replayed, MiB", replayedMiB(trial));
+    }
+  }
+
+  /** One producer, because so little waits for a partition then that the journal takes it all. */
+  private static void killUnderLoad(Trial trial, ActivePartitions active)
+      throws IOException, InterruptedException {
+    try (RawConnection connection = new RawConnection(trial.client())) {
+      var _ = RawProducer.run(connection, active.requests(), RECORDS, LOAD_LIMIT_SECONDS);
+    }
+    trial.broker().kill();
+  }
+
+  /** How much the last start has replayed, by its log output; 0 if it found no journal. */
+  private static double replayedMiB(Trial trial) throws IOException {
+    Matcher line = REPLAYED.matcher(trial.broker().output());
+    return line.find() ? Double.parseDouble(line.group(1)) / (1 << 20) : 0;
+  }
+}
