@@ -125,6 +125,7 @@ final class EngineBounds {
     long start = log.view().logStartOffset();
     long end = log.view().logEndOffset();
     script.add("opened with %s to %s, safe to %s", start, end, safeEnd);
+    boolean wasDamaged = hasDamagedJournal();
     allowForJournal(log);
     if (restart.isPresent() && start == end) {
       // It had come to that, or to where all that was there before is gone; not on disk, perhaps.
@@ -149,7 +150,7 @@ final class EngineBounds {
               : List.of();
       cutTo(end);
     }
-    if (restart.isEmpty() && start == end && model.end() < end) {
+    if (wasDamaged && restart.isEmpty() && start == end && model.end() < end) {
       // The log's start was raised into a batch that only the damaged journal had.
       restartAt(end);
     }

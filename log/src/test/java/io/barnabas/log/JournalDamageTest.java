@@ -11,6 +11,7 @@ import static io.barnabas.log.Samples.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.settings.JournalOptions;
+import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.DiskOperation;
@@ -117,6 +118,54 @@ class JournalDamageTest {
             .containsExactly("value-0", REPLACEMENT);
       }
     }
+  }
+
+  /**
+   * A log has two records in each segment, and is cut within its second one. Both rounds that tell
+   * of the cut are damaged.
+   *
+   * @param replacements are forced in their files
+   */
+  private List<String> valuesAfterUnnoticedCut(LogConfig afterCut, List<String> replacements)
+      throws IOException {
+    int[] before = {0};
+    live(
+        RunEnd.CRASHED,
+        (world, logs) -> {
+          PartitionLog log = logs.openOrCreate(ID, config("segment.bytes", "160"));
+          PartitionLog other = logs.openOrCreate(OTHER, config());
+          fill(log, 1);
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          for (int i = 1; i < 6; i++) {
+            append(log, i < 3 ? "value-" + i : "cut-" + i);
+          }
+          assertThat(disk.exists(Samples.log(4))).isTrue();
+          before[0] = JournalRounds.in(disk, DIRECTORY).size();
+          log.truncateTo(3, 0);
+          log.updateConfig(afterCut);
+          for (String value : replacements) {
+            append(log, value);
+          }
+          append(other, "other");
+          world.crash(CrashMode.LOSE_UNFORCED);
+        });
+    List<JournalRounds.Round> rounds = JournalRounds.in(disk, DIRECTORY);
+    rounds.get(before[0]).flip(disk, BIT_OF_AN_ENTRY);
+    rounds.get(before[0] + 1).flip(disk, BIT_OF_AN_ENTRY);
+    return valuesAfterStart(ID);
+  }
+
+  @Test
+  void aSegmentThatWasCutAwayIsNotMadeAgain() throws IOException {
+    assertThat(valuesAfterUnnoticedCut(config(), List.of(REPLACEMENT, REPLACEMENT)))
+        .containsExactly("value-0", "value-1", "value-2", REPLACEMENT, REPLACEMENT);
+  }
+
+  @Test
+  void aSegmentThatWasCutDoesNotGrowIntoTheNextOne() throws IOException {
+    LogConfig roomForOne = config("segment.bytes", Integer.toString(ROUND_BYTES + 100));
+    assertThat(valuesAfterUnnoticedCut(roomForOne, List.of(REPLACEMENT)))
+        .containsExactly("value-0", "value-1", "value-2", REPLACEMENT);
   }
 
   @Test

@@ -104,10 +104,17 @@ final class JournalKeeper {
         logs.get().stream().filter(JournalledLog::isIdle).forEach(this::force);
         idleNanos = world.clock().nanoTime() + IDLE_NANOS;
       }
-      if (ring.wantsMore() && !makeFile()) {
-        LOG.debug("The journal stays as small as it is for now");
-      }
+      grow();
       ring.toForce().forEach(this::force);
+    }
+  }
+
+  private void grow() {
+    while (!work.isClosed() && ring.wantsMore()) {
+      if (!makeFile()) {
+        LOG.debug("The journal stays as small as it is for now");
+        return;
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -46,8 +47,12 @@ final class ReplayWriter {
       String digits = segment.getKey().toString();
       Path path = folder.resolve("0".repeat(NAME_DIGITS - digits.length()) + digits + ".log");
       if (segment.getValue().hasBeginning() || disk.exists(path)) {
+        boolean isFollowed =
+            segment.getValue().hasDoubtful()
+                && (Collections.max(segments.keySet()) > segment.getKey()
+                    || hasLater(folder, path));
         try (DiskFile file = disk.openForAppend(path)) {
-          write(segment.getValue(), file);
+          write(segment.getValue(), file, isFollowed);
           file.force();
         }
         forced.add(path);
@@ -59,13 +64,26 @@ final class ReplayWriter {
     return forced;
   }
 
-  private void write(ReplayedBytes bytes, DiskFile file) throws IOException {
+  private boolean hasLater(Path folder, Path segment) throws IOException {
+    String own = segment.getFileName().toString();
+    return disk.list(folder).stream()
+        .map(Path::toString)
+        .anyMatch(name -> name.endsWith(".log") && name.compareTo(own) > 0);
+  }
+
+  /**
+   * Writes the bytes of one segment.
+   *
+   * @param isFollowed whether a later segment may begin where this one was cut. Doubtful bytes must
+   *     not make it longer then
+   */
+  private void write(ReplayedBytes bytes, DiskFile file, boolean isFollowed) throws IOException {
     bufferPosition = 0;
     for (int i = 0; i < bytes.count(); i++) {
       ReplayedBytes.Piece piece = bytes.get(i);
       if (piece.isDoubtful() || piece.position() != bufferPosition + buffer.position()) {
         drain(file);
-        if (!fits(piece, file)) {
+        if (!fits(piece, file, isFollowed)) {
           continue;
         }
         bufferPosition = piece.position();
@@ -80,8 +98,10 @@ final class ReplayWriter {
     drain(file);
   }
 
-  private boolean fits(ReplayedBytes.Piece piece, DiskFile file) throws IOException {
-    if (piece.isDoubtful() && (hasChanged || hasOtherBytes(piece, file))) {
+  private boolean fits(ReplayedBytes.Piece piece, DiskFile file, boolean isFollowed)
+      throws IOException {
+    boolean overlaps = isFollowed && (long) piece.position() + piece.length() > file.size();
+    if (piece.isDoubtful() && (hasChanged || overlaps || hasOtherBytes(piece, file))) {
       hasChanged = true;
       return false;
     }

@@ -32,7 +32,12 @@ final class ReplayedBytes {
     fields[at + 1] = piece.from;
     fields[at + 2] = piece.position;
     fields[at + 3] = piece.length;
-    hasBeginning |= piece.position == 0;
+    hasBeginning |= piece.position == 0 && !piece.isDoubtful;
+  }
+
+  /** Whether any are doubtful. Those come first. */
+  boolean hasDoubtful() {
+    return get(0).isDoubtful;
   }
 
   int count() {
@@ -46,7 +51,7 @@ final class ReplayedBytes {
     return new Piece(file, fields[at + 1], fields[at + 2], fields[at + 3], isDoubtful);
   }
 
-  /** Whether the segment's first bytes are among them. */
+  /** Whether the segment's first bytes are among them, beyond doubt. Only then is its file made. */
   boolean hasBeginning() {
     return hasBeginning;
   }

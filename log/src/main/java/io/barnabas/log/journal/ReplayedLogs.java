@@ -23,12 +23,13 @@ final class ReplayedLogs {
   /** A disk takes little longer for so many forces at once than for one. */
   private static final int MOST_THREADS = 16;
 
-  private record Owned(String folder, Uuid topicId) {}
+  /** A log's segments, by their base offsets. */
+  private record Log(String folder, Uuid topicId, Map<Long, ReplayedBytes> segments) {}
 
   private final Disk disk;
   private final Path directory;
   private final FolderOwners owners;
-  private final Map<Owned, Map<Long, ReplayedBytes>> logs = new LinkedHashMap<>();
+  private final Map<String, Log> logs = new LinkedHashMap<>();
   private final Map<Path, List<Path>> forced = new ConcurrentHashMap<>();
   private final Queue<IOException> failures = new ConcurrentLinkedQueue<>();
 
@@ -40,9 +41,13 @@ final class ReplayedLogs {
 
   /** Takes the next entry that is needed. */
   void add(JournalEntry entry, ReplayedBytes.Piece piece) {
-    logs.computeIfAbsent(new Owned(entry.folder(), entry.topicId()), _ -> new LinkedHashMap<>(2))
-        .computeIfAbsent(entry.baseOffset(), _ -> new ReplayedBytes())
-        .add(piece);
+    Log log = logs.get(entry.folder());
+    if (log == null || !log.topicId.equals(entry.topicId())) {
+      // An earlier topic of this name was gone before this one got the folder.
+      log = new Log(entry.folder(), entry.topicId(), new LinkedHashMap<>(2));
+      logs.put(entry.folder(), log);
+    }
+    log.segments.computeIfAbsent(entry.baseOffset(), _ -> new ReplayedBytes()).add(piece);
   }
 
   /**
@@ -52,8 +57,7 @@ final class ReplayedLogs {
    * @return by folder, the segments' files that are now on the disk
    */
   Map<Path, List<Path>> write(World world, List<DiskFile> journal) throws IOException {
-    Queue<Map.Entry<Owned, Map<Long, ReplayedBytes>>> left =
-        new ConcurrentLinkedQueue<>(logs.entrySet());
+    Queue<Log> left = new ConcurrentLinkedQueue<>(logs.values());
     List<WorldThread> threads = new ArrayList<>();
     for (int i = 0; i < Math.min(MOST_THREADS, logs.size()); i++) {
       ReplayWriter writer = new ReplayWriter(disk, journal);
@@ -67,12 +71,12 @@ final class ReplayedLogs {
     return forced;
   }
 
-  private void write(Queue<Map.Entry<Owned, Map<Long, ReplayedBytes>>> left, ReplayWriter writer) {
+  private void write(Queue<Log> left, ReplayWriter writer) {
     try {
-      for (var log = left.poll(); log != null && failures.isEmpty(); log = left.poll()) {
-        Path folder = directory.resolve(log.getKey().folder);
-        if (owners.isOf(folder, log.getKey().topicId)) {
-          forced.put(folder, writer.write(folder, log.getValue()));
+      for (Log log = left.poll(); log != null && failures.isEmpty(); log = left.poll()) {
+        Path folder = directory.resolve(log.folder);
+        if (owners.isOf(folder, log.topicId)) {
+          forced.put(folder, writer.write(folder, log.segments));
         }
       }
     } catch (IOException e) {

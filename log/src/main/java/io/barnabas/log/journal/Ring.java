@@ -20,6 +20,9 @@ final class Ring {
   /** Where a round goes. */
   record Place(WriteThroughFile file, int position, long oldestRound) {}
 
+  /** A force of each of more logs than this would be so small that a longer ring is cheaper. */
+  private static final int MANY_LOGS = 32;
+
   private final JournalOptions options;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -149,14 +152,18 @@ final class Ring {
     return locked(() -> used.size() + unannounced.size() + announced.size() + free.size());
   }
 
-  /** Whether there should be another file, because none is free. */
+  /** Whether there should be another file, because none is free or that spares many forces. */
   boolean wantsMore() {
     return locked(
-        () ->
-            free.isEmpty()
-                && unannounced.isEmpty()
-                && announced.isEmpty()
-                && used.size() < options.mostFiles());
+        () -> size() < options.mostFiles() && (used.size() == size() || wouldForceMany()));
+  }
+
+  private boolean wouldForceMany() {
+    return used.size() > mostUsed() && used.getFirst().unforced().size() > MANY_LOGS;
+  }
+
+  private int mostUsed() {
+    return Math.max(1, size() / 2);
   }
 
   /** The logs to force so that half of the journal's room is free; none if it is. */
@@ -165,8 +172,7 @@ final class Ring {
         () -> {
           reclaim();
           List<JournalledLog> logs = new ArrayList<>();
-          int most = Math.max(1, size() / 2);
-          int over = used.size() - most;
+          int over = used.size() - mostUsed();
           for (RingFile file : used) {
             if (over-- <= 0) {
               break;

@@ -56,6 +56,29 @@ class RingTest {
     assertThat(write()).isTrue();
   }
 
+  @Test
+  void itGrowsBeforeItHasManyLogsForced() {
+    assertThat(wantsMoreWithAFreeFile(1)).isFalse();
+    assertThat(wantsMoreWithAFreeFile(40)).isTrue();
+  }
+
+  private static boolean wantsMoreWithAFreeFile(int logs) {
+    Ring three = new Ring(new JournalOptions(2 * BLOCK, 8, BLOCK, 0));
+    for (int i = 0; i < 3; i++) {
+      three.add(file());
+    }
+    for (int sequence = 1; sequence <= 2; sequence++) {
+      JournalRound round = new JournalRound(BLOCK);
+      for (int i = 0; i < logs; i++) {
+        new JournalledLog(new Uuid(1, 2), "topic-" + i)
+            .added(round, new JournalledLog.End(1, 0, 0));
+      }
+      assertThat(three.place(BLOCK, sequence)).isPresent();
+      three.written(round, sequence);
+    }
+    return three.wantsMore();
+  }
+
   /** A replay would still read it, so a log whose files change must not rely on its being free. */
   @Test
   void theOldestRoundIsThatOfTheDisk() {
