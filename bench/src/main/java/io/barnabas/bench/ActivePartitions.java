@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Partitions that are all written to in turn. Whatever their number, a request has two records for
  * each of 50 of them.
  *
- * @param count a multiple of {@link #PER_TOPIC}
+ * @param count is raised to a multiple of {@link #PER_TOPIC}
  */
 record ActivePartitions(int count) {
   static final int PER_TOPIC = 100;
@@ -21,6 +21,10 @@ record ActivePartitions(int count) {
   private static final int RECORD_BYTES = 1_000;
   private static final int BATCH_BYTES = 2_048;
   private static final int IN_FLIGHT = 5;
+
+  ActivePartitions {
+    count = Math.ceilDiv(count, PER_TOPIC) * PER_TOPIC;
+  }
 
   private static String topic(int number) {
     return "active-" + number;

@@ -20,7 +20,9 @@ final class CrashStartMeasure implements Measure {
   private static final int LOAD_LIMIT_SECONDS = 120;
   private static final Pattern REPLAYED =
       Pattern.compile("rounds with (\\d+) bytes of the journal");
-  private static final int DISK_MIB = 4_096;
+
+  /** On a smaller disk the journal would be smaller. */
+  private static final int DISK_MIB = 34_000;
 
   @Override
   public String name() {
@@ -57,7 +59,7 @@ final class CrashStartMeasure implements Measure {
       }
       ActivePartitions active = new ActivePartitions(count);
       active.create(trial, existing);
-      existing = count;
+      existing = active.count();
       killUnderLoad(trial, active);
       if (losesPower.isPresent()) {
         losesPower.get().cutPower();
@@ -67,9 +69,12 @@ final class CrashStartMeasure implements Measure {
       double seconds = (System.nanoTime() - trial.broker().launchedNanos()) / 1e9;
       String figure =
           "%s active partitions, restart after %s"
-              .formatted(count, losesPower.isPresent() ? "a power loss" : "SIGKILL");
+              .formatted(active.count(), losesPower.isPresent() ? "a power loss" : "SIGKILL");
       trial.add(figure + ": the last one written to, s", seconds);
-      trial.add(figure + ": replayed, MiB", replayedMiB(trial));
+      Matcher line = REPLAYED.matcher(trial.broker().output());
+      if (line.find()) {
+        trial.add(figure + ": replayed, MiB", Double.parseDouble(line.group(1)) / (1 << 20));
+      }
     }
   }
 
@@ -80,11 +85,5 @@ final class CrashStartMeasure implements Measure {
       var _ = RawProducer.run(connection, active.requests(), RECORDS, LOAD_LIMIT_SECONDS);
     }
     trial.broker().kill();
-  }
-
-  /** How much the last start has replayed, by its log output; 0 if it found no journal. */
-  private static double replayedMiB(Trial trial) throws IOException {
-    Matcher line = REPLAYED.matcher(trial.broker().output());
-    return line.find() ? Double.parseDouble(line.group(1)) / (1 << 20) : 0;
   }
 }

@@ -27,6 +27,12 @@ final class DiskProbe {
 
   /** The median time of a write as the journal makes it, with so many bytes of records. */
   double journalWriteMs(int recordBytes) throws IOException {
+    long[] nanos = journalWritesNanos(recordBytes);
+    Arrays.sort(nanos);
+    return nanos[WRITES / 2] / 1e6;
+  }
+
+  private long[] journalWritesNanos(int recordBytes) throws IOException {
     int blocks = Math.ceilDiv(recordBytes, WriteThroughFile.BLOCK_BYTES);
     int bytes = blocks * WriteThroughFile.BLOCK_BYTES;
     ByteBuffer round = filled(bytes);
@@ -40,13 +46,12 @@ final class DiskProbe {
     } finally {
       disk.delete(path);
     }
-    Arrays.sort(nanos);
-    return nanos[WRITES / 2] / 1e6;
+    return nanos;
   }
 
   /** The rate of writes of one MiB over a file that is already on the disk. */
   double overwrittenMegabytesPerSecond() throws IOException {
-    return MEBIBYTE / 1e3 / journalWriteMs(MEBIBYTE);
+    return 1e3 * WRITES * MEBIBYTE / Arrays.stream(journalWritesNanos(MEBIBYTE)).sum();
   }
 
   /** The rate of a file that grows like a log, and is forced after each MiB. */

@@ -5,11 +5,24 @@ import java.util.List;
 
 /** Latencies of a known number of events, written by any one thread. */
 final class Latencies {
-  private final long[] nanos;
+  private static final int FIRST_EVENTS = 1_024;
+
+  private final int mostEvents;
+  private long[] nanos;
   private int count;
 
   Latencies(int events) {
-    nanos = new long[events];
+    this(events, events);
+  }
+
+  private Latencies(int mostEvents, int room) {
+    this.mostEvents = mostEvents;
+    nanos = new long[room];
+  }
+
+  /** For one of many clients, which may have far fewer events than so many. */
+  static Latencies growing(int mostEvents) {
+    return new Latencies(mostEvents, Math.min(mostEvents, FIRST_EVENTS));
   }
 
   /** Those of several producers. */
@@ -24,6 +37,9 @@ final class Latencies {
 
   /** Notes one; those above the known number are left out. */
   void add(long latencyNanos) {
+    if (count == nanos.length && count < mostEvents) {
+      nanos = Arrays.copyOf(nanos, Math.min(mostEvents, 2 * count));
+    }
     if (count < nanos.length) {
       nanos[count++] = latencyNanos;
     }

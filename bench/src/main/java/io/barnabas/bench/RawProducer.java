@@ -125,7 +125,7 @@ final class RawProducer {
         new InFlight(
             new Semaphore(load.inFlight()),
             new ConcurrentLinkedQueue<>(),
-            new Latencies((int) Math.min(requests, MAX_LATENCIES)));
+            Latencies.growing((int) Math.min(requests, MAX_LATENCIES)));
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     long startNanos = System.nanoTime();
     Thread reader =
