@@ -3,6 +3,8 @@ package io.barnabas.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The log engine under random loads, with kills, power losses, full and failing disks, and flipped
@@ -32,6 +34,16 @@ class EngineSimulationTest {
     assertThat(compactions).as("compactions made by hand").isGreaterThan(SEEDS / 4);
     assertThat(flips).as("flipped bits of a journal").isGreaterThan(SEEDS / 8);
     assertThat(moves).as("moves that came to their end").isGreaterThan(SEEDS / 4);
+  }
+
+  /**
+   * In two of these a half-written batch came back and cost the next segment. In the third a replay
+   * made a segment without the earlier ones.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {22_486, 283_819, 275_033})
+  void seedsThatFoundFaults(long seed) {
+    assertThat(EngineRun.run(seed).count(EngineRun.CRASHED)).isPositive();
   }
 
   @Test

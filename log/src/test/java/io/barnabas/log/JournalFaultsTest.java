@@ -214,6 +214,48 @@ class JournalFaultsTest {
     assertThat(forgotten).isEmpty();
   }
 
+  /** The part of the refused batch must not come back in front of the next segment. */
+  @Test
+  void aRecordAfterAHalfWrittenOneSurvivesAPowerLoss() {
+    LogConfig small = config("segment.bytes", "1000");
+    String rolling = "r".repeat(900);
+    for (int run = 0; run < 30; run++) {
+      disk = new SimulatedDisk(1L << 30);
+      live(
+          world -> {
+            PartitionLog log = journalled(world, open(world, 4), ID, small);
+            log.append(batch("value-1"), CLIENT);
+            disk.resize((1L << 30) - disk.usableBytes(DIRECTORY) + 100);
+            assertThatThrownBy(() -> log.append(batch("x".repeat(300)), CLIENT))
+                .hasMessageContaining(".log could not be written");
+            disk.resize(1L << 30);
+            log.append(batch(rolling), CLIENT);
+            flushed(log);
+            world.crash(CrashMode.RANDOM);
+          });
+      live(
+          world ->
+              assertThat(valuesOf(open(world, 4).openOrCreate(ID, small)))
+                  .containsExactly("value-0", "value-1", rolling));
+    }
+  }
+
+  @Test
+  void aReplayMakesNoSegmentWhoseForerunnersAreAllGone() throws IOException {
+    LogConfig small = config("segment.bytes", "100");
+    live(
+        world -> {
+          PartitionLog log = journalled(world, open(world, 4), ID, small);
+          log.append(batch("value-1"), CLIENT);
+          flushed(log);
+          world.crash(CrashMode.LOSE_UNFORCED);
+        });
+    assertThat(disk.exists(Samples.log(1))).isFalse();
+    disk.delete(Samples.log(0));
+    live(
+        world -> assertThat(open(world, 4).openOrCreate(ID, small).view().logEndOffset()).isZero());
+  }
+
   @Test
   void aSmallDiskHasAJournalToo() {
     disk = new SimulatedDisk(200L << 20);

@@ -296,6 +296,11 @@ class JournalTest {
   }
 
   @Test
+  void aVeryBusyLogIsNotForcedAfterOneMebibyte() {
+    assertThat(forcedOfBusyLog(30, 0)).isEqualTo(1);
+  }
+
+  @Test
   void aVeryBusyLogIsForcedAfterFourMebibytes() {
     assertThat(forcedOfBusyLog(100, 0)).isBetween(85L, 99L);
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Copies the bytes of logs from a journal to where they were, and forces them. Entries that follow
@@ -46,11 +47,12 @@ final class ReplayWriter {
     for (Map.Entry<Long, ReplayedBytes> segment : segments.entrySet()) {
       String digits = segment.getKey().toString();
       Path path = folder.resolve("0".repeat(NAME_DIGITS - digits.length()) + digits + ".log");
-      if (segment.getValue().hasBeginning() || disk.exists(path)) {
+      if (disk.exists(path) || mayMake(folder, path, segment.getKey(), segment.getValue())) {
         boolean isFollowed =
             segment.getValue().hasDoubtful()
                 && (Collections.max(segments.keySet()) > segment.getKey()
-                    || hasLater(folder, path));
+                    || segmentNames(folder)
+                        .anyMatch(name -> name.compareTo(path.getFileName()) > 0));
         try (DiskFile file = disk.openForAppend(path)) {
           write(segment.getValue(), file, isFollowed);
           file.force();
@@ -64,11 +66,20 @@ final class ReplayWriter {
     return forced;
   }
 
-  private boolean hasLater(Path folder, Path segment) throws IOException {
-    String own = segment.getFileName().toString();
-    return disk.list(folder).stream()
-        .map(Path::toString)
-        .anyMatch(name -> name.endsWith(".log") && name.compareTo(own) > 0);
+  /**
+   * Whether a segment that a power loss has taken is made again. Not if all before it are gone,
+   * too: the log would seem to begin there, and its replica would never ask for the earlier
+   * records.
+   */
+  private boolean mayMake(Path folder, Path path, long baseOffset, ReplayedBytes bytes)
+      throws IOException {
+    return bytes.hasBeginning()
+        && (baseOffset == 0
+            || segmentNames(folder).anyMatch(name -> name.compareTo(path.getFileName()) < 0));
+  }
+
+  private Stream<Path> segmentNames(Path folder) throws IOException {
+    return disk.list(folder).stream().filter(name -> name.toString().endsWith(".log"));
   }
 
   /**

@@ -196,7 +196,7 @@ public final class LogAppender {
       LogState now = core.state;
       // The process that made the file may have been killed before the file's name was on disk.
       core.folderDirty |= now.active().size() == 0;
-      now.active().append(batches, settings.indexIntervalBytes());
+      appendTo(now.active(), batches, settings);
       int end = batches.limit();
       for (int at = batches.position(); at < end; at += BatchFormat.size(batches, at)) {
         now.active().noteTransaction(core.producers.note(batches, at, nowMs));
@@ -212,6 +212,16 @@ public final class LogAppender {
       throw core.directory.fail(e);
     }
     return new Appended(first, next - 1, stamp ? nowMs : -1, old.startOffset(), false);
+  }
+
+  private void appendTo(Segment active, ByteBuffer batches, LogConfig settings) throws IOException {
+    try {
+      active.append(batches, settings.indexIntervalBytes());
+    } catch (NotWrittenException e) {
+      // The segment has cut off the part that it wrote.
+      core.hasUnforcedCut = true;
+      throw e;
+    }
   }
 
   /** Gives the batches their offsets; the result is the log's end then. */

@@ -68,6 +68,13 @@ public final class LogCore {
   List<Sealed> sealed = new ArrayList<>();
   boolean folderDirty;
 
+  /**
+   * Whether a file was shortened or removed without a force. The next append then skips the
+   * journal, so that none counts before a force. Else a power loss could bring back bytes in front
+   * of a later segment, and the next start would take them for the log's torn end.
+   */
+  boolean hasUnforcedCut;
+
   /** Appends and cuts in the name of an earlier leadership are refused. */
   int leaderEpoch = -1;
 
@@ -121,6 +128,7 @@ public final class LogCore {
       disk.forceDirectory(folder);
     }
     folderDirty = known.removed() || loaded.folderDirty();
+    hasUnforcedCut = loaded.hasCut();
     recoverable = loaded.activeIndexed && known.snapshot() == loaded.logEndOffset;
     loaded.unindexed.forEach(s -> sealed.add(new Sealed(s, -1, null)));
     for (Segment segment : segments) {

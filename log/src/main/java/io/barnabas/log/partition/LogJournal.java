@@ -112,6 +112,7 @@ final class LogJournal {
   boolean add(ByteBuffer batches, int position, long endOffset, boolean soon) {
     appendedBytes += batches.remaining();
     if (!offer(batches, position, endOffset, soon)) {
+      core.hasUnforcedCut = false;
       return false;
     }
     if (unforcedBytes == 0) {
@@ -139,6 +140,7 @@ final class LogJournal {
     return !isCopy
         && core.config.flushMessages() == 1
         && !isCrowded
+        && !core.hasUnforcedCut
         && appendedBytes - safeBytes <= MOST_WAITING_BYTES
         && journal.add(
             log,

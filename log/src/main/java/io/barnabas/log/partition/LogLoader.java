@@ -254,6 +254,11 @@ public final class LogLoader {
     return hasSameSegments ? found.names() : disk.list(folder);
   }
 
+  /** Whether the load has changed the log's end, and not only made the first file of a new log. */
+  boolean hasCut() {
+    return cut && (logEndOffset > 0 || !found.segments().isEmpty());
+  }
+
   /** Whether the flusher has to force the folder. */
   boolean folderDirty() {
     return cut || filesRemoved || segments.stream().anyMatch(s -> s.dirty);
