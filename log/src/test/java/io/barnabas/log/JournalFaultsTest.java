@@ -17,6 +17,7 @@ import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
@@ -238,6 +239,25 @@ class JournalFaultsTest {
               assertThat(valuesOf(open(world, 4).openOrCreate(ID, small)))
                   .containsExactly("value-0", "value-1", rolling));
     }
+  }
+
+  /** A kill can make a node forget that it has cut a file without a force. */
+  @Test
+  void remainsBehindAWholeSegmentDoNotCostTheNextOne() throws IOException {
+    LogConfig small = config("segment.bytes", "100");
+    live(
+        world -> {
+          PartitionLog log = journalled(world, open(world, 4), ID, small);
+          log.append(batch("value-1"), CLIENT);
+          flushed(log);
+          world.crash(CrashMode.LOSE_UNFORCED);
+        });
+    try (DiskFile first = disk.openForAppend(Samples.log(0))) {
+      first.append(batch("refused").limit(40));
+    }
+    live(
+        world ->
+            assertThat(valuesOf(open(world, 4).openOrCreate(ID, small))).isEqualTo(expected(0, 2)));
   }
 
   @Test

@@ -155,7 +155,10 @@ final class Ring {
   /** Whether there should be another file, because none is free or that spares many forces. */
   boolean wantsMore() {
     return locked(
-        () -> size() < options.mostFiles() && (used.size() == size() || wouldForceMany()));
+        () -> {
+          reclaim();
+          return size() < options.mostFiles() && (used.size() == size() || wouldForceMany());
+        });
   }
 
   private boolean wouldForceMany() {

@@ -225,9 +225,10 @@ public final class LogLoader {
       Segment segment = entry.getKey();
       LOG.warn("{} has bytes behind its last batch, which are cut off", segment.path(".log"));
       segment.cutTo(entry.getValue());
-      // Here, as the flusher only looks at the newest.
+      // Here, as the flusher only goes back to the first segment that is not dirty.
       segment.file.force();
-      segment.dirty = false;
+      Long next = found.segments().higherKey(segment.baseOffset);
+      segment.dirty = next == null || next > recoveryPoint;
     }
     for (Segment segment : found.hasIndexFiles() ? misindexed : List.<Segment>of()) {
       filesRemoved |= SegmentFiles.deleteIndexes(disk, folder, segment.baseOffset);
@@ -364,9 +365,9 @@ public final class LogLoader {
     if (logEndOffset < knownBelow) {
       throw damaged(segment, good, lastOffsetAt(segment, good, knownBelow), "is damaged");
     }
-    if (next <= recoveryPoint) {
-      // All forced records of this segment are there. The next segment was forced, too, and must
-      // stay.
+    if (next <= recoveryPoint || logEndOffset == next) {
+      // All records of this segment are there. The next segment was forced, too, or may have been
+      // acknowledged through the journal. It must stay.
       excess.put(segment, good);
       return agrees;
     }

@@ -297,7 +297,10 @@ public final class LogMaintenance {
       if (!core.isUsable()) {
         return List.of();
       }
-      long below = Math.min(now.startOffset(), flushes.durableEnd());
+      // A segment with no forced record may have no name on disk yet. A replay makes it again only
+      // if it finds an earlier one.
+      long durable = flushes.durableEnd();
+      long below = Math.min(now.startOffset(), now.endOffset() > durable ? durable - 1 : durable);
       int count = 0;
       while (count < now.segments().size() - 1
           && now.segments().get(count + 1).baseOffset <= below) {
