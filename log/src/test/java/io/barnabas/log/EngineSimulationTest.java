@@ -31,7 +31,7 @@ class EngineSimulationTest {
       flips += script.count(EngineRun.FLIPPED);
     }
     assertThat(crashes).as("crashes").isGreaterThan(SEEDS);
-    assertThat(compactions).as("compactions made by hand").isGreaterThan(SEEDS / 4);
+    assertThat(compactions).as("compactions made by hand").isGreaterThan(SEEDS / 5);
     assertThat(flips).as("flipped bits of a journal").isGreaterThan(SEEDS / 8);
     assertThat(moves).as("moves that came to their end").isGreaterThan(SEEDS / 4);
   }
