@@ -201,7 +201,9 @@ final class EngineBounds {
         .anyMatch(
             each ->
                 each.equals(written)
-                    || (batch.isControlBatch() && LogCheck.isHeaderOf(batch, each)));
+                    || (batch.isControlBatch()
+                        && LogCheck.isHeaderOf(batch, each)
+                        && each.marker().equals(written.marker())));
   }
 
   private Optional<Batch> gone(RecordBatch batch) {

@@ -38,10 +38,10 @@ class EngineSimulationTest {
 
   /**
    * In two of these a half-written batch came back and cost the next segment. In the third a replay
-   * made a segment without the earlier ones.
+   * made a segment without the earlier ones. In the last one the model took a commit for an abort.
    */
   @ParameterizedTest
-  @ValueSource(longs = {22_486, 283_819, 275_033})
+  @ValueSource(longs = {22_486, 283_819, 275_033, 373_413})
   void seedsThatFoundFaults(long seed) {
     assertThat(EngineRun.run(seed).count(EngineRun.CRASHED)).isPositive();
   }

@@ -356,10 +356,12 @@ public final class Replica {
   public OffsetAndTimestamp listOffset(
       long timestampMs, ReadLimit limit, OptionalInt currentLeaderEpoch) {
     Role role = limit == ReadLimit.LOG_END ? role(currentLeaderEpoch) : leader(currentLeaderEpoch);
+    // Asked first, because the high watermark may settle after it was read.
+    boolean mayLag = limit != ReadLimit.LOG_END && !replication.isSettled();
     long upTo =
         limit == ReadLimit.LOG_END ? log.view().logEndOffset() : listable(timestampMs, limit);
     try {
-      if (limit != ReadLimit.LOG_END && !replication.isSettled() && isSought(timestampMs)) {
+      if (mayLag && isSought(timestampMs)) {
         long end = log.view().logEndOffset();
         if (ReplicaReads.listOffset(log, timestampMs, end, role.leaderEpoch()).offset() >= upTo) {
           // The previous leader may already have served this record.

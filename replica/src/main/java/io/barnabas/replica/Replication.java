@@ -263,12 +263,12 @@ final class Replication {
     }
   }
 
-  /** Whether no previous leader can have shown clients a higher high watermark. */
+  /** Whether this node still leads, and no other can have shown a higher high watermark. */
   boolean isSettled() {
     lock.lock();
     try {
       LeaderState leads = leading;
-      return leads == null || highWatermark >= leads.epochStart();
+      return leads != null && highWatermark >= leads.epochStart();
     } finally {
       lock.unlock();
     }

@@ -355,6 +355,22 @@ class ReplicasFaultTest {
                 }));
   }
 
+  /** A request may have found it the leader a moment before. */
+  @Test
+  void aReplicaThatNoLongerLeadsHasNoSettledHighWatermark() {
+    run(
+        () ->
+            withReplicas(
+                (directory, replicas) -> {
+                  replicas.reconcile(topic(FIRST, 1)).join();
+                  Replica replica = replicas.require(T0);
+                  assertThat(replica.replication().settledWatermark()).isPresent();
+                  PartitionImage led = new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 1, 1);
+                  replica.update(Role.of(led, 1, true), TopicConfig.of("t", Map.of(), Map.of()));
+                  assertThat(replica.replication().settledWatermark()).isEmpty();
+                }));
+  }
+
   @Test
   void oneThatFailsWhenToldDoesNotKeepTheOthersWaiting() {
     run(
