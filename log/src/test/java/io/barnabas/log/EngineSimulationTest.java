@@ -38,10 +38,10 @@ class EngineSimulationTest {
 
   /**
    * In two of these a half-written batch came back and cost the next segment. In the third a replay
-   * made a segment without the earlier ones. In the last one the model took a commit for an abort.
+   * made a segment without the earlier ones. The last two were faults of the model.
    */
   @ParameterizedTest
-  @ValueSource(longs = {22_486, 283_819, 275_033, 373_413})
+  @ValueSource(longs = {22_486, 283_819, 275_033, 373_413, 187_456})
   void seedsThatFoundFaults(long seed) {
     assertThat(EngineRun.run(seed).count(EngineRun.CRASHED)).isPositive();
   }
