@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends prepared Produce requests over and over on one connection, several in flight, so that the
- * client costs next to nothing and the broker is what is measured.
+ * client costs next to nothing and the broker sets the rate.
  */
 final class RawProducer {
   static final short VERSION = 12;

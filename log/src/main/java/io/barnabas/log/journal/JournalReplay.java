@@ -53,7 +53,7 @@ public final class JournalReplay {
   private final Map<String, List<Forgetting>> forgettings = new HashMap<>();
   private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-  /** The file whose content the buffer has. */
+  /** The number of the file in the buffer. */
   private int buffered = -1;
 
   private JournalReplay(ReplayedLogs target) {

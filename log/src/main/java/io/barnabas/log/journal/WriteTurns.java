@@ -3,7 +3,7 @@ package io.barnabas.log.journal;
 import io.barnabas.world.Monitor;
 
 /**
- * Lets one thread at a time write a round. A thread whose round another has written goes on at
+ * Lets one thread at a time write a round. If another has written its round, a thread goes on at
  * once. With a lock it would write the next round, too, for which only others wait. Thread-safe.
  */
 final class WriteTurns {

@@ -51,7 +51,7 @@ public record LogParts(
     }
     long start = core.state.startOffset();
     long end = core.state.endOffset();
-    // The flusher also raises the recovery point of a log whose files a replay has forced.
+    // A replay may have forced the files. The flusher still has to raise the recovery point.
     boolean dirty = core.folderDirty || (!known.forced().isEmpty() && end > known.recoveryPoint());
     // Not raised to the start: the files may not be on disk yet.
     long durable = dirty ? Math.min(known.recoveryPoint(), end) : end;
