@@ -441,7 +441,7 @@ final class Shard<S, C> {
     if (served == null) {
       throw loading();
     }
-    if (isAside()) {
+    if (!served.replica().isLeader()) {
       throw notCoordinator();
     }
     return served;
