@@ -68,7 +68,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     // would bring it back, and with it a partition that has moved since.
     disk.forceDirectory(path);
     Folders folders = new Folders(disk, path);
-    JournalReplay.Outcome replay = JournalReplay.run(world, disk, path, folders::isOf);
+    JournalReplay.Outcome replay = JournalReplay.run(world, disk, path, folders::takesReplay);
     files = DirectoryFiles.read(disk, path);
     if (!replay.isWhole()) {
       files.unforced().noteAll();

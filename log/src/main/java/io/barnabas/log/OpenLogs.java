@@ -260,8 +260,11 @@ final class OpenLogs {
     directory.noteSettings(id, config);
     if (!files.folders().isMarked(folder)) {
       create(folder, id);
-    } else if (!files.folders().isMarkedAs(folder, id.topicId())) {
-      checkOwner(folder, id);
+    } else {
+      if (!files.folders().isMarkedAs(folder, id.topicId())) {
+        checkOwner(folder, id);
+      }
+      directory.journal().settle(journalled(id, folder));
     }
     OffsetCheckpoints.Bounds bounds = files.bounds().of(id.topicPartition());
     // A topic that is not forced may lose much in a crash, and the cluster does not rely on it.
@@ -306,8 +309,7 @@ final class OpenLogs {
   }
 
   private void create(Path folder, TopicIdPartition id) throws IOException {
-    if (files.disk().isDirectory(folder)
-        && files.disk().list(folder).stream().anyMatch(name -> name.toString().endsWith(".log"))) {
+    if (files.folders().hasSegments(folder)) {
       throw new ForeignFilesException(
           folder + " has data but no partition.metadata that names its topic");
     }
@@ -411,6 +413,9 @@ final class OpenLogs {
     rename(folder, name);
     JournalledLog gone = journalled(id, folder);
     directory.journal().forced(gone, gone.newestEntry());
+    // The next folder of this name may be another topic's, and lose the file that says so.
+    directory.journal().forget(gone, Long.MAX_VALUE, 0);
+    directory.journal().close(gone);
     // The files that speak of it are written by the housekeeper, for all that are gone by then, and
     // when there is room; or before a log of that name is made.
     files.bounds().forget(id.topicPartition());

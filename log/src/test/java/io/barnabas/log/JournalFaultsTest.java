@@ -241,17 +241,21 @@ class JournalFaultsTest {
     }
   }
 
-  /** A kill can make a node forget that it has cut a file without a force. */
-  @Test
-  void remainsBehindAWholeSegmentDoNotCostTheNextOne() throws IOException {
+  /** Only the journal has its record then. Returns the log's settings. */
+  private LogConfig loseTheSecondSegment() {
     LogConfig small = config("segment.bytes", "100");
     live(
         world -> {
-          PartitionLog log = journalled(world, open(world, 4), ID, small);
-          log.append(batch("value-1"), CLIENT);
-          flushed(log);
+          fill(journalled(world, open(world, 4), ID, small), 2);
           world.crash(CrashMode.LOSE_UNFORCED);
         });
+    return small;
+  }
+
+  /** A kill can make a node forget that it has cut a file without a force. */
+  @Test
+  void remainsBehindAWholeSegmentDoNotCostTheNextOne() throws IOException {
+    LogConfig small = loseTheSecondSegment();
     try (DiskFile first = disk.openForAppend(Samples.log(0))) {
       first.append(batch("refused").limit(40));
     }
@@ -262,14 +266,7 @@ class JournalFaultsTest {
 
   @Test
   void aReplayMakesNoSegmentWhoseForerunnersAreAllGone() throws IOException {
-    LogConfig small = config("segment.bytes", "100");
-    live(
-        world -> {
-          PartitionLog log = journalled(world, open(world, 4), ID, small);
-          log.append(batch("value-1"), CLIENT);
-          flushed(log);
-          world.crash(CrashMode.LOSE_UNFORCED);
-        });
+    LogConfig small = loseTheSecondSegment();
     assertThat(disk.exists(Samples.log(1))).isFalse();
     disk.delete(Samples.log(0));
     live(

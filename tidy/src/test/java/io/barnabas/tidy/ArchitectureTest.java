@@ -71,7 +71,7 @@ class ArchitectureTest {
           entry("log.disk", Set.of()),
           entry("log.segment", Set.of("log.batch", "log.disk")),
           entry("log.producer", Set.of("log.batch", "log.disk", "log.segment")),
-          entry("log.journal", Set.of("log.settings", "log.disk")),
+          entry("log.journal", Set.of("log.settings", "log.disk", "log.segment")),
           entry("log.directory", Set.of("log.settings", "log.disk", "log.segment", "log.journal")),
           entry(
               "log.partition",

@@ -133,8 +133,7 @@ public final class Folders {
     return isOf(folder, id.topicId());
   }
 
-  /** The same for the topic's partition that has this folder's name. */
-  public boolean isOf(Path folder, Uuid topicId) throws IOException {
+  private boolean isOf(Path folder, Uuid topicId) throws IOException {
     try {
       if (!isMarked(folder)) {
         return false;
@@ -148,6 +147,20 @@ public final class Folders {
       LOG.warn("{} is taken for a folder of topic {}: {}", folder, topicId, e.getMessage());
       return true;
     }
+  }
+
+  /**
+   * Whether a replay writes a topic's records into a folder. It also does if the folder has records
+   * but has lost the file that names its topic: the journal is gone when that is put back.
+   */
+  public boolean takesReplay(Path folder, Uuid topicId) throws IOException {
+    return isOf(folder, topicId) || (!isMarked(folder) && hasSegments(folder));
+  }
+
+  /** Whether there is a folder with files of records. */
+  public boolean hasSegments(Path folder) throws IOException {
+    return disk.isDirectory(folder)
+        && disk.list(folder).stream().anyMatch(name -> name.toString().endsWith(".log"));
   }
 
   /** Removes a folder with its files, if it exists. */

@@ -38,6 +38,7 @@ public final class Journal {
   private final JournalOptions options;
   private final WatchedDisk disk;
   private final Ring ring;
+  private final JournalFiles files;
   private final JournalKeeper keeper;
   private final Consumer<IOException> onFailure;
   private final long id;
@@ -60,6 +61,9 @@ public final class Journal {
 
   /** Written under the monitor: how many rounds were begun. */
   private volatile long rounds;
+
+  /** Used in a turn. It is made beforehand, because a full journal cannot do without it. */
+  private final JournalRound announcement = new JournalRound(WriteThroughFile.BLOCK_BYTES);
 
   /** The newest round on the disk. Used in a turn. */
   private long newestRound;
@@ -85,7 +89,7 @@ public final class Journal {
     this.onFailure = onFailure;
     id = world.randomness().nextLong();
     ring = new Ring(this.options);
-    JournalFiles files = new JournalFiles(disk, directory, this.options, id);
+    files = new JournalFiles(disk, directory, this.options, id);
     keeper = new JournalKeeper(world, options.delayMs(), files, mark, ring, this::knownLogs);
     monitor = world.threads().newMonitor();
     turns = new WriteTurns(world.threads().newMonitor());
@@ -291,7 +295,8 @@ public final class Journal {
   private boolean announce() throws IOException {
     Optional<Ring.Place> place = ring.placeForAnnouncement();
     if (place.isPresent()) {
-      write(new JournalRound(WriteThroughFile.BLOCK_BYTES), place.get());
+      announcement.clear(0);
+      write(announcement, place.get());
     }
     return place.isPresent();
   }
@@ -329,10 +334,25 @@ public final class Journal {
     }
   }
 
+  /**
+   * Like {@link #forget}, for all entries of a closed log that is to be loaded again: the load may
+   * cut it. Its files are forced first.
+   */
+  public void settle(JournalledLog closed) throws IOException {
+    if (!closed.isForced()) {
+      files.force(closed);
+      keeper.hasForced();
+    }
+    forget(closed, Long.MAX_VALUE, 0);
+  }
+
   private boolean addForgetting(JournalledLog log, long baseOffset, int position) {
     monitor.lock();
     try {
       return ended || filling().add(log.prefix, baseOffset, position, NOTHING);
+    } catch (OutOfMemoryError e) {
+      // Outside the heap. A round that has been written brings its memory back.
+      return false;
     } finally {
       monitor.unlock();
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The files of a directory's journal: {@code journal.ID.NUMBER}. For one thread. */
+/** The files of a directory's journal: {@code journal.ID.NUMBER}. One thread makes them. */
 final class JournalFiles {
   private static final Pattern NAME = Pattern.compile("journal\\.([0-9a-f]{16})\\.\\d{1,9}");
   private static final Pattern UNFINISHED = Pattern.compile("journal\\..*\\.tmp");

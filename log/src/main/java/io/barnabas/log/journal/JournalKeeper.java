@@ -44,7 +44,6 @@ final class JournalKeeper {
 
   private volatile boolean begun;
   private volatile boolean ready;
-  private volatile boolean isRoomAwaited;
 
   /**
    * Without a thread at first.
@@ -161,18 +160,14 @@ final class JournalKeeper {
 
   /** Waits until there may be room again; false if the journal has ended. */
   boolean awaitRoom() {
-    isRoomAwaited = true;
     work.wake();
     room.pause(IDLE_NANOS);
-    isRoomAwaited = false;
     return !room.isClosed();
   }
 
-  /** A log was forced, so there may be room. */
+  /** A log was forced, so there may be room. That counts for a wait that is about to begin, too. */
   void hasForced() {
-    if (isRoomAwaited) {
-      room.wake();
-    }
+    room.wake();
   }
 
   void end() {

@@ -1,5 +1,6 @@
 package io.barnabas.log.journal;
 
+import io.barnabas.log.segment.Segment;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import java.io.EOFException;
@@ -18,7 +19,6 @@ import java.util.stream.Stream;
  */
 final class ReplayWriter {
   private static final int BUFFER_BYTES = 128 << 10;
-  private static final int NAME_DIGITS = 20;
 
   private final Disk disk;
   private final List<DiskFile> journal;
@@ -45,8 +45,7 @@ final class ReplayWriter {
     List<Path> forced = new ArrayList<>(1);
     hasChanged = false;
     for (Map.Entry<Long, ReplayedBytes> segment : segments.entrySet()) {
-      String digits = segment.getKey().toString();
-      Path path = folder.resolve("0".repeat(NAME_DIGITS - digits.length()) + digits + ".log");
+      Path path = folder.resolve(Segment.name(segment.getKey(), ".log"));
       if (disk.exists(path) || mayMake(folder, path, segment.getKey(), segment.getValue())) {
         boolean isFollowed =
             segment.getValue().hasDoubtful()

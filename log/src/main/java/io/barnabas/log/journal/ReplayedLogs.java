@@ -21,7 +21,7 @@ import org.apache.kafka.common.Uuid;
  */
 final class ReplayedLogs {
   /** A disk takes little longer for so many forces at once than for one. */
-  private static final int MOST_THREADS = 16;
+  private static final int MOST_THREADS = 64;
 
   /** A log's segments, by their base offsets. */
   private record Log(String folder, Uuid topicId, Map<Long, ReplayedBytes> segments) {}

@@ -33,6 +33,9 @@ final class LogJournal {
   /** Measured: with such parts a disk takes an eighth more records, with larger ones no more. */
   private static final int MOST_UNFORCED_BYTES = 4 << 20;
 
+  /** Each has an open file until it is forced, and a producer can make every batch begin one. */
+  private static final int MOST_UNFORCED_SEGMENTS = 16;
+
   private final LogCore core;
   private final Owner owner;
   private final Journal journal;
@@ -44,6 +47,7 @@ final class LogJournal {
   private long safeBytes;
   private long unforcedBytes;
   private long unforcedSinceNanos;
+  private int unforcedSegments;
 
   /**
    * Whether too many bytes waited for the last force. The next one is likely to have as many, and
@@ -111,6 +115,9 @@ final class LogJournal {
    */
   boolean add(ByteBuffer batches, int position, long endOffset, boolean soon) {
     appendedBytes += batches.remaining();
+    if (position == 0 && ++unforcedSegments >= MOST_UNFORCED_SEGMENTS) {
+      owner.forceSoon();
+    }
     if (!offer(batches, position, endOffset, soon)) {
       core.hasUnforcedCut = false;
       return false;
@@ -158,6 +165,7 @@ final class LogJournal {
    */
   long forceBegins() {
     unforcedBytes = 0;
+    unforcedSegments = 0;
     isCrowded = appendedBytes - safeBytes > MOST_WAITING_BYTES;
     return appendedBytes;
   }

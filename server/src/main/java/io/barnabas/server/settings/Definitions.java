@@ -401,7 +401,7 @@ final class Definitions {
         atLeast(0),
         LOW,
         "How large the journal of a data directory may get. Records are acknowledged once they are"
-            + " in it, and written to their partitions' own files later. With 0 there is none, and"
+            + " in it, and forced in their partitions' own files later. With 0 there is none, and"
             + " each acknowledgement waits for the partition's own file, which is slower.");
     d.define(
         "producer.id.expiration.ms",

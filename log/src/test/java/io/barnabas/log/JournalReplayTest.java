@@ -1,0 +1,201 @@
+package io.barnabas.log;
+
+import static io.barnabas.log.Samples.CLIENT;
+import static io.barnabas.log.Samples.FOLDER;
+import static io.barnabas.log.Samples.ID;
+import static io.barnabas.log.Samples.batch;
+import static io.barnabas.log.Samples.config;
+import static io.barnabas.log.Samples.expected;
+import static io.barnabas.log.Samples.fill;
+import static io.barnabas.log.Samples.flushed;
+import static io.barnabas.log.Samples.valuesOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.log.settings.LogConfig;
+import io.barnabas.world.WorldThread;
+import io.barnabas.world.simulated.CrashMode;
+import io.barnabas.world.simulated.DelayRange;
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedDisk;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+/** Which files get the journal's records after a power loss, and which do not. */
+class JournalReplayTest {
+  private static final LogConfig ONE_BATCH_EACH = config("segment.bytes", "100");
+
+  private final SimulatedDisk disk = new SimulatedDisk(1L << 40);
+
+  private interface Life {
+    void run(SimulatedWorld world, LogDirectory logs) throws IOException;
+  }
+
+  /** The power fails at its end. */
+  private void live(Life life) {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
+    RunEnd end =
+        world.run(
+            () -> {
+              life.run(world, Samples.open(world));
+              world.crash(CrashMode.LOSE_UNFORCED);
+            });
+    assertThat(end).isEqualTo(RunEnd.CRASHED);
+  }
+
+  /** A log with one forced record. The next ones go to the journal. */
+  private static PartitionLog journalled(SimulatedWorld world, LogDirectory logs, LogConfig config)
+      throws IOException {
+    PartitionLog log = logs.openOrCreate(ID, config);
+    fill(log, 1);
+    world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+    return log;
+  }
+
+  @Test
+  void recordsThatWereCutOffAfterDamageDoNotReplaceNewerOnes() {
+    live(
+        (world, logs) -> {
+          PartitionLog log = journalled(world, logs, config());
+          log.append(batch("damaged"), CLIENT);
+          flushed(log);
+          disk.corrupt(Samples.log(0), disk.size(Samples.log(0)) - 2, 1);
+
+          PartitionLog reopened = logs.reopenIfSound(ID, config());
+
+          assertThat(reopened.view().logEndOffset()).isEqualTo(1);
+          fill(reopened, 2);
+        });
+    live(
+        (world, logs) ->
+            assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 2)));
+  }
+
+  @Test
+  void aLogThatIsOpenedAgainLosesNothingThatOnlyTheJournalHad() {
+    live(
+        (world, logs) -> {
+          fill(journalled(world, logs, config()), 5);
+          logs.reopenIfSound(ID, config());
+        });
+    live(
+        (world, logs) ->
+            assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 5)));
+  }
+
+  @Test
+  void aFolderThatHasLostItsTopicsIdStillGetsItsRecords() throws IOException {
+    live((world, logs) -> fill(journalled(world, logs, config()), 5));
+    Path mark = FOLDER.resolve("partition.metadata");
+    String marking = new String(disk.content(mark), StandardCharsets.UTF_8);
+    disk.delete(mark);
+
+    live(
+        (world, logs) -> {
+          Samples.overwrite(world, mark, marking);
+          assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 5));
+        });
+  }
+
+  @Test
+  void aFolderThatWasOnlyBegunGetsNoRecordsOfADeletedTopic() throws IOException {
+    live(
+        (world, logs) -> {
+          PartitionLog log = journalled(world, logs, config());
+          log.truncateTo(0, 0);
+          fill(log, 3);
+          logs.delete(ID);
+          disk.createDirectories(FOLDER);
+        });
+
+    live((world, logs) -> assertThat(disk.list(FOLDER)).isEmpty());
+  }
+
+  @Test
+  void aNewTopicGetsNoRecordsOfAnEarlierOneWithItsName() {
+    TopicIdPartition later = new TopicIdPartition(new Uuid(-7, -8), ID.topicPartition());
+    live(
+        (world, logs) -> {
+          fill(journalled(world, logs, config()), 5);
+          logs.delete(ID);
+          PartitionLog log = logs.openOrCreate(later, config());
+          log.append(batch("later"), CLIENT);
+          flushed(log);
+        });
+    live(
+        (world, logs) ->
+            assertThat(valuesOf(logs.openOrCreate(later, config()))).containsExactly("later"));
+  }
+
+  @Test
+  void aNewTopicThatHasLostItsIdGetsNoRecordsOfAnEarlierOne() throws IOException {
+    TopicIdPartition later = new TopicIdPartition(new Uuid(-7, -8), ID.topicPartition());
+    String tooLongForTheJournal = "l".repeat(200_000);
+    live(
+        (world, logs) -> {
+          fill(journalled(world, logs, config()), 5);
+          logs.delete(ID);
+          PartitionLog log = logs.openOrCreate(later, config());
+          log.append(batch(tooLongForTheJournal), CLIENT);
+          flushed(log);
+        });
+    byte[] before = disk.content(Samples.log(0));
+    disk.delete(FOLDER.resolve("partition.metadata"));
+
+    live((world, logs) -> assertThat(disk.content(Samples.log(0))).isEqualTo(before));
+  }
+
+  /** A replay makes a segment again only behind one that is there. */
+  @Test
+  void retentionKeepsTheSegmentBeforeOneThatOnlyTheJournalHas() {
+    live(
+        (world, logs) -> {
+          PartitionLog log = journalled(world, logs, ONE_BATCH_EACH);
+          fill(log, 2);
+          log.raiseStart(2);
+          logs.services().checkpoint();
+          // The third segment begins while the removal forces the second.
+          disk.hang(DelayRange.ofMicros(1_000_000, 1_000_000), Samples.log(1)::equals);
+          WorldThread removal =
+              world.threads().startPlatform("retention", () -> removeBelowStart(log));
+          world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(500));
+          disk.heal();
+          fill(log, 3);
+          removal.join();
+          assertThat(log.durableEnd()).isEqualTo(2);
+          assertThat(log.segmentCount()).isEqualTo(2);
+        });
+    live(
+        (world, logs) ->
+            assertThat(valuesOf(logs.openOrCreate(ID, ONE_BATCH_EACH))).containsExactly("value-2"));
+  }
+
+  private static void removeBelowStart(PartitionLog log) {
+    try {
+      log.removeBelowStart();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A file stays open until it is forced. */
+  @Test
+  void manySmallSegmentsAreForcedWithoutWaitingForTheJournalToFill() {
+    live(
+        (world, logs) -> {
+          PartitionLog log = journalled(world, logs, ONE_BATCH_EACH);
+          for (int end = 2; end <= 100; end++) {
+            fill(log, end);
+          }
+          world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(500));
+          assertThat(log.durableEnd()).isGreaterThan(80);
+        });
+  }
+}
