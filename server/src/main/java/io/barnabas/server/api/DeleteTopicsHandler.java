@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DeleteTopics;
 import io.barnabas.metadata.DeleteTopics.Named;
 import io.barnabas.metadata.TopicImage;
@@ -8,6 +9,7 @@ import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -27,6 +29,16 @@ import org.apache.kafka.common.resource.ResourceType;
 final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   private static final int STRICT_SINCE = 5;
 
+  /** What the client's rights make of a topic that it has named. */
+  private enum Verdict {
+    ALLOWED,
+    /** It does not exist, and the client is not known to have the right if it comes. */
+    UNKNOWN,
+    FORBIDDEN,
+    /** The answer reveals neither the name behind an id nor whether a name exists. */
+    HIDDEN
+  }
+
   private final ControlContext context;
 
   /** Deletes through the controller. */
@@ -45,9 +57,18 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
             : request.topicNames().stream().map(Named::byName).toList();
     List<Named> allowed = new ArrayList<>();
     List<DeletableTopicResult> forbidden = new ArrayList<>();
+    List<Named> unknown = new ArrayList<>();
+    ClusterImage image = context.image();
     for (Named topic : topics) {
-      forbidden(topic, call.access()).ifPresentOrElse(forbidden::add, () -> allowed.add(topic));
+      switch (verdict(topic, image, call.access())) {
+        case ALLOWED -> allowed.add(topic);
+        case UNKNOWN -> unknown.add(topic);
+        case FORBIDDEN -> forbidden.add(forbidden(topic, image, true));
+        case HIDDEN -> forbidden.add(forbidden(topic, image, false));
+      }
     }
+    // By this image: in the controller's next one they may exist, and would be deleted.
+    List<DeleteTopics.TopicResult> notFound = new DeleteTopics(unknown).decide(image, 0).answer();
     MutationQuota quota = new MutationQuota(context.quotas(), call, STRICT_SINCE);
     Later.answer(
         call,
@@ -56,8 +77,14 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
             false,
             DeleteTopics.TopicResult::error,
             request.timeoutMs()),
-        results -> with(forbidden, answer(results)).setThrottleTimeMs(quota.throttleTimeMs()),
-        error -> with(forbidden, refusal(allowed, error)));
+        results ->
+            with(forbidden, answer(concat(results, notFound)))
+                .setThrottleTimeMs(quota.throttleTimeMs()),
+        error -> with(forbidden, refusal(concat(allowed, unknown), error)));
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   private static DeleteTopicsResponseData with(
@@ -66,32 +93,39 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     return answer;
   }
 
-  /**
-   * The answer for a topic that the client may not delete. If the client may not see it either, the
-   * answer reveals neither the name behind an id nor whether a name exists.
-   */
-  private Optional<DeletableTopicResult> forbidden(Named topic, Access access) {
+  private static Verdict verdict(Named topic, ClusterImage image, Access access) {
     boolean byId = topic.name().isEmpty();
-    Optional<String> name =
-        byId ? context.image().topicById(topic.id()).map(TopicImage::name) : topic.name();
-    // The controller refuses invalid requests and unknown ids with their own errors.
-    if (name.isEmpty()
-        || (!byId && !topic.id().equals(Uuid.ZERO_UUID))
+    // The controller refuses a topic that has both a name and an id.
+    if ((!byId && !topic.id().equals(Uuid.ZERO_UUID))
         || access.shows(AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
-      return Optional.empty();
+      return Verdict.ALLOWED;
     }
-    boolean isVisible = access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name.get());
-    boolean isUnknown = !byId && context.image().topicByName(name.get()).isEmpty();
-    if (isVisible
-        && (isUnknown || access.allows(AclOperation.DELETE, ResourceType.TOPIC, name.get()))) {
-      return Optional.empty();
+    Optional<String> name = name(topic, image);
+    if (name.isEmpty()) {
+      return Verdict.UNKNOWN;
     }
-    return Optional.of(
-        new DeletableTopicResult()
-            .setName(byId && !isVisible ? null : name.get())
-            .setTopicId(topic.id())
-            .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
-            .setErrorMessage(Errors.TOPIC_AUTHORIZATION_FAILED.message()));
+    if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name.get())) {
+      return Verdict.HIDDEN;
+    }
+    if (image.topicByName(name.get()).isEmpty()) {
+      boolean mayDelete = access.shows(AclOperation.DELETE, ResourceType.TOPIC, name.get());
+      return mayDelete ? Verdict.ALLOWED : Verdict.UNKNOWN;
+    }
+    boolean mayDelete = access.allows(AclOperation.DELETE, ResourceType.TOPIC, name.get());
+    return mayDelete ? Verdict.ALLOWED : Verdict.FORBIDDEN;
+  }
+
+  private static Optional<String> name(Named topic, ClusterImage image) {
+    return topic.name().or(() -> image.topicById(topic.id()).map(TopicImage::name));
+  }
+
+  private static DeletableTopicResult forbidden(
+      Named topic, ClusterImage image, boolean isVisible) {
+    return new DeletableTopicResult()
+        .setName((isVisible ? name(topic, image) : topic.name()).orElse(null))
+        .setTopicId(topic.id())
+        .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+        .setErrorMessage(Errors.TOPIC_AUTHORIZATION_FAILED.message());
   }
 
   private static DeleteTopicsResponseData refusal(List<Named> topics, Errors error) {
@@ -111,16 +145,15 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
 
   private static DeleteTopicsResponseData answer(List<DeleteTopics.TopicResult> results) {
     DeleteTopicsResponseData answer = new DeleteTopicsResponseData();
-    for (DeleteTopics.TopicResult result : results) {
-      answer
-          .responses()
-          .add(
-              new DeletableTopicResult()
-                  .setName(result.name().orElse(null))
-                  .setTopicId(result.id())
-                  .setErrorCode(result.error().code())
-                  .setErrorMessage(result.message().orElse(null)));
-    }
+    results.forEach(each -> answer.responses().add(result(each)));
     return answer;
+  }
+
+  private static DeletableTopicResult result(DeleteTopics.TopicResult result) {
+    return new DeletableTopicResult()
+        .setName(result.name().orElse(null))
+        .setTopicId(result.id())
+        .setErrorCode(result.error().code())
+        .setErrorMessage(result.message().orElse(null));
   }
 }

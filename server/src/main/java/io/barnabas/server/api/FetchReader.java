@@ -105,7 +105,7 @@ final class FetchReader {
         FetchedPartition partition = partitions.get(i);
         FetchSpec spec = partition.spec(room, atLeastOneBatch, upTo, consumer.leaderOnly());
         int size =
-            isForbidden(partition, i, check, result)
+            isRefused(partition, i, check, result)
                 ? 0
                 : read(partition, i, spec, first ? asks : waits, watcher, result);
         atLeastOneBatch &= size == 0;
@@ -118,13 +118,16 @@ final class FetchReader {
     }
   }
 
-  private static boolean isForbidden(
+  private static boolean isRefused(
       FetchedPartition partition, int place, FetchRights.Check check, FetchResult result) {
     try {
       check.accept(partition.key());
       return false;
     } catch (TopicAuthorizationException e) {
       result.failed(place, Errors.forException(e), -1);
+      return true;
+    } catch (UnknownTopicIdException e) {
+      result.unknown(place, Errors.UNKNOWN_TOPIC_ID);
       return true;
     }
   }

@@ -3,10 +3,10 @@ package io.barnabas.server.api;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -23,6 +23,7 @@ record FetchRights(Supplier<Access> access, Supplier<ClusterImage> images, boole
      * Checks a partition.
      *
      * @throws TopicAuthorizationException if the client may not fetch it
+     * @throws UnknownTopicIdException if that cannot be told
      */
     void accept(FetchedPartition.Key partition);
   }
@@ -34,8 +35,7 @@ record FetchRights(Supplier<Access> access, Supplier<ClusterImage> images, boole
       return partition -> {};
     }
     if (!isFollower) {
-      return partition ->
-          topic(partition).ifPresent(name -> Rights.require(rights, AclOperation.READ, name));
+      return partition -> Rights.require(rights, AclOperation.READ, topic(partition));
     }
     boolean isNode = rights.allowsOnCluster(AclOperation.CLUSTER_ACTION);
     return partition -> {
@@ -45,10 +45,14 @@ record FetchRights(Supplier<Access> access, Supplier<ClusterImage> images, boole
     };
   }
 
-  /** The topic's name; empty if its id is unknown. */
-  private Optional<String> topic(FetchedPartition.Key partition) {
+  /** The topic's name. Without it there is no right, though the node may have a replica. */
+  private String topic(FetchedPartition.Key partition) {
     return partition.byId()
-        ? images.get().topicById(partition.topicId()).map(TopicImage::name)
-        : Optional.of(partition.topic());
+        ? images
+            .get()
+            .topicById(partition.topicId())
+            .map(TopicImage::name)
+            .orElseThrow(() -> new UnknownTopicIdException(Errors.UNKNOWN_TOPIC_ID.message()))
+        : partition.topic();
   }
 }

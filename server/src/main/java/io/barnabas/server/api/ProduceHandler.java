@@ -282,6 +282,10 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
             ? replicas.require(topic.topicId(), partition)
             : replicas.require(new TopicPartition(topic.name(), partition));
     String name = replica.id().topic();
+    if (asked.isEmpty()) {
+      // The replicas hear of a new topic before the image has it, and of its deletion later.
+      Rights.require(call.access(), AclOperation.WRITE, name);
+    }
     if (Topic.isInternal(name) && !ADMIN_CLIENT.equals(call.clientId())) {
       throw new InvalidTopicException("Clients cannot write to the internal topic " + name);
     }

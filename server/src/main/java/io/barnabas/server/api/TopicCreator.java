@@ -1,6 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.control.NewIds;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.CreateTopics;
 import io.barnabas.metadata.PartitionQuota;
 import io.barnabas.metadata.TopicDefaults;
@@ -93,8 +94,9 @@ final class TopicCreator {
         || underWay.putIfAbsent(name, new CompletableFuture<>()) != null) {
       return;
     }
-    if (name.equals(TransactionTopic.NAME) && TransactionTopic.isInTheWay(context.image())) {
-      deleteUnfit(context.image().topicIds().get(name));
+    ClusterImage image = context.image();
+    if (name.equals(TransactionTopic.NAME) && TransactionTopic.isInTheWay(image)) {
+      deleteUnfit(image.topicByName(name).orElseThrow().id());
       return;
     }
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
@@ -111,7 +113,7 @@ final class TopicCreator {
   /**
    * Deletes a topic that would forget transactions. The next request for it creates the right one.
    */
-  private void deleteUnfit(@Nullable Uuid topic) {
+  private void deleteUnfit(Uuid topic) {
     LOG.info(
         "Topic {} is replaced: an earlier release created it without cleanup.policy=compact",
         TransactionTopic.NAME);

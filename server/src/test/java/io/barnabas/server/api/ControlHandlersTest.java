@@ -28,6 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -194,6 +195,36 @@ class ControlHandlersTest {
           assertThat(alter(context, "t", true)).isEqualTo(Errors.NONE);
           assertThat(alter(context, "t", false)).isEqualTo(Errors.REQUEST_TIMED_OUT);
           assertThat(delete(context, "t")).isEqualTo(Errors.REQUEST_TIMED_OUT);
+        });
+  }
+
+  @Test
+  void aTopicThatIsBeingCreatedIsNotDeletedWithoutTheRight() {
+    run(
+        context -> {
+          CreateTopicsRequestData creation = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);
+          creation
+              .topics()
+              .add(
+                  new CreatableTopic()
+                      .setName("t")
+                      .setNumPartitions(1)
+                      .setReplicationFactor((short) 1));
+          FakeCall creating = new FakeCall(CREATE_TOPICS);
+          new CreateTopicsHandler(context).handle(creation, creating);
+          assertThat(context.image().topicByName("t")).isEmpty();
+          DeleteTopicsRequestData deletion = new DeleteTopicsRequestData().setTimeoutMs(WAIT_MS);
+          deletion.topics().add(new DeleteTopicState().setName("t"));
+          FakeCall deleting =
+              new FakeCall(DELETE_TOPICS, "test", (wish, _, _) -> wish == AclOperation.DESCRIBE);
+
+          new DeleteTopicsHandler(context).handle(deletion, deleting);
+
+          creating.await(CreateTopicsResponseData.class);
+          assertThat(deleting.await(DeleteTopicsResponseData.class).responses())
+              .extracting(result -> Errors.forCode(result.errorCode()))
+              .containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+          assertThat(context.image().topicByName("t")).isPresent();
         });
   }
 

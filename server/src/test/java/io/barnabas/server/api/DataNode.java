@@ -94,6 +94,11 @@ final class DataNode {
     replicas.reconcile(image).join();
   }
 
+  /** Gives the handlers another image than the replicas have. */
+  void showHandlers(ClusterImage other) {
+    image = other;
+  }
+
   static PartitionImage led(int leader, int epoch) {
     return new PartitionImage(List.of(leader, 3 - leader), List.of(leader), leader, epoch, epoch);
   }
