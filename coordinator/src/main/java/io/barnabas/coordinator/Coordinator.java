@@ -20,6 +20,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -254,8 +255,13 @@ public final class Coordinator<S, C> implements AutoCloseable {
    */
   public <R> List<R> readAll(Function<S, R> reader) {
     List<R> results = new ArrayList<>();
-    for (Shard<S, C> shard : all()) {
+    List<Shard<S, C>> asked = all();
+    for (Shard<S, C> shard : asked) {
       shard.readUnlessEnded(reader).ifPresent(results::add);
+    }
+    // A shard that has ended may be followed by another one on this node.
+    if (!new HashSet<>(asked).containsAll(all())) {
+      throw new CoordinatorLoadInProgressException("This node has just got other partitions");
     }
     return results;
   }

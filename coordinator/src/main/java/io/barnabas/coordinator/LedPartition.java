@@ -97,6 +97,6 @@ record LedPartition(Replica replica, int leaderEpoch) {
 
   /** Whether this node still leads the partition, even if it stands aside. */
   boolean isLed() {
-    return (replica.isLeader() || replica.standsAside()) && replica.leaderEpoch() == leaderEpoch;
+    return replica.leadsIn(leaderEpoch);
   }
 }

@@ -148,6 +148,11 @@ final class Runner<S, C, T> {
     }
   }
 
+  /** Whether {@link #goOn} is still to come. Nothing wakes the shard's thread for that. */
+  boolean isAside() {
+    return asideNanos.isPresent();
+  }
+
   /** Goes on after the node has stood aside. */
   void goOn() {
     asideNanos.ifPresent(since -> timers.delay(world.clock().nanoTime() - since));

@@ -254,7 +254,7 @@ final class Shard<S, C> {
 
   /** Takes a turn. Returns false once the shard has ended, or its log was opened anew. */
   private boolean runOnce(Replica replica, Runner<S, C, ?> runner) {
-    boolean wasAside = !replica.isLeader();
+    boolean wasAside = runner.isAside() || !replica.isLeader();
     Work<C> work =
         take(
             wasAside

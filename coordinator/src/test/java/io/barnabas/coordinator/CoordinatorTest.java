@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -175,6 +176,22 @@ class CoordinatorTest {
           assertThat(node.read("a")).isEqualTo("1");
           assertThat(node.write("a", "2").join()).isEqualTo("1");
         });
+  }
+
+  /** No other node would answer for the partitions that this one leads again. */
+  @Test
+  void aListIsNotGivenWithoutThePartitionsThatGotANewEpochMeanwhile() {
+    run(
+        SimulationOptions.defaults(),
+        node ->
+            assertThatThrownBy(
+                    () ->
+                        node.coordinator.readAll(
+                            state -> {
+                              node.become(image(SELF, 1));
+                              return state.texts();
+                            }))
+                .isInstanceOf(CoordinatorLoadInProgressException.class));
   }
 
   @ParameterizedTest

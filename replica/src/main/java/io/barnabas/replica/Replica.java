@@ -35,6 +35,7 @@ public final class Replica {
   private final PartitionLog log;
   private final ReplicaContext context;
   private final Replication replication;
+  private final RoleReads reads;
   private final CatchUp catchUp = new CatchUp();
   private volatile boolean deletable;
 
@@ -56,6 +57,7 @@ public final class Replica {
     sending = new ReplicaThrottle(context.throttles().sending());
     fetching = new ReplicaThrottle(context.throttles().fetching());
     replication = new Replication(log, context, epochInDoubt);
+    reads = new RoleReads(log, replication);
     log.watchHighWatermark(replication::highWatermark);
     // The listener comes first: a flush between the two steps would go unnoticed.
     log.onFlushed(end -> replication.advance());
@@ -108,6 +110,11 @@ public final class Replica {
    */
   public boolean standsAside() {
     return replication.standsAside();
+  }
+
+  /** Whether this node leads the partition in this epoch, even if it stands aside. */
+  public boolean leadsIn(int leaderEpoch) {
+    return replication.role() instanceof Role.Leader leader && leader.leaderEpoch() == leaderEpoch;
   }
 
   /** The newest leader epoch that this node knows. */
@@ -241,15 +248,15 @@ public final class Replica {
    *     OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR
    */
   public ReplicaRead read(FetchSpec spec) {
-    if (checkReadable(spec) instanceof Role.Follower
-        && spec.fetchOffset() > log.view().logEndOffset()) {
+    Role role = checkReadable(spec);
+    if (role instanceof Role.Follower && spec.fetchOffset() > log.view().logEndOffset()) {
       // The epoch of the reader's last record must not be compared here: this log may only be
       // behind.
       throw new OffsetOutOfRangeException(
           "Offset %s of %s is not here yet".formatted(spec.fetchOffset(), id().topicPartition()));
     }
     try {
-      return ReplicaReads.read(log, spec, highWatermark());
+      return reads.read(role, spec);
     } catch (IOException e) {
       throw Refusals.storage(id(), e);
     }
@@ -311,7 +318,7 @@ public final class Replica {
           "This is not from broker %s as it is registered here".formatted(follower.broker()));
     }
     try {
-      ReplicaRead read = ReplicaReads.read(log, spec, highWatermark());
+      ReplicaRead read = reads.read(leader, spec);
       boolean held = isHeldBack(leader, follower);
       if (follower.isNew()
           && spec.currentLeaderEpoch().isPresent()
@@ -355,36 +362,16 @@ public final class Replica {
    */
   public OffsetAndTimestamp listOffset(
       long timestampMs, ReadLimit limit, OptionalInt currentLeaderEpoch) {
-    Role role = limit == ReadLimit.LOG_END ? role(currentLeaderEpoch) : leader(currentLeaderEpoch);
-    // Asked first, because the high watermark may settle after it was read.
-    boolean mayLag = limit != ReadLimit.LOG_END && !replication.isSettled();
-    long upTo =
-        limit == ReadLimit.LOG_END ? log.view().logEndOffset() : listable(timestampMs, limit);
     try {
-      if (mayLag && isSought(timestampMs)) {
-        long end = log.view().logEndOffset();
-        if (ReplicaReads.listOffset(log, timestampMs, end, role.leaderEpoch()).offset() >= upTo) {
-          // The previous leader may already have served this record.
-          throw Refusals.unsettled(id());
-        }
+      if (limit != ReadLimit.LOG_END) {
+        return reads.listOffset(leader(currentLeaderEpoch), timestampMs, limit);
       }
-      int epoch = limit == ReadLimit.LOG_END ? log.latestEpoch().value() : role.leaderEpoch();
-      return ReplicaReads.listOffset(log, timestampMs, upTo, epoch);
+      role(currentLeaderEpoch);
+      return ReplicaReads.listOffset(
+          log, timestampMs, log.view().logEndOffset(), log.latestEpoch().value());
     } catch (IOException e) {
       throw Refusals.storage(id(), e);
     }
-  }
-
-  private static boolean isSought(long timestampMs) {
-    return timestampMs >= 0 || timestampMs == ListOffsetsRequest.MAX_TIMESTAMP;
-  }
-
-  private long listable(long timestampMs, ReadLimit limit) {
-    long watermark =
-        timestampMs == ListOffsetsRequest.LATEST_TIMESTAMP
-            ? replication.settledWatermark().orElseThrow(() -> Refusals.unsettled(id()))
-            : highWatermark();
-    return limit == ReadLimit.LAST_STABLE_OFFSET ? log.lastStableOffset(watermark) : watermark;
   }
 
   /**
@@ -393,8 +380,7 @@ public final class Replica {
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH
    */
   public EpochEnd endOffsetForEpoch(int epoch, OptionalInt currentLeaderEpoch) {
-    leader(currentLeaderEpoch);
-    return log.endOffsetForEpoch(epoch);
+    return reads.endOffsetForEpoch(leader(currentLeaderEpoch), epoch);
   }
 
   /**

@@ -7,7 +7,6 @@ import io.barnabas.replica.IsrProposals.IsrAnswer;
 import io.barnabas.replica.IsrProposals.IsrProposal;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -253,11 +252,11 @@ final class Replication {
     callbacks.collect(forFlush.takeUpTo(Long.MAX_VALUE), reason);
   }
 
-  /** The high watermark; empty if the previous leader may have shown clients a higher one. */
-  OptionalLong settledWatermark() {
+  /** Waits for a change that is under way, because it changes the log before the role. */
+  Role roleAfterChange() {
     lock.lock();
     try {
-      return isSettled() ? OptionalLong.of(highWatermark) : OptionalLong.empty();
+      return role;
     } finally {
       lock.unlock();
     }

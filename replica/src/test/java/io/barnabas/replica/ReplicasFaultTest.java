@@ -31,6 +31,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.NotEnoughReplicasAfterAppendException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -357,17 +358,28 @@ class ReplicasFaultTest {
 
   /** A request may have found it the leader a moment before. */
   @Test
-  void aReplicaThatNoLongerLeadsHasNoSettledHighWatermark() {
+  void aReplicaThatNoLongerLeadsTellsNoOffsets() {
     run(
         () ->
             withReplicas(
                 (directory, replicas) -> {
                   replicas.reconcile(topic(FIRST, 1)).join();
                   Replica replica = replicas.require(T0);
-                  assertThat(replica.replication().settledWatermark()).isPresent();
+                  assertThat(replica.replication().isSettled()).isTrue();
+                  Role.Leader before = (Role.Leader) replica.replication().role();
                   PartitionImage led = new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 1, 1);
                   replica.update(Role.of(led, 1, true), TopicConfig.of("t", Map.of(), Map.of()));
-                  assertThat(replica.replication().settledWatermark()).isEmpty();
+                  assertThat(replica.replication().isSettled()).isFalse();
+                  RoleReads reads = new RoleReads(replica.log(), replica.replication());
+                  assertThatThrownBy(() -> reads.endOffsetForEpoch(before, 0))
+                      .isInstanceOf(NotLeaderOrFollowerException.class);
+                  assertThatThrownBy(
+                          () ->
+                              reads.listOffset(
+                                  before,
+                                  ListOffsetsRequest.EARLIEST_TIMESTAMP,
+                                  ReadLimit.HIGH_WATERMARK))
+                      .isInstanceOf(NotLeaderOrFollowerException.class);
                 }));
   }
 
