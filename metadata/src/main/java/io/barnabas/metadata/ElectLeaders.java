@@ -83,6 +83,14 @@ public record ElectLeaders(
     if (isAsWanted(before)) {
       return result(partition, Errors.ELECTION_NOT_NEEDED);
     }
+    Newest known = newest.get(partition);
+    if (known != null && known.partitionEpoch() != before.partitionEpoch()) {
+      // Another replica may have led meanwhile, and have newer records.
+      return new Result(
+          partition,
+          notAvailable(),
+          Optional.of(partition + " changed while its replicas were compared. Ask again"));
+    }
     Optional<Fact> fact = change(elections, topic.get(), partition.partition()).electedFact();
     fact.ifPresent(facts::add);
     return result(partition, fact.isPresent() ? Errors.NONE : notAvailable());

@@ -52,6 +52,26 @@ class ElectLeadersTest {
     }
   }
 
+  /** Another replica may have led meanwhile, and have newer records. */
+  @Test
+  void noReplicaIsElectedByAComparisonFromBeforeTheLastChange() {
+    ClusterImage image = Partitions.cluster("faaa", "123 isr 1 led by -", Map.of());
+    int partitionEpoch = Partitions.of(image).partitionEpoch();
+
+    assertThat(electCompared(image, partitionEpoch - 1).facts()).isEmpty();
+    assertThat(electCompared(image, partitionEpoch - 1).answer())
+        .extracting(Result::error)
+        .containsExactly(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+    assertThat(Partitions.show(image.apply(electCompared(image, partitionEpoch).facts())))
+        .isEqualTo("123 isr 3 led by 3");
+  }
+
+  private static Decision<List<Result>> electCompared(ClusterImage image, int partitionEpoch) {
+    ElectNewest.Newest newest = new ElectNewest.Newest(Partitions.TOPIC, 0, partitionEpoch, 3, 0);
+    return new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Map.of(WORDS, newest))
+        .decide(image, 0);
+  }
+
   @Test
   void whatIsNotThereIsNotElected() {
     ClusterImage image = Partitions.cluster("aaaa", "12 isr 12 led by 2", Map.of());
