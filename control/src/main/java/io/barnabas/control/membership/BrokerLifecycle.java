@@ -44,10 +44,12 @@ public final class BrokerLifecycle implements AutoCloseable {
   /** The interval of heartbeats while the broker waits to be unfenced or to be allowed to stop. */
   private static final long IMPATIENT_NANOS = 20 * MILLISECOND_NANOS;
 
-  /** The time limit for handing over, and for the part of it without any answer. */
+  /** The time limit for handing over. */
   private static final long LEAVE_NANOS = 5_000 * MILLISECOND_NANOS;
 
-  private static final long UNANSWERED_NANOS = 1_500 * MILLISECOND_NANOS;
+  /** A broker leaves without handing over once the answer to a heartbeat is so late. */
+  private static final long UNANSWERED_NANOS = 1_000 * MILLISECOND_NANOS;
+
   private static final long REPEAT_LOG_NANOS = 5_000 * MILLISECOND_NANOS;
 
   /** A cluster whose nodes start together may need this long to elect its active controller. */
@@ -375,7 +377,8 @@ public final class BrokerLifecycle implements AutoCloseable {
   }
 
   private void checkUnanswered() {
-    if (wantShutDown && world.clock().nanoTime() - lastAnswerNanos > UNANSWERED_NANOS) {
+    long dueNanos = lastAnswerNanos + settings.heartbeatIntervalMs() * MILLISECOND_NANOS;
+    if (wantShutDown && world.clock().nanoTime() - dueNanos > UNANSWERED_NANOS) {
       released.complete(null);
     }
   }
