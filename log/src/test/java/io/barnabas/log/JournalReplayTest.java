@@ -11,6 +11,7 @@ import static io.barnabas.log.Samples.flushed;
 import static io.barnabas.log.Samples.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.log.disk.Checkpoints;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.CrashMode;
@@ -31,6 +32,9 @@ import org.junit.jupiter.api.Test;
 /** Which files get the journal's records after a power loss, and which do not. */
 class JournalReplayTest {
   private static final LogConfig ONE_BATCH_EACH = config("segment.bytes", "100");
+  private static final TopicIdPartition LATER =
+      new TopicIdPartition(new Uuid(-7, -8), ID.topicPartition());
+  private static final Path MARK = FOLDER.resolve("partition.metadata");
 
   private final SimulatedDisk disk = new SimulatedDisk(1L << 40);
 
@@ -93,61 +97,62 @@ class JournalReplayTest {
   @Test
   void aFolderThatHasLostItsTopicsIdStillGetsItsRecords() throws IOException {
     live((world, logs) -> fill(journalled(world, logs, config()), 5));
-    Path mark = FOLDER.resolve("partition.metadata");
-    String marking = new String(disk.content(mark), StandardCharsets.UTF_8);
-    disk.delete(mark);
+    String marking = new String(disk.content(MARK), StandardCharsets.UTF_8);
+    disk.delete(MARK);
 
     live(
         (world, logs) -> {
-          Samples.overwrite(world, mark, marking);
+          Samples.overwrite(world, MARK, marking);
           assertThat(valuesOf(logs.openOrCreate(ID, config()))).isEqualTo(expected(0, 5));
         });
   }
 
   @Test
-  void aFolderThatWasOnlyBegunGetsNoRecordsOfADeletedTopic() throws IOException {
+  void aFolderThatWasOnlyBegunGetsNoRecordsOfAnEarlierTopic() throws IOException {
     live(
         (world, logs) -> {
           PartitionLog log = journalled(world, logs, config());
           log.truncateTo(0, 0);
           fill(log, 3);
-          logs.delete(ID);
-          disk.createDirectories(FOLDER);
         });
+    takeFolderAway();
 
     live((world, logs) -> assertThat(disk.list(FOLDER)).isEmpty());
   }
 
   @Test
-  void aNewTopicGetsNoRecordsOfAnEarlierOneWithItsName() {
-    TopicIdPartition later = new TopicIdPartition(new Uuid(-7, -8), ID.topicPartition());
+  void aFolderOfAnotherTopicGetsNoRecords() throws IOException {
     live(
         (world, logs) -> {
-          fill(journalled(world, logs, config()), 5);
-          logs.delete(ID);
-          PartitionLog log = logs.openOrCreate(later, config());
-          log.append(batch("later"), CLIENT);
-          flushed(log);
+          PartitionLog log = journalled(world, logs, config());
+          log.truncateTo(0, 0);
+          fill(log, 3);
         });
-    live(
-        (world, logs) ->
-            assertThat(valuesOf(logs.openOrCreate(later, config()))).containsExactly("later"));
+    takeFolderAway();
+    Checkpoints.replace(disk, MARK, "version: 0\ntopic_id: " + LATER.topicId());
+
+    live((world, logs) -> assertThat(valuesOf(logs.openOrCreate(LATER, config()))).isEmpty());
+  }
+
+  /** By hand, so that the journal does not hear of it. An empty folder takes its place. */
+  private void takeFolderAway() throws IOException {
+    disk.rename(FOLDER, FOLDER.resolveSibling("elsewhere"));
+    disk.createDirectories(FOLDER);
   }
 
   @Test
   void aNewTopicThatHasLostItsIdGetsNoRecordsOfAnEarlierOne() throws IOException {
-    TopicIdPartition later = new TopicIdPartition(new Uuid(-7, -8), ID.topicPartition());
     String tooLongForTheJournal = "l".repeat(200_000);
     live(
         (world, logs) -> {
           fill(journalled(world, logs, config()), 5);
           logs.delete(ID);
-          PartitionLog log = logs.openOrCreate(later, config());
+          PartitionLog log = logs.openOrCreate(LATER, config());
           log.append(batch(tooLongForTheJournal), CLIENT);
           flushed(log);
         });
     byte[] before = disk.content(Samples.log(0));
-    disk.delete(FOLDER.resolve("partition.metadata"));
+    disk.delete(MARK);
 
     live((world, logs) -> assertThat(disk.content(Samples.log(0))).isEqualTo(before));
   }

@@ -380,6 +380,18 @@ class ReplicasFaultTest {
                                   ListOffsetsRequest.EARLIEST_TIMESTAMP,
                                   ReadLimit.HIGH_WATERMARK))
                       .isInstanceOf(NotLeaderOrFollowerException.class);
+                  FetchSpec beyond =
+                      new FetchSpec(
+                          5,
+                          1,
+                          true,
+                          OptionalInt.empty(),
+                          OptionalInt.of(0),
+                          ReadLimit.LOG_END,
+                          true,
+                          -1);
+                  assertThatThrownBy(() -> reads.read(before, beyond))
+                      .isInstanceOf(NotLeaderOrFollowerException.class);
                 }));
   }
 

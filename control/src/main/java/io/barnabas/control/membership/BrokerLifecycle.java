@@ -47,7 +47,9 @@ public final class BrokerLifecycle implements AutoCloseable {
   /** The time limit for handing over. */
   private static final long LEAVE_NANOS = 5_000 * MILLISECOND_NANOS;
 
-  /** A broker leaves without handing over once the answer to a heartbeat is so late. */
+  /**
+   * A broker leaves without handing over if it has had no answer for its interval and this time.
+   */
   private static final long UNANSWERED_NANOS = 1_000 * MILLISECOND_NANOS;
 
   private static final long REPEAT_LOG_NANOS = 5_000 * MILLISECOND_NANOS;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * files. One write brings all that waits to the disk, and then each log hears how far it is there.
  *
  * <p>A log whose bytes the journal does not take has its file forced instead: while there is no
- * journal yet, for very large batches, and when the journal is full. So nothing waits for the
+ * journal yet, for very large batches, and when the journal is full. So no append waits for the
  * journal with a lock that a force needs. Thread-safe.
  */
 public final class Journal {
