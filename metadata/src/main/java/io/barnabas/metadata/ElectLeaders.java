@@ -16,23 +16,40 @@ import org.apache.kafka.common.protocol.Errors;
  * partitions without a leader, which may lose acknowledged records.
  *
  * @param partitions empty for all partitions
- * @param newest for partitions without a leader, the replicas that lose the fewest records, as far
- *     as these are known
+ * @param comparison of the replicas of the partitions without a leader, if there was one
  */
 public record ElectLeaders(
-    ElectionType type,
-    Optional<List<TopicPartition>> partitions,
-    Map<TopicPartition, Newest> newest)
+    ElectionType type, Optional<List<TopicPartition>> partitions, Optional<Comparison> comparison)
     implements Command<List<ElectLeaders.Result>> {
   /** Copies the list. */
   public ElectLeaders {
     partitions = partitions.map(List::copyOf);
-    newest = Map.copyOf(newest);
+  }
+
+  /**
+   * What the replicas have said of their logs.
+   *
+   * @param image the metadata before they were asked
+   * @param newest the replicas that lose the fewest records, as far as these are known
+   */
+  public record Comparison(ClusterImage image, Map<TopicPartition, Newest> newest) {
+    /** Copies the map. */
+    public Comparison {
+      newest = Map.copyOf(newest);
+    }
+
+    /** Whether a replica has led since, and so may have newer records. */
+    boolean isOutdated(TopicImage topic, int number, PartitionImage now) {
+      return image
+          .partition(topic.id(), number)
+          .filter(then -> then.leaderEpoch() == now.leaderEpoch())
+          .isEmpty();
+    }
   }
 
   /** An election without any knowledge of the replicas' logs. */
   public ElectLeaders(ElectionType type, Optional<List<TopicPartition>> partitions) {
-    this(type, partitions, Map.of());
+    this(type, partitions, Optional.empty());
   }
 
   /**
@@ -83,13 +100,12 @@ public record ElectLeaders(
     if (isAsWanted(before)) {
       return result(partition, Errors.ELECTION_NOT_NEEDED);
     }
-    Newest known = newest.get(partition);
-    if (known != null && known.partitionEpoch() != before.partitionEpoch()) {
-      // Another replica may have led meanwhile, and have newer records.
+    if (comparison.isPresent()
+        && comparison.get().isOutdated(topic.get(), partition.partition(), before)) {
       return new Result(
           partition,
           notAvailable(),
-          Optional.of(partition + " changed while its replicas were compared. Ask again"));
+          Optional.of(partition + " had a leader while its replicas were compared. Ask again"));
     }
     Optional<Fact> fact = change(elections, topic.get(), partition.partition()).electedFact();
     fact.ifPresent(facts::add);
@@ -101,10 +117,9 @@ public record ElectLeaders(
     if (type == ElectionType.PREFERRED) {
       return change.electing(PartitionChange.Election.PREFERRED);
     }
-    Newest known = newest.get(new TopicPartition(topic.name(), number));
-    if (known != null && known.topicId().equals(topic.id())) {
-      change.continuingFrom(known.broker(), known.leaderEpoch());
-    }
+    comparison
+        .map(compared -> compared.newest().get(new TopicPartition(topic.name(), number)))
+        .ifPresent(known -> change.continuingFrom(known.broker(), known.leaderEpoch()));
     return change.electing(PartitionChange.Election.UNCLEAN);
   }
 

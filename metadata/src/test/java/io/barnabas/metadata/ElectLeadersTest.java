@@ -52,24 +52,42 @@ class ElectLeadersTest {
     }
   }
 
-  /** Another replica may have led meanwhile, and have newer records. */
   @Test
-  void noReplicaIsElectedByAComparisonFromBeforeTheLastChange() {
-    ClusterImage image = Partitions.cluster("faaa", "123 isr 1 led by -", Map.of());
-    int partitionEpoch = Partitions.of(image).partitionEpoch();
+  void noReplicaIsElectedByAComparisonFromBeforeTheLastLeader() {
+    ClusterImage compared = Partitions.cluster("faaa", "123 isr 1 led by -", Map.of());
 
-    assertThat(electCompared(image, partitionEpoch - 1).facts()).isEmpty();
-    assertThat(electCompared(image, partitionEpoch - 1).answer())
+    Decision<List<Result>> decision = electAfter(compared, 2);
+
+    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.answer())
         .extracting(Result::error)
         .containsExactly(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
-    assertThat(Partitions.show(image.apply(electCompared(image, partitionEpoch).facts())))
+  }
+
+  @Test
+  void otherChangesDoNotVoidAComparison() {
+    ClusterImage compared = Partitions.cluster("faaa", "123 isr 1 led by -", Map.of());
+
+    assertThat(Partitions.show(compared.apply(electAfter(compared, 0).facts())))
         .isEqualTo("123 isr 3 led by 3");
   }
 
-  private static Decision<List<Result>> electCompared(ClusterImage image, int partitionEpoch) {
-    ElectNewest.Newest newest = new ElectNewest.Newest(Partitions.TOPIC, 0, partitionEpoch, 3, 0);
-    return new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Map.of(WORDS, newest))
-        .decide(image, 0);
+  /** Broker 3 had the newest records, and then the partition changed. */
+  private static Decision<List<Result>> electAfter(ClusterImage compared, int leaderEpochs) {
+    PartitionImage then = Partitions.of(compared);
+    PartitionImage now =
+        new PartitionImage(
+            then.replicas(),
+            then.isr(),
+            PartitionImage.NO_LEADER,
+            then.leaderEpoch() + leaderEpochs,
+            then.partitionEpoch() + 2);
+    ElectNewest.Newest newest =
+        new ElectNewest.Newest(Partitions.TOPIC, 0, then.partitionEpoch(), 3, 0);
+    ElectLeaders.Comparison comparison =
+        new ElectLeaders.Comparison(compared, Map.of(WORDS, newest));
+    return new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.of(comparison))
+        .decide(compared.apply(List.of(new Fact.PartitionChanged(Partitions.TOPIC, 0, now))), 0);
   }
 
   @Test

@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
 import io.barnabas.control.membership.ReplicaEnds;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ElectLeaders;
 import io.barnabas.metadata.ElectLeaders.Result;
-import io.barnabas.metadata.ElectNewest;
 import io.barnabas.net.Call;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,11 +51,11 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
     }
     Later.answer(
         call,
-        newest(type.get(), partitions)
+        compare(type.get(), partitions)
             .thenCompose(
-                newest ->
+                comparison ->
                     context.change(
-                        new ElectLeaders(type.get(), partitions, newest),
+                        new ElectLeaders(type.get(), partitions, comparison),
                         false,
                         Result::error,
                         request.timeoutMs())),
@@ -64,12 +64,16 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
   }
 
   /** Finds the replicas with the newest records, so that an unclean election loses the fewest. */
-  private CompletableFuture<Map<TopicPartition, ElectNewest.Newest>> newest(
+  private CompletableFuture<Optional<ElectLeaders.Comparison>> compare(
       ElectionType type, Optional<List<TopicPartition>> partitions) {
+    if (replicas.isEmpty() || type != ElectionType.UNCLEAN) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    ClusterImage image = context.image();
     return replicas
-        .filter(found -> type == ElectionType.UNCLEAN)
-        .map(found -> found.newestReachable(context.image(), partitions))
-        .orElseGet(() -> CompletableFuture.completedFuture(Map.of()));
+        .get()
+        .newestReachable(image, partitions)
+        .thenApply(newest -> Optional.of(new ElectLeaders.Comparison(image, newest)));
   }
 
   private static Optional<ElectionType> type(byte value) {
