@@ -9,7 +9,6 @@ import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.partition.CleaningAbortedException;
-import io.barnabas.log.segment.DamagedLogException;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
@@ -71,9 +70,6 @@ final class EngineRun {
   /** Whether the run has made the disk fail since the start. */
   private boolean failing;
 
-  /** Whether the newest start has not opened the log yet. */
-  private boolean isOpening;
-
   /** The number of steps for which no file can be opened. */
   private int fewFilesFor;
 
@@ -123,9 +119,7 @@ final class EngineRun {
       fewFilesFor = 0;
       move = Optional.empty();
       open.clear();
-      if (!survives(world)) {
-        return;
-      }
+      script.add(world.run(() -> live(world)) == RunEnd.CRASHED ? CRASHED : "closed");
       disk.heal();
       disk.resize(DISK_BYTES);
       disk.limitOpenFiles(Integer.MAX_VALUE);
@@ -134,27 +128,6 @@ final class EngineRun {
       if (random.nextInt(3) == 0 && !partition.hasDamagedJournal()) {
         flipBitOfJournal();
       }
-    }
-  }
-
-  /**
-   * Runs one start. A power loss can tear forced bytes that a replay writes again, and the next
-   * replay mends them. If their round is damaged in between, the log must refuse to open.
-   *
-   * @return false if it did
-   */
-  private boolean survives(SimulatedWorld world) {
-    boolean mayBeDamaged = isOpening && partition.hasDamagedJournal();
-    isOpening = true;
-    try {
-      script.add(world.run(() -> live(world)) == RunEnd.CRASHED ? CRASHED : "closed");
-      return true;
-    } catch (SimulationException e) {
-      if (mayBeDamaged && isOpening && e.getCause() instanceof DamagedLogException) {
-        script.add("damaged: %s", e.getCause());
-        return false;
-      }
-      throw e;
     }
   }
 
@@ -197,7 +170,6 @@ final class EngineRun {
 
   private void live(SimulatedWorld world) throws IOException {
     LogDirectories directories = open(world);
-    isOpening = false;
     for (int step = 0; step < STEPS && areWell(); step++) {
       boolean isLimited = fewFilesFor > 0;
       fewFilesFor = Math.max(0, fewFilesFor - 1);

@@ -38,10 +38,11 @@ class EngineSimulationTest {
 
   /**
    * In two of these a half-written batch came back and cost the next segment. In the third a replay
-   * made a segment without the earlier ones. The last two were faults of the model.
+   * made a segment without the earlier ones. The others were faults of the model or of the
+   * simulated disk.
    */
   @ParameterizedTest
-  @ValueSource(longs = {22_486, 283_819, 275_033, 373_413, 187_456})
+  @ValueSource(longs = {22_486, 283_819, 275_033, 373_413, 187_456, 15_647})
   void seedsThatFoundFaults(long seed) {
     assertThat(EngineRun.run(seed).count(EngineRun.CRASHED)).isPositive();
   }

@@ -11,7 +11,8 @@ public enum CrashMode {
   LOSE_UNFORCED,
   /**
    * The forced data, and by chance the first few unforced changes of each file and each directory.
-   * The last of these may be torn, with zeros or garbage behind the tear.
+   * The last of these may be torn, with zeros or garbage behind the tear. Forced bytes that it
+   * writes again stay.
    */
   RANDOM,
   /**

@@ -189,7 +189,14 @@ final class FileNode implements Node {
       case 1 -> random.nextBytes(tail);
       default -> {}
     }
-    System.arraycopy(tail, 0, bytes, whole, spoiled);
+    byte[] before = durable.copy();
+    for (int i = whole; i < whole + spoiled; i++) {
+      // As for Rewritten: a disk has the old bytes or the new ones, and these are the same.
+      int at = written.position + i;
+      if (at >= before.length || before[at] != bytes[i]) {
+        bytes[i] = tail[i - whole];
+      }
+    }
     durable.write(written.position, bytes, whole + spoiled);
   }
 
