@@ -1,6 +1,7 @@
 package io.barnabas.log;
 
 import static io.barnabas.log.Samples.CLIENT;
+import static io.barnabas.log.Samples.DIRECTORY;
 import static io.barnabas.log.Samples.FOLDER;
 import static io.barnabas.log.Samples.ID;
 import static io.barnabas.log.Samples.batch;
@@ -10,8 +11,11 @@ import static io.barnabas.log.Samples.fill;
 import static io.barnabas.log.Samples.flushed;
 import static io.barnabas.log.Samples.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.log.batch.Origin;
 import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.CrashMode;
@@ -31,12 +35,13 @@ import org.junit.jupiter.api.Test;
 
 /** Which files get the journal's records after a power loss, and which do not. */
 class JournalReplayTest {
+  private static final long DISK_BYTES = 1L << 30;
   private static final LogConfig ONE_BATCH_EACH = config("segment.bytes", "100");
   private static final TopicIdPartition LATER =
       new TopicIdPartition(new Uuid(-7, -8), ID.topicPartition());
   private static final Path MARK = FOLDER.resolve("partition.metadata");
 
-  private final SimulatedDisk disk = new SimulatedDisk(1L << 40);
+  private final SimulatedDisk disk = new SimulatedDisk(DISK_BYTES);
 
   private interface Life {
     void run(SimulatedWorld world, LogDirectory logs) throws IOException;
@@ -188,6 +193,30 @@ class JournalReplayTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** A power loss may bring the refused bytes back, and a replay would write behind them. */
+  @Test
+  void nothingIsJournalledUntilTheCutOfARefusedBatchIsForced() {
+    live(
+        (world, logs) -> {
+          PartitionLog log = journalled(world, logs, config());
+          fill(log, 2);
+          disk.resize(DISK_BYTES - disk.usableBytes(DIRECTORY) + 100);
+          assertThatThrownBy(() -> log.append(batch("x".repeat(300)), CLIENT))
+              .hasMessageContaining(".log could not be written");
+          disk.resize(DISK_BYTES);
+          AppendContext unforced = AppendContext.unforced(0, Origin.CLIENT);
+
+          log.append(batch("value-2"), unforced);
+          log.append(batch("value-3"), unforced);
+          logs.services().journal().write();
+          assertThat(JournalRounds.in(disk, DIRECTORY)).hasSize(1);
+
+          log.flush();
+          fill(log, 5);
+          assertThat(JournalRounds.in(disk, DIRECTORY)).hasSize(2);
+        });
   }
 
   /** A file stays open until it is forced. */

@@ -69,9 +69,9 @@ public final class LogCore {
   boolean folderDirty;
 
   /**
-   * Whether a file was shortened or removed without a force. The next append then skips the
-   * journal, so that none counts before a force. Else a power loss could bring back bytes in front
-   * of a later segment, and the next start would take them for the log's torn end.
+   * Whether a file was shortened or removed without a force. Appends then skip the journal until
+   * the next one is forced. Else a power loss could bring back the removed bytes, and a replay
+   * would write later records behind them.
    */
   boolean hasUnforcedCut;
 

@@ -49,6 +49,9 @@ final class LogJournal {
   private long unforcedSinceNanos;
   private int unforcedSegments;
 
+  /** Once so many appended bytes are safe, the last cut of the log's files is on the disk. */
+  private long cutBytes;
+
   /**
    * Whether too many bytes waited for the last force. The next one is likely to have as many, and
    * would write again what the journal took until they have gathered.
@@ -118,8 +121,11 @@ final class LogJournal {
     if (position == 0 && ++unforcedSegments >= MOST_UNFORCED_SEGMENTS) {
       owner.forceSoon();
     }
-    if (!offer(batches, position, endOffset, soon)) {
+    if (core.hasUnforcedCut) {
       core.hasUnforcedCut = false;
+      cutBytes = appendedBytes;
+    }
+    if (!offer(batches, position, endOffset, soon)) {
       return false;
     }
     if (unforcedBytes == 0) {
@@ -147,7 +153,7 @@ final class LogJournal {
     return !isCopy
         && core.config.flushMessages() == 1
         && !isCrowded
-        && !core.hasUnforcedCut
+        && safeBytes >= cutBytes
         && appendedBytes - safeBytes <= MOST_WAITING_BYTES
         && journal.add(
             log,
