@@ -15,7 +15,9 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -31,6 +33,10 @@ final class Nemesis {
   private final Parts parts;
   private final ProcessFaults processes;
   private final ClusterFaults operator;
+
+  /** The changes of this round that could not be undone while its other faults lasted. */
+  private final Queue<Wound> unhealed = new ConcurrentLinkedQueue<>();
+
   private final Site site;
   private final List<Bar> bars = new ArrayList<>();
   private int rounds;
@@ -98,6 +104,7 @@ final class Nemesis {
     withoutRoom = new HashSet<>(nowWithoutRoom);
     withoutRoom.addAll(lastWithoutRoom);
     lastWithoutRoom = nowWithoutRoom;
+    healTheRest();
     nurse(round.awaitProgress());
     long endMs = acks.nowMs();
     struck.forEach(bar -> bars.add(bar.until(endMs)));
@@ -119,9 +126,24 @@ final class Nemesis {
     try {
       wound.healing().heal();
     } catch (ExecutionException e) {
-      findings.add(AnomalyKind.NOT_WELL, "not undone: " + wound.what() + ": " + e.getCause());
+      System.err.println("          not undone yet: " + wound.what() + ": " + e.getCause());
+      unhealed.add(wound);
     }
     return new Bar(rounds, step, wound.what(), fromMs, acks.nowMs(), 0);
+  }
+
+  /**
+   * To undo a change may need a node that has ended for lack of room, such as one of two voters.
+   */
+  private void healTheRest() throws IOException, InterruptedException {
+    for (Wound wound = unhealed.poll(); wound != null; wound = unhealed.poll()) {
+      startFallen();
+      try {
+        wound.healing().heal();
+      } catch (ExecutionException e) {
+        findings.add(AnomalyKind.NOT_WELL, "not undone: " + wound.what() + ": " + e.getCause());
+      }
+    }
   }
 
   private Wound strike(Step step) throws IOException, InterruptedException, ExecutionException {
