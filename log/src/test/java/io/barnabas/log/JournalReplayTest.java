@@ -114,33 +114,30 @@ class JournalReplayTest {
 
   @Test
   void aFolderThatWasOnlyBegunGetsNoRecordsOfAnEarlierTopic() throws IOException {
-    live(
-        (world, logs) -> {
-          PartitionLog log = journalled(world, logs, config());
-          log.truncateTo(0, 0);
-          fill(log, 3);
-        });
-    takeFolderAway();
+    takeJournalledFolderAway();
 
     live((world, logs) -> assertThat(disk.list(FOLDER)).isEmpty());
   }
 
   @Test
   void aFolderOfAnotherTopicGetsNoRecords() throws IOException {
+    takeJournalledFolderAway();
+    Checkpoints.replace(disk, MARK, "version: 0\ntopic_id: " + LATER.topicId());
+
+    live((world, logs) -> assertThat(valuesOf(logs.openOrCreate(LATER, config()))).isEmpty());
+  }
+
+  /**
+   * Puts all records of a log into the journal. Then replaces the log's folder with an empty one,
+   * without telling the journal.
+   */
+  private void takeJournalledFolderAway() throws IOException {
     live(
         (world, logs) -> {
           PartitionLog log = journalled(world, logs, config());
           log.truncateTo(0, 0);
           fill(log, 3);
         });
-    takeFolderAway();
-    Checkpoints.replace(disk, MARK, "version: 0\ntopic_id: " + LATER.topicId());
-
-    live((world, logs) -> assertThat(valuesOf(logs.openOrCreate(LATER, config()))).isEmpty());
-  }
-
-  /** By hand, so that the journal does not hear of it. An empty folder takes its place. */
-  private void takeFolderAway() throws IOException {
     disk.rename(FOLDER, FOLDER.resolveSibling("elsewhere"));
     disk.createDirectories(FOLDER);
   }

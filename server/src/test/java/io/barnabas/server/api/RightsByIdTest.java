@@ -15,8 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /**
- * While a topic is created or deleted, a node may have a replica whose id its image does not know.
- * Rights are given by names, and must not be skipped then.
+ * While a topic is created or deleted, a node may have its replica while the image lacks the
+ * topic's id. Rights are given by names, and must not be skipped then.
  */
 class RightsByIdTest {
   private static final Access NO_RIGHTS = (_, _, _) -> false;
