@@ -36,6 +36,7 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   private boolean keepsPlace;
   private long keptBytes;
   private boolean discardsRecords;
+  private boolean endedBatches;
 
   /**
    * Begins at the log's start.
@@ -83,6 +84,17 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
     }
   }
 
+  /**
+   * Whether the last batch was the marker of a transaction that had batches before this pass.
+   * Exactly these markers keep their entries in the transaction index. The old files need such an
+   * entry until they are replaced. Any other marker may be emptied, and its entry would then hide
+   * the producer's later records. The delete horizon does not tell the two kinds apart, because a
+   * follower copies it from its leader.
+   */
+  boolean endedBatches() {
+    return endedBatches;
+  }
+
   private static ByteBuffer copied(ByteBuffer batch, ByteBuffer target) {
     ByteBuffer room = target;
     if (room.remaining() < batch.remaining()) {
@@ -96,6 +108,7 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   protected BatchRetentionResult checkBatchRetention(RecordBatch batch) {
     boolean control = batch.isControlBatch();
     boolean discardable = control ? transactions.endsNothing(batch) : transactions.isAborted(batch);
+    endedBatches = control && !discardable;
     // A marker without records stays for a while, for consumers that have read its records.
     discardsRecords =
         control

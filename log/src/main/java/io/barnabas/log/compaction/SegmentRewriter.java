@@ -90,24 +90,11 @@ final class SegmentRewriter {
               .formatted(segment.path(".log"), BatchFormat.baseOffset(batch, 0)),
           e);
     }
+    if (batches.endedBatches()) {
+      target.noteTransaction(aborted.get(BatchFormat.lastOffset(batch, 0)));
+    }
     if (collected.position() >= WRITE_BYTES) {
       write();
-    }
-  }
-
-  /**
-   * Keeps the index entries of markers that still have records. The other markers go in a later
-   * pass. Their entries must be gone by then, because an entry without a marker would hide all
-   * later records of its producer.
-   */
-  private void noteTransactions() {
-    int end = collected.limit();
-    for (int at = 0; at < end; at += BatchFormat.size(collected, at)) {
-      int attributes = BatchFormat.attributes(collected, at);
-      if ((attributes & BatchFormat.CONTROL) != 0
-          && (attributes & BatchFormat.DELETE_HORIZON) == 0) {
-        target.noteTransaction(aborted.get(BatchFormat.lastOffset(collected, at)));
-      }
     }
   }
 
@@ -121,7 +108,6 @@ final class SegmentRewriter {
       reader.pay(bytes);
       log.core().directory().room().takeForCopy(bytes);
       target.append(collected, log.core().config().indexIntervalBytes());
-      noteTransactions();
     }
     collected =
         collected.capacity() > 2 * WRITE_BYTES
