@@ -30,6 +30,16 @@ public interface Access {
     return allows(operation, type, ResourcePattern.WILDCARD_RESOURCE);
   }
 
+  /** Whether the client may send a request that only nodes send. A refusal is logged. */
+  default boolean allowsAsNode() {
+    return allowsOnCluster(AclOperation.CLUSTER_ACTION);
+  }
+
+  /** As {@link #allowsAsNode}, for requests that clients send, too. Nothing is logged. */
+  default boolean mayBeNode() {
+    return shows(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+  }
+
   /** Whether the client may do the operation on the cluster. */
   default boolean allowsOnCluster(AclOperation operation) {
     return allows(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);

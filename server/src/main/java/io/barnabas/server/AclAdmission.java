@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ final class AclAdmission implements Admission {
       Set.of(ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS, ApiKeys.DESCRIBE_ACLS);
 
   private final Authorizer authorizer;
+  private final NodePrincipals nodes;
   private final boolean enforces;
   private final RefusalLog refusals;
   private final AuditTrail audit;
@@ -65,7 +67,8 @@ final class AclAdmission implements Admission {
     }
   }
 
-  AclAdmission(NodeSettings settings, World world) {
+  AclAdmission(NodeSettings settings, World world) throws StartupException {
+    nodes = NodePrincipals.of(settings);
     authorizer = settings.authorizer();
     verdicts = new Memo<>(this::decide, Question::characters);
     enforces = settings.enforcesAcls();
@@ -85,13 +88,24 @@ final class AclAdmission implements Admission {
 
   @Override
   public Errors admit(Client client, String clientId, ApiKeys api) {
-    if (!enforces && OF_RULES.contains(api) && !clientId.equals(OWN_TOOL)) {
+    if (!enforces && OF_RULES.contains(api) && !clientId.equals(OWN_TOOL) && !hasAcls()) {
       return Errors.SECURITY_DISABLED;
     }
     Optional<AclOperation> needed = ClusterOperations.neededFor(api);
-    return needed.isEmpty() || access(client, api).allowsOnCluster(needed.get())
+    return needed.isEmpty() || allows(access(client, api), needed.get())
         ? Errors.NONE
         : Errors.CLUSTER_AUTHORIZATION_FAILED;
+  }
+
+  /** Programs that manage the ACLs of a cluster go on working without an authorizer. */
+  private boolean hasAcls() {
+    return !image.get().security().acls().isEmpty();
+  }
+
+  private static boolean allows(Access access, AclOperation onCluster) {
+    return onCluster == AclOperation.CLUSTER_ACTION
+        ? access.allowsAsNode()
+        : access.allowsOnCluster(onCluster);
   }
 
   @Override
@@ -133,17 +147,43 @@ final class AclAdmission implements Admission {
       return new Subject(client.principal().toString(), host);
     }
 
+    private Verdict verdict(AclOperation operation, ResourceType type, String name) {
+      return verdicts.get(security, new Question(client.principal(), host, operation, type, name));
+    }
+
     @Override
     public boolean allows(AclOperation operation, ResourceType type, String name) {
-      Verdict verdict =
-          verdicts.get(security, new Question(client.principal(), host, operation, type, name));
+      Verdict verdict = verdict(operation, type, name);
       if (!verdict.isAllowed()) {
-        refusals.line(subject(), operation, type, name, verdict).ifPresent(LOG::info);
-        if (enforces && audit.isOn()) {
-          audit.refused(record(operation, type, name, verdict));
-        }
+        refused(operation, type, name, verdict);
       }
       return verdict.isAllowed() || !enforces;
+    }
+
+    @Override
+    public boolean allowsAsNode() {
+      Verdict verdict = clusterAction();
+      boolean isNode = verdict.isAllowed() && nodes.includes(client);
+      if (!isNode) {
+        refused(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME, verdict);
+      }
+      return isNode || !enforces;
+    }
+
+    @Override
+    public boolean mayBeNode() {
+      return !enforces || (nodes.includes(client) && clusterAction().isAllowed());
+    }
+
+    private Verdict clusterAction() {
+      return verdict(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    }
+
+    private void refused(AclOperation operation, ResourceType type, String name, Verdict verdict) {
+      refusals.line(subject(), operation, type, name, verdict).ifPresent(LOG::info);
+      if (enforces && audit.isOn()) {
+        audit.refused(record(operation, type, name, verdict));
+      }
     }
 
     private AuditRecord record(

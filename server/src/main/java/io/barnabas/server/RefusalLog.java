@@ -94,7 +94,11 @@ final class RefusalLog {
     return false;
   }
 
+  /** Why an operation is refused. Only the requests between nodes are refused against a verdict. */
   static String reason(Verdict verdict) {
+    if (verdict.isAllowed()) {
+      return "requests between nodes need a super user";
+    }
     return verdict.reason() == Reason.RULE
         ? "the rule %s denies it".formatted(verdict.rule().orElseThrow().entry())
         : "no rule allows it";

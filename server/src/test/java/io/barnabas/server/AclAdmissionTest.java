@@ -7,7 +7,6 @@ import io.barnabas.metadata.Fact;
 import io.barnabas.net.Access;
 import io.barnabas.net.Client;
 import io.barnabas.server.settings.NodeSettings;
-import io.barnabas.server.settings.SettingsException;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.net.InetAddress;
@@ -28,6 +27,8 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class AclAdmissionTest {
   private static final InetSocketAddress ADDRESS =
@@ -39,7 +40,7 @@ class AclAdmissionTest {
   private final AtomicReference<ClusterImage> image =
       new AtomicReference<>(ClusterImage.empty("cluster"));
 
-  private AclAdmission admission(Map<String, String> settings) throws SettingsException {
+  private AclAdmission admission(Map<String, String> settings) throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     AclAdmission admission = new AclAdmission(NodeSettings.parse(settings), world);
     admission.follow(image::get);
@@ -60,7 +61,7 @@ class AclAdmissionTest {
   }
 
   @Test
-  void rulesCountFromTheMomentTheyAreInTheImage() throws SettingsException {
+  void rulesCountFromTheMomentTheyAreInTheImage() throws Exception {
     AclAdmission admission = admission(ENFORCING);
     assertThat(mayRead(admission.access(ANONYMOUS, ApiKeys.FETCH))).isFalse();
     image.updateAndGet(before -> before.apply(List.of(mayReadTopic())));
@@ -73,7 +74,7 @@ class AclAdmissionTest {
   }
 
   @Test
-  void aVerdictHoldsOnlyForTheSameUserHostOperationAndResource() throws SettingsException {
+  void aVerdictHoldsOnlyForTheSameUserHostOperationAndResource() throws Exception {
     image.updateAndGet(before -> before.apply(List.of(mayReadTopic())));
     AclAdmission admission = admission(ENFORCING);
     Access access = admission.access(ANONYMOUS, ApiKeys.FETCH);
@@ -92,7 +93,7 @@ class AclAdmissionTest {
   }
 
   @Test
-  void aClusterThatHasKeptRulesForLongLocksNobodyOut() throws SettingsException {
+  void aClusterThatHasKeptRulesForLongLocksNobodyOut() throws Exception {
     image.updateAndGet(before -> before.apply(List.of(mayReadTopic())));
     AclAdmission admission = admission(Map.of());
     assertThat(
@@ -101,14 +102,23 @@ class AclAdmissionTest {
                 .allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, "x"))
         .isTrue();
     assertThat(admission.admit(ANONYMOUS, "x", ApiKeys.ALTER_CLIENT_QUOTAS)).isEqualTo(Errors.NONE);
-    assertThat(admission.admit(ANONYMOUS, "adminclient-1", ApiKeys.DESCRIBE_ACLS))
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CREATE_ACLS", "DELETE_ACLS", "DESCRIBE_ACLS"})
+  void withoutAnAuthorizerProgramsManageAclsWhileTheClusterHasSome(ApiKeys api) throws Exception {
+    AclAdmission admission = admission(Map.of());
+    assertThat(admission.admit(ANONYMOUS, "adminclient-1", api))
         .isEqualTo(Errors.SECURITY_DISABLED);
-    assertThat(admission.admit(ANONYMOUS, "barnabas-acls", ApiKeys.DESCRIBE_ACLS))
-        .isEqualTo(Errors.NONE);
+    assertThat(admission.admit(ANONYMOUS, "barnabas-acls", api)).isEqualTo(Errors.NONE);
+
+    image.updateAndGet(before -> before.apply(List.of(mayReadTopic())));
+
+    assertThat(admission.admit(ANONYMOUS, "adminclient-1", api)).isEqualTo(Errors.NONE);
   }
 
   @Test
-  void usersAndDelegationTokensAreNeverOpenToAll() throws SettingsException {
+  void usersAndDelegationTokensAreNeverOpenToAll() throws Exception {
     Map<String, String> open = new HashMap<>(ENFORCING);
     open.put("allow.everyone.if.no.acl.found", "true");
     Access access = admission(open).access(ANONYMOUS, ApiKeys.CREATE_DELEGATION_TOKEN);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 class AuditTopicTest {
   private static final String NAME = "audit";
 
-  private static final Map<String, String> SETTINGS =
+  static final Map<String, String> SETTINGS =
       Map.of(
           "barnabas.audit.topic",
           NAME,
@@ -59,7 +59,7 @@ class AuditTopicTest {
   }
 
   /** The records so far; none while the topic does not exist. */
-  private static List<String> records(SimulatedCluster cluster) throws Exception {
+  static List<String> records(SimulatedCluster cluster) throws Exception {
     Optional<TopicImage> topic = cluster.newest().topicByName(NAME);
     if (topic.isEmpty()) {
       return List.of();
@@ -71,7 +71,7 @@ class AuditTopicTest {
     }
   }
 
-  private static void awaitRecord(SimulatedCluster cluster, String part) {
+  static void awaitRecord(SimulatedCluster cluster, String part) {
     cluster.await(
         "a record with " + part,
         100_000,
@@ -86,7 +86,7 @@ class AuditTopicTest {
   }
 
   /** Logs in as a user who has no rights. */
-  private static Errors logIn(TestClient client, String password) throws Exception {
+  static Errors logIn(TestClient client, String password) throws Exception {
     SaslHandshakeRequestData begin = new SaslHandshakeRequestData().setMechanism("PLAIN");
     var _ = client.call(ApiKeys.SASL_HANDSHAKE, 1, begin, SaslHandshakeResponseData.class);
     SaslAuthenticateRequestData login =

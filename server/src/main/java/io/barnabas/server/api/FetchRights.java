@@ -37,7 +37,7 @@ record FetchRights(Supplier<Access> access, Supplier<ClusterImage> images, boole
     if (!isFollower) {
       return partition -> Rights.require(rights, AclOperation.READ, topic(partition));
     }
-    boolean isNode = rights.allowsOnCluster(AclOperation.CLUSTER_ACTION);
+    boolean isNode = rights.allowsAsNode();
     return partition -> {
       if (!isNode) {
         throw new TopicAuthorizationException(Errors.TOPIC_AUTHORIZATION_FAILED.message());

@@ -4,6 +4,7 @@ import io.barnabas.net.EnclosedRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -63,16 +64,21 @@ final class Answers {
         .findFirst();
   }
 
-  /**
-   * Whether an answer contains NOT_CONTROLLER. The node that gave it has changed nothing then. Each
-   * API keeps its errors in other fields. Only Kafka's response classes know those fields, and
-   * their one factory for all APIs takes bytes.
-   */
+  /** Whether an answer contains NOT_CONTROLLER. The node that gave it has changed nothing then. */
   static boolean saysNotController(ApiMessage answer, ApiKeys api, short version) {
+    return errors(answer, api, version).contains(Errors.NOT_CONTROLLER);
+  }
+
+  /**
+   * The errors in a response, with NONE for what has succeeded. Each API keeps its errors in other
+   * fields. Only Kafka's response classes know those fields, and their one factory for all APIs
+   * takes bytes.
+   */
+  static Set<Errors> errors(ApiMessage answer, ApiKeys api, short version) {
     return AbstractResponse.parseResponse(
             api, MessageUtil.toByteBufferAccessor(answer, version), version)
         .errorCounts()
-        .containsKey(Errors.NOT_CONTROLLER);
+        .keySet();
   }
 
   /** An answer with this error for everything that the request asks for. */

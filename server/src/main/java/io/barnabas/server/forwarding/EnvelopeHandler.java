@@ -1,6 +1,7 @@
 package io.barnabas.server.forwarding;
 
 import io.barnabas.control.Controller;
+import io.barnabas.metadata.SecurityImage;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
@@ -10,7 +11,9 @@ import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -86,11 +89,12 @@ public final class EnvelopeHandler implements ApiHandler<EnvelopeRequestData> {
         || request.version() > handler.newestVersion()) {
       refuse(call, Errors.UNSUPPORTED_VERSION);
     } else {
+      SecurityImage acls = controller.image().security();
       Errors error = admission.admit(client, request.clientId(), request.api());
       if (error == Errors.NONE) {
-        carryOut(handler, request, client, call);
+        carryOut(handler, request, client, acls, call);
       } else {
-        answer(request, Answers.refusal(request, error), call);
+        answer(request, Answers.refusal(request, error), acls, call);
       }
     }
   }
@@ -115,7 +119,12 @@ public final class EnvelopeHandler implements ApiHandler<EnvelopeRequestData> {
     call.answer(new EnvelopeResponseData().setErrorCode(error.code()));
   }
 
-  private void carryOut(ApiHandler<?> handler, EnclosedRequest request, Client client, Call call) {
+  private void carryOut(
+      ApiHandler<?> handler,
+      EnclosedRequest request,
+      Client client,
+      SecurityImage acls,
+      Call call) {
     CompletableFuture<ApiMessage> _ =
         Forwarder.here(handler, request, client, admission.access(client, request.api()))
             .whenComplete(
@@ -124,21 +133,54 @@ public final class EnvelopeHandler implements ApiHandler<EnvelopeRequestData> {
                     LOG.error("A defect: {} could not be answered", request.api(), failure);
                     refuse(call, Errors.UNKNOWN_SERVER_ERROR);
                   } else {
-                    answer(request, answer, call);
+                    answer(request, answer, acls, call);
                   }
                 });
   }
 
-  private void answer(EnclosedRequest request, ApiMessage answer, Call call) {
+  /**
+   * The quorum confirms each change, but no refusal by ACLs. So this node confirms that the ACLs
+   * were the newest: it may be deposed, or not have applied the last leader's entries yet.
+   *
+   * @param acls what this node knew before it checked the request
+   */
+  private void answer(EnclosedRequest request, ApiMessage answer, SecurityImage acls, Call call) {
     try {
-      if (Answers.saysNotController(answer, request.api(), request.version())) {
+      Set<Errors> errors = Answers.errors(answer, request.api(), request.version());
+      if (errors.contains(Errors.NOT_CONTROLLER)) {
         refuse(call, Errors.NOT_CONTROLLER);
+        return;
+      }
+      EnvelopeResponseData enclosed =
+          Answers.enclose(request, answer, controller.image().version());
+      if (errors.isEmpty() || !errors.stream().allMatch(EnvelopeHandler::isByAcls)) {
+        call.answer(enclosed);
+      } else if (controller.isActive()) {
+        answerIfNewest(enclosed, acls, call);
       } else {
-        call.answer(Answers.enclose(request, answer, controller.image().version()));
+        refuse(call, Errors.NOT_CONTROLLER);
       }
     } catch (RuntimeException e) {
       LOG.error("A defect: the answer to {} could not be enclosed", request.api(), e);
       refuse(call, Errors.UNKNOWN_SERVER_ERROR);
     }
+  }
+
+  private static boolean isByAcls(Errors error) {
+    return error.exception() instanceof AuthorizationException;
+  }
+
+  private void answerIfNewest(EnvelopeResponseData refusal, SecurityImage acls, Call call) {
+    CompletableFuture<Void> _ =
+        controller
+            .readBarrier()
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure == null && controller.image().security().acls() == acls.acls()) {
+                    call.answer(refusal);
+                  } else {
+                    refuse(call, Errors.NOT_CONTROLLER);
+                  }
+                });
   }
 }
