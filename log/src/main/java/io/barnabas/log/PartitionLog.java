@@ -389,6 +389,21 @@ public final class PartitionLog {
     return highWatermark().orElse(parts.recoveredHighWatermark());
   }
 
+  /** The offset below which the log is compacted; empty if its topic is not. Does not wait. */
+  public OptionalLong compactedEnd() {
+    return config().compacted()
+        ? OptionalLong.of(parts.compaction().compactedEnd())
+        : OptionalLong.empty();
+  }
+
+  /**
+   * Sets the source of the offset below which all replicas are compacted. Compaction keeps the
+   * tombstones and markers from that offset on.
+   */
+  public void watchCompactedEverywhere(LongSupplier offset) {
+    parts.compaction().watchCompactedEverywhere(offset);
+  }
+
   /** The high watermark, but at most the log end; empty while it has no source. */
   OptionalLong highWatermark() {
     return parts.core().knownHighWatermark();

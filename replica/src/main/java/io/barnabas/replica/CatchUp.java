@@ -10,10 +10,11 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Notices that a follower may never get the marker of a transaction that is open in its log.
- * Compaction removes a marker {@code delete.retention.ms} after the transaction's records, and does
- * not wait for replicas that are away. Such a replica would take aborted records for committed
- * ones, or hold consumers up for ever. So it must copy the log anew. A cut at the transaction's
- * start would not do: it would remove the markers of earlier transactions, too.
+ * Compaction removes a marker {@code delete.retention.ms} after the transaction's records. It waits
+ * for the assigned replicas ({@link CompactedEnds}), but older releases do not, and a replica may
+ * have been unassigned for a while. Such a replica would take aborted records for committed ones,
+ * or hold consumers up for ever. So it must copy the log anew. A cut at the transaction's start
+ * would not do: it would remove the markers of earlier transactions, too.
  *
  * <p>One fetcher uses it at a time. A change of the leader does not restart a long copy.
  */

@@ -113,7 +113,8 @@ final class FollowedPartition {
         view.logEndOffset(),
         log.latestEpoch().value(),
         log.startOnDisk(),
-        replica.highWatermark());
+        replica.highWatermark(),
+        log.compactedEnd().orElse(CompactedEnds.NONE));
   }
 
   /** Whether the leader does not know this log's start yet, because that is not on disk. */
@@ -195,6 +196,7 @@ final class FollowedPartition {
       return;
     }
     append(batches, leadersStart);
+    replica.compactedEnds().takeFromLeader(leaderEpoch, fetched.compactedEverywhere());
     if (fetched.highWatermark() >= 0) {
       lagRecords = Math.max(0, fetched.highWatermark() - log.view().logEndOffset());
       caughtUp = lagRecords == 0;

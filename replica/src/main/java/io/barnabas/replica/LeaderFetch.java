@@ -59,6 +59,7 @@ public interface LeaderFetch {
    * @param fetchOffset all records below it are on this node's disk
    * @param lastFetchedEpoch the epoch of the last record below it; -1 if there is none
    * @param highWatermark the high watermark that this node knows
+   * @param compactedEnd this log is compacted below it; -1 if the topic is not compacted
    */
   record Wanted(
       TopicIdPartition id,
@@ -66,7 +67,8 @@ public interface LeaderFetch {
       long fetchOffset,
       int lastFetchedEpoch,
       long logStartOffset,
-      long highWatermark) {}
+      long highWatermark,
+      long compactedEnd) {}
 
   /**
    * The leader's answer for one partition.
@@ -78,6 +80,7 @@ public interface LeaderFetch {
    * @param logStartOffset the leader's; -1 if missing
    * @param divergingEpoch set if the follower must cut its log: the newest epoch that both logs may
    *     have, with its end in the leader's log
+   * @param compactedEverywhere the leader's {@link CompactedEnds#lowest}; -1 if missing
    */
   record Fetched(
       TopicIdPartition id,
@@ -85,5 +88,6 @@ public interface LeaderFetch {
       ByteBuffer records,
       long highWatermark,
       long logStartOffset,
-      Optional<EpochEnd> divergingEpoch) {}
+      Optional<EpochEnd> divergingEpoch,
+      long compactedEverywhere) {}
 }

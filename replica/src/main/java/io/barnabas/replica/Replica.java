@@ -37,6 +37,7 @@ public final class Replica {
   private final Replication replication;
   private final RoleReads reads;
   private final CatchUp catchUp = new CatchUp();
+  private final CompactedEnds compactedEnds;
   private volatile boolean deletable;
 
   /** Of sending its records to followers. */
@@ -58,6 +59,9 @@ public final class Replica {
     fetching = new ReplicaThrottle(context.throttles().fetching());
     replication = new Replication(log, context, epochInDoubt);
     reads = new RoleReads(log, replication);
+    compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
+    // Before the high watermark, which lets compaction begin.
+    log.watchCompactedEverywhere(compactedEnds::lowest);
     log.watchHighWatermark(replication::highWatermark);
     // The listener comes first: a flush between the two steps would go unnoticed.
     log.onFlushed(end -> replication.advance());
@@ -443,6 +447,11 @@ public final class Replica {
           "The leader epoch %s of %s is not known here".formatted(asked, id().topicPartition()));
     }
     return role;
+  }
+
+  /** How far the partition's replicas are compacted. */
+  public CompactedEnds compactedEnds() {
+    return compactedEnds;
   }
 
   CatchUp catchUp() {

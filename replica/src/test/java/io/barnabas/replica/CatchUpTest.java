@@ -107,7 +107,7 @@ class CatchUpTest {
   private static long endAfter(Replica replica, ByteBuffer batches, long highWatermark) {
     FollowedPartition follower = new FollowedPartition(replica, 0, 0);
     follower.take(
-        new Fetched(replica.id(), Errors.NONE, batches, highWatermark, 0, Optional.empty()), 0);
+        new Fetched(replica.id(), Errors.NONE, batches, highWatermark, 0, Optional.empty(), -1), 0);
     assertThat(follower.trouble()).isEmpty();
     return replica.view().logEndOffset();
   }
@@ -143,7 +143,8 @@ class CatchUpTest {
         replica -> {
           assertThat(endAfter(replica, ofTransaction(0), 1)).isOne();
           replica.log().beginToFollow(1);
-          Fetched gap = new Fetched(replica.id(), Errors.NONE, plain(2), 9, 0, Optional.empty());
+          Fetched gap =
+              new Fetched(replica.id(), Errors.NONE, plain(2), 9, 0, Optional.empty(), -1);
           FollowedPartition deposed = new FollowedPartition(replica, 0, 0);
           deposed.take(gap, 0);
           assertThat(deposed.isGood()).isFalse();

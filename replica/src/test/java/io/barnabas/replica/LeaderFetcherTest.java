@@ -167,11 +167,12 @@ class LeaderFetcherTest {
     ByteBuffer batch =
         MemoryRecords.withRecords(offset, Compression.NONE, epoch, new SimpleRecord(new byte[1]))
             .buffer();
-    return new Fetched(id(partition), Errors.NONE, batch, offset + 1, 0, Optional.empty());
+    return new Fetched(id(partition), Errors.NONE, batch, offset + 1, 0, Optional.empty(), -1);
   }
 
   private static Fetched failure(int partition) {
-    return new Fetched(id(partition), Errors.UNKNOWN_TOPIC_ID, NOTHING, -1, -1, Optional.empty());
+    return new Fetched(
+        id(partition), Errors.UNKNOWN_TOPIC_ID, NOTHING, -1, -1, Optional.empty(), -1);
   }
 
   @Test
@@ -180,7 +181,7 @@ class LeaderFetcherTest {
         (replicas, image) -> {
           assertThat(afterAnswer().changed()).isEmpty();
           FetchOrder one = afterAnswer(record(7, 0));
-          assertThat(one.changed()).containsExactly(new Wanted(id(7), 0, 1, 0, 0, 1));
+          assertThat(one.changed()).containsExactly(new Wanted(id(7), 0, 1, 0, 0, 1, -1));
           assertThat(one.unwanted()).isEmpty();
           FetchOrder two = afterAnswer(record(7, 1), record(3, 0));
           assertThat(two.changed()).extracting(Wanted::id).containsExactly(id(7), id(3));
@@ -197,17 +198,18 @@ class LeaderFetcherTest {
             afterAnswer(record(7, offset));
           }
           Fetched parting =
-              new Fetched(id(7), Errors.NONE, NOTHING, 9, 4, Optional.of(new EpochEnd(0, 4)));
+              new Fetched(id(7), Errors.NONE, NOTHING, 9, 4, Optional.of(new EpochEnd(0, 4)), -1);
           assertThat(afterAnswer(parting).changed())
-              .containsExactly(new Wanted(id(7), 0, 4, -1, 4, 4));
+              .containsExactly(new Wanted(id(7), 0, 4, -1, 4, 4, -1));
           // The leader's log starts within this batch.
           SimpleRecord record = new SimpleRecord(new byte[1]);
           ByteBuffer batch =
               MemoryRecords.withRecords(3, Compression.NONE, 0, record, record, record).buffer();
           assertThat(
-                  afterCheckpoint(new Fetched(id(7), Errors.NONE, batch, 6, 4, Optional.empty()))
+                  afterCheckpoint(
+                          new Fetched(id(7), Errors.NONE, batch, 6, 4, Optional.empty(), -1))
                       .changed())
-              .containsExactly(new Wanted(id(7), 0, 6, 0, 4, 6));
+              .containsExactly(new Wanted(id(7), 0, 6, 0, 4, 6, -1));
         });
   }
 
@@ -223,9 +225,9 @@ class LeaderFetcherTest {
           ByteBuffer batch =
               MemoryRecords.withRecords(1, Compression.NONE, 0, record, record, record, record)
                   .buffer();
-          Fetched within = new Fetched(id(7), Errors.NONE, batch, 5, 3, Optional.empty());
+          Fetched within = new Fetched(id(7), Errors.NONE, batch, 5, 3, Optional.empty(), -1);
           assertThat(afterCheckpoint(within).changed())
-              .containsExactly(new Wanted(id(7), 0, 5, 0, 3, 5));
+              .containsExactly(new Wanted(id(7), 0, 5, 0, 3, 5, -1));
         });
   }
 
@@ -237,9 +239,9 @@ class LeaderFetcherTest {
             afterAnswer(record(7, offset));
           }
           Fetched parting =
-              new Fetched(id(7), Errors.NONE, NOTHING, 9, 2, Optional.of(new EpochEnd(0, 4)));
+              new Fetched(id(7), Errors.NONE, NOTHING, 9, 2, Optional.of(new EpochEnd(0, 4)), -1);
           assertThat(afterCheckpoint(parting).changed())
-              .containsExactly(new Wanted(id(7), 0, 4, 0, 2, 4));
+              .containsExactly(new Wanted(id(7), 0, 4, 0, 2, 4, -1));
         });
   }
 
@@ -258,14 +260,14 @@ class LeaderFetcherTest {
           afterAnswer(record(7, 3, 1));
           afterAnswer(record(7, 4, 1));
           Fetched parting =
-              new Fetched(id(7), Errors.NONE, NOTHING, 9, 0, Optional.of(new EpochEnd(0, 4)));
+              new Fetched(id(7), Errors.NONE, NOTHING, 9, 0, Optional.of(new EpochEnd(0, 4)), -1);
           assertThat(afterAnswer(parting).changed())
-              .containsExactly(new Wanted(id(7), 1, 3, 0, 0, 3));
+              .containsExactly(new Wanted(id(7), 1, 3, 0, 0, 3, -1));
         });
   }
 
   private static Fetched startsAt(long offset) {
-    return new Fetched(id(7), Errors.NONE, NOTHING, 3, offset, Optional.empty());
+    return new Fetched(id(7), Errors.NONE, NOTHING, 3, offset, Optional.empty(), -1);
   }
 
   /**
@@ -291,7 +293,7 @@ class LeaderFetcherTest {
           world
               .threads()
               .sleep(2 * LogDirectoryOptions.defaults().checkpointIntervalMs() * 1_000_000);
-          assertThat(afterAnswer().changed()).containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3));
+          assertThat(afterAnswer().changed()).containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3, -1));
         });
   }
 
@@ -324,7 +326,7 @@ class LeaderFetcherTest {
           replicas.reconcile(next).join();
           FetchOrder order = afterAnswer();
           assertThat(order.unwanted()).containsExactly(id(4));
-          assertThat(order.changed()).containsExactly(new Wanted(id(5), 1, 0, -1, 0, 0));
+          assertThat(order.changed()).containsExactly(new Wanted(id(5), 1, 0, -1, 0, 0, -1));
         });
   }
 

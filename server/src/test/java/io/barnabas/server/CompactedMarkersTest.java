@@ -10,13 +10,15 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A follower is away while its leader's compaction removes a transaction and then its marker. */
+/** A follower is away while its leader's compaction removes a transaction, whose marker expires. */
 class CompactedMarkersTest {
   private static final int LONG_MS = 60_000;
   private static final int LEADER = 1;
   private static final int AWAY = 3;
   private static final long PAUSE_NANOS = 300_000_000;
-  private static final int MOST_ROUNDS = 100;
+
+  /** Enough to remove a marker twice over. */
+  private static final int ROUNDS = 10;
 
   private static final Map<String, String> COMPACTED_SOON =
       Map.of(
@@ -44,12 +46,12 @@ class CompactedMarkersTest {
           TransactionalClient next =
               producerGoesOn ? producer : new TransactionalClient(cluster, "other");
           next.initialise();
-          for (int i = 0; hasFirstMarker(cluster, topic); i++) {
-            assertThat(i).as("rounds until the marker is gone").isLessThan(MOST_ROUNDS);
+          for (int i = 0; i < ROUNDS; i++) {
             next.write("t", 0, "committed");
             next.endTransaction(true);
             cluster.world().threads().sleep(PAUSE_NANOS);
           }
+          assertThat(hasOnlyFirstMarker(cluster, topic)).as("the marker waits for it").isTrue();
           cluster.begin(AWAY).join();
           cluster.await("it is in sync", LONG_MS, () -> state(cluster, topic).isr().contains(AWAY));
           try (TestClient client = cluster.client(cluster.controller())) {
@@ -66,11 +68,13 @@ class CompactedMarkersTest {
     return cluster.newest().partition(topic, 0).orElseThrow();
   }
 
-  /** Whether the leader still has the abort at offset 1, with its outcome. */
-  private static boolean hasFirstMarker(SimulatedCluster cluster, Uuid topic) throws Exception {
+  /**
+   * Whether the leader still has the abort at offset 1, with its outcome, and no record before it.
+   */
+  private static boolean hasOnlyFirstMarker(SimulatedCluster cluster, Uuid topic) throws Exception {
     try (TestClient client = cluster.client(LEADER)) {
-      MemoryRecords records = (MemoryRecords) Requests.fetch(client, topic, 0, 1, 1_000).records();
-      return records.firstBatch().baseOffset() == 1 && records.firstBatch().iterator().hasNext();
+      MemoryRecords records = (MemoryRecords) Requests.fetch(client, topic, 0, 0, 1_000).records();
+      return records.records().iterator().next().offset() == 1;
     }
   }
 }

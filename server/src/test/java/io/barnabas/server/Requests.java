@@ -240,7 +240,7 @@ final class Requests {
     return Errors.forCode(produce(client, topic, partition, acks, batch).errorCode());
   }
 
-  private static ProduceResponseData.PartitionProduceResponse produce(
+  static ProduceResponseData.PartitionProduceResponse produce(
       TestClient client, Uuid topic, int partition, int acks, MemoryRecords batch)
       throws IOException {
     ProduceRequestData request =

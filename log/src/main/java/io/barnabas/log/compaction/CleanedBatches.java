@@ -1,7 +1,6 @@
 package io.barnabas.log.compaction;
 
 import io.barnabas.log.producer.ProducerStates;
-import io.barnabas.log.settings.LogConfig;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -28,6 +27,20 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
     }
   }
 
+  /**
+   * When tombstones and markers go.
+   *
+   * @param belowOffset those from this offset on stay, however old they are
+   */
+  record Expiry(long nowMs, long deleteRetentionMs, long belowOffset) {
+    boolean isReached(RecordBatch batch) {
+      return batch.deleteHorizonMs().isPresent()
+          && batch.deleteHorizonMs().getAsLong() <= nowMs
+          && batch.lastOffset() < belowOffset;
+    }
+  }
+
+  private final Expiry expiry;
   private final OffsetMap newest;
   private final CleanedTransactions transactions;
   private final long mostBytes;
@@ -45,12 +58,9 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
    * @param mostBytes the most memory for the records of one batch
    */
   CleanedBatches(
-      OffsetMap newest,
-      CleanedTransactions transactions,
-      LogConfig config,
-      long nowMs,
-      long mostBytes) {
-    super(nowMs, config.deleteRetentionMs());
+      OffsetMap newest, CleanedTransactions transactions, Expiry expiry, long mostBytes) {
+    super(expiry.nowMs(), expiry.deleteRetentionMs());
+    this.expiry = expiry;
     this.newest = newest;
     this.transactions = transactions;
     this.mostBytes = mostBytes;
@@ -110,12 +120,7 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
     boolean discardable = control ? transactions.endsNothing(batch) : transactions.isAborted(batch);
     endedBatches = control && !discardable;
     // A marker without records stays for a while, for consumers that have read its records.
-    discardsRecords =
-        control
-            ? discardable
-                && batch.deleteHorizonMs().isPresent()
-                && batch.deleteHorizonMs().getAsLong() <= currentTime
-            : discardable;
+    discardsRecords = control ? discardable && expiry.isReached(batch) : discardable;
     BatchRetention retention = BatchRetention.DELETE_EMPTY;
     if (keepsPlace || isLastOfProducer(batch)) {
       retention = BatchRetention.RETAIN_EMPTY;
@@ -155,9 +160,8 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
     if (!record.hasKey()) {
       return false;
     }
-    boolean keepsDeletion =
-        batch.deleteHorizonMs().isEmpty() || currentTime < batch.deleteHorizonMs().getAsLong();
-    return record.offset() >= newest.get(record.key()) && (record.hasValue() || keepsDeletion);
+    return record.offset() >= newest.get(record.key())
+        && (record.hasValue() || !expiry.isReached(batch));
   }
 
   private void hold(Record record) {

@@ -156,8 +156,8 @@ public final class CleaningPass {
         new CleanedBatches(
             newest,
             new CleanedTransactions(transactions.aborted()),
-            config,
-            log.core().nowMs(),
+            new CleanedBatches.Expiry(
+                log.core().nowMs(), config.deleteRetentionMs(), compaction.compactedEverywhere()),
             Math.max(LEAST_BATCH_BYTES, options.dedupeBufferBytes()));
     long before = 0;
     long after = 0;

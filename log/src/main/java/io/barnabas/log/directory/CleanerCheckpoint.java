@@ -6,9 +6,9 @@ import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -26,8 +26,10 @@ public final class CleanerCheckpoint {
   private final Path file;
   private final ReentrantLock lock = new ReentrantLock();
 
+  /** Changed under the lock. Fetchers read it without, because the lock's holder may fsync. */
+  private final Map<TopicPartition, Long> known = new ConcurrentHashMap<>();
+
   // Under the lock.
-  private final Map<TopicPartition, Long> known = new HashMap<>();
   private Map<TopicPartition, Long> written = Map.of();
 
   /** Reads a directory's file. A damaged one counts as empty. */
@@ -44,13 +46,8 @@ public final class CleanerCheckpoint {
 
   /** The first offset that is not compacted; empty if the log never was. */
   public OptionalLong firstDirty(TopicPartition partition) {
-    lock.lock();
-    try {
-      Long offset = known.get(partition);
-      return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
-    } finally {
-      lock.unlock();
-    }
+    Long offset = known.get(partition);
+    return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,8 @@ public final class LogCompaction {
    * lock.
    */
   private volatile Optional<LogCore> copy = Optional.empty();
+
+  private volatile LongSupplier compactedEverywhere = () -> Long.MAX_VALUE;
 
   LogCompaction(LogCore core, LogFlushes flushes, LogMaintenance maintenance) {
     this.core = core;
@@ -68,12 +71,31 @@ public final class LogCompaction {
   /** The part that can be compacted now, as far as segments and checkpoints tell. */
   public Cleanable cleanable() throws IOException {
     LogState now = core.state;
-    OptionalLong known = core.directory.files().cleaned().firstDirty(core.id.topicPartition());
-    long firstDirty = Cleanable.firstDirty(now, known);
+    long firstDirty = firstDirty(now);
     LogConfig config = core.config;
     long earliestMs =
         config.maxCompactionLagMs() == Long.MAX_VALUE ? Long.MAX_VALUE : earliest(now, firstDirty);
     return Cleanable.of(now, firstDirty, decidedEnd(), config, core.nowMs(), earliestMs);
+  }
+
+  /** The offset below which the log is compacted. */
+  public long compactedEnd() {
+    return firstDirty(core.state);
+  }
+
+  private long firstDirty(LogState now) {
+    OptionalLong known = core.directory.files().cleaned().firstDirty(core.id.topicPartition());
+    return Cleanable.firstDirty(now, known);
+  }
+
+  /** As {@code PartitionLog.watchCompactedEverywhere}. */
+  public void watchCompactedEverywhere(LongSupplier offset) {
+    compactedEverywhere = offset;
+  }
+
+  /** The offset from which on other replicas may still need the tombstones and markers. */
+  public long compactedEverywhere() {
+    return compactedEverywhere.getAsLong();
   }
 
   /** The offset below which all records are replicated and no transaction is open. */

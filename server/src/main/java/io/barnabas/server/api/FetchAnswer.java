@@ -4,6 +4,8 @@ import io.barnabas.log.segment.LogSlice;
 import io.barnabas.metadata.Fact;
 import io.barnabas.net.Call;
 import io.barnabas.net.StoredRecords;
+import io.barnabas.replica.CompactedEndField;
+import io.barnabas.replica.Replica;
 import io.barnabas.replica.ReplicaRead;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -137,6 +139,10 @@ final class FetchAnswer {
     } else {
       fill(data, read);
       data.setPreferredReadReplica(result.nearerReplica(place));
+      Replica replica = result.replica(place);
+      if (replica != null && result.partition(place).hasCompactedEnd()) {
+        CompactedEndField.add(data, replica.compactedEnds().lowest());
+      }
     }
     topic(key).partitions().add(data);
   }

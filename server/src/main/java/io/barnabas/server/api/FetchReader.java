@@ -163,6 +163,9 @@ final class FetchReader {
         return 0;
       }
       ReplicaRead read = follower == null ? replica.read(spec) : replica.read(spec, follower);
+      if (follower != null && follower.isNew() && read.divergingEpoch().isEmpty()) {
+        partition.reportCompactedEnd(replica, follower.broker());
+      }
       result.found(place, replica, read);
       return read.records().sizeBytes();
     } catch (UnknownTopicIdException | UnknownTopicOrPartitionException e) {

@@ -1,5 +1,7 @@
 package io.barnabas.server.api;
 
+import io.barnabas.replica.CompactedEndField;
+import io.barnabas.replica.CompactedEnds;
 import io.barnabas.replica.FetchSpec;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Registration;
@@ -46,6 +48,7 @@ final class FetchedPartition {
   private final long knownHighWatermark;
 
   private final long logStart;
+  private final long compactedEnd;
 
   /** Cached until it cannot be read, so that a session looks up each partition only once. */
   private volatile @Nullable Replica replica;
@@ -66,6 +69,7 @@ final class FetchedPartition {
     lastFetchedEpoch = asked.lastFetchedEpoch();
     knownHighWatermark = isFollower ? asked.highWatermark() : Long.MAX_VALUE;
     logStart = isFollower ? asked.logStartOffset() : -1;
+    compactedEnd = isFollower ? CompactedEndField.in(asked) : CompactedEnds.NONE;
   }
 
   Key key() {
@@ -75,6 +79,18 @@ final class FetchedPartition {
   /** The limit for the records, 0 or more. */
   int maxBytes() {
     return maxBytes;
+  }
+
+  /** Whether a follower has said how far it has compacted, and wants to hear of all replicas. */
+  boolean hasCompactedEnd() {
+    return compactedEnd != CompactedEnds.NONE;
+  }
+
+  /** Tells the leader how far the follower has compacted, if it has said so. */
+  void reportCompactedEnd(Replica leader, int follower) {
+    if (hasCompactedEnd()) {
+      leader.compactedEnds().takeFromFollower(follower, currentLeaderEpoch, compactedEnd);
+    }
   }
 
   /**

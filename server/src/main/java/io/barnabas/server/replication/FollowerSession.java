@@ -1,6 +1,7 @@
 package io.barnabas.server.replication;
 
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.replica.CompactedEndField;
 import io.barnabas.replica.LeaderFetch.FetchOrder;
 import io.barnabas.replica.LeaderFetch.Fetched;
 import io.barnabas.replica.LeaderFetch.Wanted;
@@ -79,14 +80,17 @@ final class FollowerSession {
   }
 
   private FetchPartition partition(Wanted wanted) {
-    return new FetchPartition()
-        .setPartition(wanted.id().partition())
-        .setCurrentLeaderEpoch(wanted.leaderEpoch())
-        .setFetchOffset(wanted.fetchOffset())
-        .setLastFetchedEpoch(wanted.lastFetchedEpoch())
-        .setLogStartOffset(wanted.logStartOffset())
-        .setPartitionMaxBytes(bounds.partitionMaxBytes())
-        .setHighWatermark(wanted.highWatermark());
+    FetchPartition partition =
+        new FetchPartition()
+            .setPartition(wanted.id().partition())
+            .setCurrentLeaderEpoch(wanted.leaderEpoch())
+            .setFetchOffset(wanted.fetchOffset())
+            .setLastFetchedEpoch(wanted.lastFetchedEpoch())
+            .setLogStartOffset(wanted.logStartOffset())
+            .setPartitionMaxBytes(bounds.partitionMaxBytes())
+            .setHighWatermark(wanted.highWatermark());
+    CompactedEndField.add(partition, wanted.compactedEnd());
+    return partition;
   }
 
   /** The results for the requested partitions. The answer must have no error. */
@@ -121,6 +125,7 @@ final class FollowerSession {
         partition.logStartOffset(),
         end.endOffset() < 0
             ? Optional.empty()
-            : Optional.of(new EpochEnd(end.epoch(), end.endOffset())));
+            : Optional.of(new EpochEnd(end.epoch(), end.endOffset())),
+        CompactedEndField.in(partition));
   }
 }

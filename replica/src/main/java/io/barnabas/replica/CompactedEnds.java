@@ -1,0 +1,67 @@
+package io.barnabas.replica;
+
+import io.barnabas.log.PartitionLog;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * How far all replicas of a partition have compacted their logs. A replica removes tombstones and
+ * transaction markers only below that offset. Otherwise a follower that is away would miss a
+ * tombstone, keep the deleted record, and serve it as the leader. It is not enough that all
+ * replicas have the tombstone: a new replica could copy the record from one leader, and go on with
+ * another leader that has removed both.
+ *
+ * <p>Followers report their offsets in fetch requests, and the leader responds with the lowest. A
+ * report counts only in its leader epoch. Without one, as from an older release, nothing is
+ * removed. Thread-safe.
+ */
+public final class CompactedEnds {
+  /** Stands for a missing report. */
+  public static final long NONE = -1;
+
+  private record Report(int leaderEpoch, long offset) {
+    static final Report MISSING = new Report(-1, NONE);
+
+    long in(Role role) {
+      return leaderEpoch == role.leaderEpoch() ? Math.max(0, offset) : 0;
+    }
+  }
+
+  private final PartitionLog log;
+  private final int nodeId;
+  private final Supplier<Role> role;
+  private final Map<Integer, Report> ofFollowers = new ConcurrentHashMap<>(0);
+  private volatile Report ofLeader = Report.MISSING;
+
+  CompactedEnds(PartitionLog log, int nodeId, Supplier<Role> role) {
+    this.log = log;
+    this.nodeId = nodeId;
+    this.role = role;
+  }
+
+  /** Takes the report of a follower whose log does not diverge from this leader's. */
+  public void takeFromFollower(int broker, int leaderEpoch, long offset) {
+    ofFollowers.put(broker, new Report(leaderEpoch, offset));
+  }
+
+  /** Takes the leader's {@link #lowest}. */
+  void takeFromLeader(int leaderEpoch, long offset) {
+    ofLeader = offset == NONE ? Report.MISSING : new Report(leaderEpoch, offset);
+  }
+
+  /** The offset below which all assigned replicas are known to be compacted, in the ISR or not. */
+  public long lowest() {
+    Role now = role.get();
+    long lowest = log.compactedEnd().orElse(0);
+    if (!(now instanceof Role.Leader leader)) {
+      return Math.min(lowest, ofLeader.in(now));
+    }
+    for (int replica : leader.replicas()) {
+      if (replica != nodeId) {
+        lowest = Math.min(lowest, ofFollowers.getOrDefault(replica, Report.MISSING).in(now));
+      }
+    }
+    return lowest;
+  }
+}
