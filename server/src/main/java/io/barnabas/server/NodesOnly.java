@@ -11,6 +11,7 @@ import java.security.KeyStoreException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -43,7 +44,7 @@ final class NodesOnly extends X509ExtendedTrustManager {
   private static final Set<Object> HOSTS = Set.of(2, 7);
 
   private final X509ExtendedTrustManager trusted;
-  private final Set<X500Principal> own;
+  private final Set<X509Certificate> own;
   private final Set<String> controllers;
   private final Set<String> superUsers;
   private final SslPrincipalMapper names;
@@ -57,7 +58,7 @@ final class NodesOnly extends X509ExtendedTrustManager {
   NodesOnly(X509ExtendedTrustManager trusted, KeyStore keys, NodeSettings settings, Clock clock)
       throws KeyStoreException {
     this.trusted = trusted;
-    own = subjects(keys);
+    own = certificates(keys);
     controllers =
         settings.cluster().voters().stream()
             .map(ClusterSettings.Voter::host)
@@ -68,22 +69,25 @@ final class NodesOnly extends X509ExtendedTrustManager {
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), MAX_SUBJECTS);
   }
 
-  private static Set<X500Principal> subjects(KeyStore keys) throws KeyStoreException {
-    Set<X500Principal> subjects = new HashSet<>();
+  private static Set<X509Certificate> certificates(KeyStore keys) throws KeyStoreException {
+    Set<X509Certificate> certificates = new HashSet<>();
     for (String alias : Collections.list(keys.aliases())) {
       Certificate certificate = keys.isKeyEntry(alias) ? keys.getCertificate(alias) : null;
       if (certificate instanceof X509Certificate own) {
-        subjects.add(own.getSubjectX500Principal());
+        certificates.add(own);
       }
     }
-    return subjects;
+    return certificates;
   }
 
   private void check(X509Certificate certificate) throws CertificateException {
     X500Principal subject = certificate.getSubjectX500Principal();
     String user = user(subject);
-    if (own.contains(subject) || superUsers.contains(user) || isController(certificate)) {
+    if (hasOwnName(certificate) || superUsers.contains(user) || isController(certificate)) {
       return;
+    }
+    if (commonNames(subject).isEmpty()) {
+      throw refusalWithoutName(certificate);
     }
     if (refusals.isDue(user)) {
       LOG.warn(
@@ -93,6 +97,56 @@ final class NodesOnly extends X509ExtendedTrustManager {
           user);
     }
     throw new CertificateException("The certificate of %s is not that of a node".formatted(user));
+  }
+
+  /** Does not advise super.users: other certificates may have the same subject. */
+  private CertificateException refusalWithoutName(X509Certificate certificate)
+      throws CertificateException {
+    String hosts = String.join(", ", hosts(certificate));
+    if (refusals.isDue(hosts)) {
+      LOG.warn(
+          "Refused a connection to the quorum's listener: its certificate has no common name, and"
+              + " is for [{}], where no controller runs. If it is a node's, give it a common name"
+              + " and add its principal to super.users.",
+          hosts.replaceAll("\\p{Cc}", "?"));
+    }
+    return new CertificateException(
+        "The certificate for [%s] is not that of a node".formatted(hosts));
+  }
+
+  /**
+   * A subject without a common name is no identity: an authority may give it to all of its
+   * certificates. The alternative names must be the same then, too.
+   */
+  private boolean hasOwnName(X509Certificate shown) throws CertificateException {
+    X500Principal subject = shown.getSubjectX500Principal();
+    Set<String> alternatives = alternativeNames(shown);
+    for (X509Certificate mine : own) {
+      if (mine.getSubjectX500Principal().equals(subject)
+          && (!commonNames(subject).isEmpty()
+              || mine.equals(shown)
+              || (!alternatives.isEmpty() && alternatives.equals(alternativeNames(mine))))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Of all kinds, each after its kind's number. */
+  private static Set<String> alternativeNames(X509Certificate certificate)
+      throws CertificateException {
+    return Optional.ofNullable(certificate.getSubjectAlternativeNames()).stream()
+        .flatMap(Collection::stream)
+        .map(name -> Arrays.deepToString(name.toArray()))
+        .collect(Collectors.toSet());
+  }
+
+  private static List<String> hosts(X509Certificate certificate) throws CertificateException {
+    return Optional.ofNullable(certificate.getSubjectAlternativeNames()).stream()
+        .flatMap(Collection::stream)
+        .filter(name -> HOSTS.contains(name.getFirst()))
+        .map(name -> String.valueOf(name.getLast()))
+        .toList();
   }
 
   private String user(X500Principal subject) {
@@ -106,12 +160,7 @@ final class NodesOnly extends X509ExtendedTrustManager {
 
   /** Whether the certificate is for the host of a controller, as that of a controller has to be. */
   private boolean isController(X509Certificate certificate) throws CertificateException {
-    List<String> hosts =
-        Optional.ofNullable(certificate.getSubjectAlternativeNames()).stream()
-            .flatMap(Collection::stream)
-            .filter(name -> HOSTS.contains(name.getFirst()))
-            .map(name -> String.valueOf(name.getLast()))
-            .toList();
+    List<String> hosts = hosts(certificate);
     return (hosts.isEmpty() ? commonNames(certificate.getSubjectX500Principal()) : hosts)
         .stream()
             .map(name -> name.toLowerCase(Locale.ROOT))

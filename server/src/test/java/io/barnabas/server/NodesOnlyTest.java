@@ -87,6 +87,16 @@ class NodesOnlyTest {
   }
 
   @Test
+  void aSubjectWithoutACommonNameAdmitsNoOtherHost() throws Exception {
+    Map<String, String> strict = new Certificates(directory).showing("O=shop@n1");
+    strict.put("controller.quorum.nodes.only", "true");
+    assertThatThrownBy(() -> connect("O=shop@till", strict))
+        .isInstanceOf(CertificateException.class)
+        .hasMessageContaining("[till] is not that of a node");
+    assertThatCode(() -> connect("O=shop@n1", strict)).doesNotThrowAnyException();
+  }
+
+  @Test
   void plainTextIsTakenOnlyOnTheWayToTls() throws Exception {
     Certificates certificates = new Certificates(directory);
     String mode = "controller.quorum.tls.mode";

@@ -34,7 +34,8 @@ public final class Certificates {
 
   /**
    * Makes a key and a self-signed certificate for the local host, unless they exist under this
-   * name. The certificate "nameless" names a host only in its common name.
+   * name. The certificate "nameless" names a host only in its common name. A name like
+   * "O=shop@host" gives the subject and the only host.
    */
   private KeyStore make(String name) throws Exception {
     if (!Files.exists(keys(name))) {
@@ -49,11 +50,13 @@ public final class Certificates {
           "-keyalg",
           "EC",
           "-dname",
-          "CN=" + name,
+          name.contains("@") ? name.substring(0, name.indexOf('@')) : "CN=" + name,
           "-ext",
           switch (name) {
             case "elsewhere" -> "SAN=dns:elsewhere";
             case "nameless" -> "KeyUsage=digitalSignature";
+            case String at when at.contains("@") ->
+                "SAN:c=dns:" + at.substring(at.indexOf('@') + 1);
             default -> "SAN=ip:127.0.0.1,dns:localhost,dns:n1,dns:n2,dns:n3";
           });
     }
