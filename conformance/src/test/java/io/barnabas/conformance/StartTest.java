@@ -30,7 +30,6 @@ class StartTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "nod.id=7                 | There is no setting named nod.id (node.id?).",
         "node.id=x                | node.id",
         "listeners=SSL://h:1      | set ssl.keystore.location.",
         "advertised.listeners=X:1 | NAME://host:port",
@@ -108,12 +107,11 @@ class StartTest {
     CommandLine.Result refused = run(start("--config", file.toString()));
     assertThat(refused.exitCode()).isEqualTo(1);
     assertThat(refused.errors().lines())
-        .hasSize(3)
-        .anyMatch(line -> line.startsWith(file + ":88: metric.reporters: No other classes"))
-        .endsWith("./barnabas config check " + file + " shows the effect of each line.");
+        .singleElement(as(InstanceOfAssertFactories.STRING))
+        .startsWith(file + ":88: metric.reporters: No other classes");
     CommandLine.Result checked = run(List.of("config", "check", file.toString()));
     assertThat(checked.exitCode()).isEqualTo(1);
-    assertThat(checked.output()).endsWith("taken out: 88, 97.\n");
+    assertThat(checked.output()).endsWith("taken out: 88.\n");
 
     lines.subList(91, 97).clear();
     lines.remove(87);

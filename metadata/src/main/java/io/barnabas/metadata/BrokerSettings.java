@@ -23,10 +23,20 @@ public record BrokerSettings(ConfigDef changeable, Set<String> atStart) {
     atStart = Set.copyOf(atStart);
   }
 
-  /** The name without that of a listener, which may have its own value of a setting. */
+  /**
+   * The name without those of a listener and a SASL mechanism, which may have their own values of a
+   * setting.
+   */
   public static String withoutListener(String name) {
     int end = name.indexOf('.', LISTENER.length());
-    return name.startsWith(LISTENER) && end > 0 ? name.substring(end + 1) : name;
+    if (!name.startsWith(LISTENER) || end < 0) {
+      return name;
+    }
+    String rest = name.substring(end + 1);
+    String ofMechanism = rest.substring(rest.indexOf('.') + 1);
+    return ofMechanism.startsWith("sasl.") || ofMechanism.equals("connections.max.reauth.ms")
+        ? ofMechanism
+        : rest;
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Show the effect of each line of a file with settings, such as Apache Kafka's"
           + " server.properties.",
-      "The exit code is 0 if a node starts with the file, 1 if not."
+      "The exit code is 0 if a node starts with the file and knows all its names, 1 if not."
     })
 final class ConfigCheck implements Callable<Integer> {
   private static final int REFUSED = 1;
@@ -55,30 +56,42 @@ final class ConfigCheck implements Callable<Integer> {
   public Integer call() {
     List<Line> lines = lines(PropertiesFile.entries(file));
     boolean starts = lines.stream().allMatch(line -> line.setting().use().starts());
+    boolean passes = starts && lines.stream().noneMatch(ConfigCheck::isUnknown);
     Output out = new Output(System.out, json);
     if (json) {
       Map<String, Object> all = new LinkedHashMap<>();
-      all.put("starts", starts);
+      // Programs take this key for the outcome of the check, which unknown names fail.
+      all.put("starts", passes);
       all.put("settings", lines.stream().map(ConfigCheck::json).toList());
       out.json(all);
     } else {
       print(lines, out);
-      out.line(
-          starts
-              ? "A node starts with this file."
-              : "No node starts with this file before these lines are changed or taken out: "
-                  + refused(lines)
-                  + ".");
+      out.line(verdict(lines, starts, passes));
     }
     out.flush();
-    return starts ? 0 : REFUSED;
+    return passes ? 0 : REFUSED;
   }
 
-  private static String refused(List<Line> lines) {
+  private static String verdict(List<Line> lines, boolean starts, boolean passes) {
+    if (passes) {
+      return "A node starts with this file.";
+    }
+    return starts
+        ? "A node starts with a warning, and ignores these lines. Correct or remove them: %s."
+            .formatted(numbers(lines, ConfigCheck::isUnknown))
+        : "No node starts with this file before these lines are changed or taken out: %s."
+            .formatted(numbers(lines, line -> !line.setting().use().starts()));
+  }
+
+  private static boolean isUnknown(Line line) {
+    return line.setting().use() == Use.UNKNOWN;
+  }
+
+  private static String numbers(List<Line> lines, Predicate<Line> wanted) {
     return String.join(
         ", ",
         lines.stream()
-            .filter(line -> !line.setting().use().starts() && line.number() > 0)
+            .filter(line -> wanted.test(line) && line.number() > 0)
             .map(line -> Integer.toString(line.number()))
             .toList());
   }
@@ -115,7 +128,7 @@ final class ConfigCheck implements Callable<Integer> {
             line ->
                 table.add(
                     line.number() == 0 ? "-" : line.number(),
-                    line.setting().name(),
+                    line.setting().shownName(),
                     use == Use.WITHOUT_EFFECT ? "" : line.setting().sentence()));
         out.line(table);
         out.line("");
@@ -125,7 +138,8 @@ final class ConfigCheck implements Callable<Integer> {
 
   private static String heading(Use use) {
     return switch (use) {
-      case WRONG -> "Refused: the name is unknown, or the value is invalid";
+      case WRONG -> "Refused: the value is invalid";
+      case UNKNOWN -> "Ignored: the name is unknown";
       case NOT_HERE -> "Refused: you may rely on it, and it is not here";
       case LEFT_OVER -> "Changes nothing: left over, or true anyway";
       case WITHOUT_EFFECT -> "Changes nothing: it tunes Apache Kafka";
@@ -137,8 +151,9 @@ final class ConfigCheck implements Callable<Integer> {
   private static Map<String, @Nullable Object> json(Line line) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("line", line.number() == 0 ? null : line.number());
-    json.put("name", line.setting().name());
-    json.put("use", line.setting().use().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+    json.put("name", line.setting().shownName());
+    Use use = isUnknown(line) ? Use.WRONG : line.setting().use();
+    json.put("use", use.name().toLowerCase(Locale.ROOT).replace('_', ' '));
     json.put("sentence", line.setting().sentence());
     return json;
   }

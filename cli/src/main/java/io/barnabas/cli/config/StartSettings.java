@@ -24,6 +24,10 @@ public final class StartSettings {
   /** With a file from the time of ZooKeeper, three brokers would found three separate clusters. */
   private static final String OLD_CLUSTER = "zookeeper.connect";
 
+  /** Limits that an operator may believe to hold. */
+  private static final List<String> OLD_QUOTAS =
+      List.of("quota.producer.default", "quota.consumer.default");
+
   private final Optional<Path> file;
   private final Map<String, String> settings = new HashMap<>();
   private final Map<String, Integer> lines = new HashMap<>();
@@ -53,7 +57,8 @@ public final class StartSettings {
   }
 
   /**
-   * The settings for the node. Logs one warning about all settings without effect.
+   * The settings for the node. Logs one warning about all unknown settings and those without
+   * effect.
    *
    * @throws CliException with a line for each invalid setting
    */
@@ -96,19 +101,43 @@ public final class StartSettings {
             .filter(StartSettings::isSurprising)
             .map(setting -> " %s: %s".formatted(setting.name(), setting.sentence()))
             .collect(Collectors.joining());
-    if (nothing.isEmpty() && others.isEmpty()) {
+    String unknown = unknown(given);
+    if (nothing.isEmpty() && others.isEmpty() && unknown.isEmpty()) {
       return Optional.empty();
     }
     String warning =
         nothing.isEmpty() ? "" : "These settings change nothing here: " + nothing + ".";
     return Optional.of(
-        (warning + others + file.map(path -> " See " + advice(path) + ".").orElse("")).trim());
+        (unknown + warning + others + file.map(path -> " See " + advice(path) + ".").orElse(""))
+            .trim());
+  }
+
+  /** Names the unknown settings. Lines that may be part of a secret are named by their numbers. */
+  private String unknown(List<GivenSetting> given) {
+    Map<Boolean, List<GivenSetting>> isShown =
+        given.stream()
+            .filter(setting -> setting.use() == Use.UNKNOWN)
+            .sorted(Comparator.comparingInt(one -> lines.getOrDefault(one.name(), 0)))
+            .collect(
+                Collectors.partitioningBy(
+                    one -> one.shownName().equals(one.name()) || !lines.containsKey(one.name())));
+    String named =
+        isShown.getOrDefault(true, List.of()).stream()
+            .map(one -> place(one.name()) + one.sentence() + " ")
+            .collect(Collectors.joining());
+    String numbers =
+        isShown.getOrDefault(false, List.of()).stream()
+            .map(one -> String.valueOf(lines.get(one.name())))
+            .collect(Collectors.joining(", "));
+    String all =
+        numbers.isEmpty() ? named : named + "These lines are no settings: " + numbers + ". ";
+    return all.isEmpty() ? "" : "Unknown settings are ignored. " + all;
   }
 
   private static boolean isSurprising(GivenSetting setting) {
     return switch (setting.use()) {
       case IN_USE, OTHER_NAME -> !setting.sentence().isEmpty();
-      default -> setting.name().equals(OLD_CLUSTER);
+      default -> setting.name().equals(OLD_CLUSTER) || OLD_QUOTAS.contains(setting.name());
     };
   }
 

@@ -5,10 +5,12 @@ import io.barnabas.metadata.SimilarName;
 import io.barnabas.server.settings.GivenSetting.Use;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigException;
@@ -95,20 +97,35 @@ final class GivenSettings {
   }
 
   /**
-   * Accepts any value in the TLS settings of listeners without TLS, because the node never reads
-   * them.
+   * Accepts any value in TLS settings that no listener reads, and marks the settings of listeners
+   * that this node does not have. Files often have both, because all nodes share them.
    */
-  void passOver(Set<String> listenersWithoutTls) {
-    sorted.replaceAll(
-        (name, setting) ->
-            setting.use() == Use.WRONG
-                    && ListenerSetting.parse(name)
-                        .filter(ListenerSetting::isOfTls)
-                        .map(ListenerSetting::listener)
-                        .filter(listenersWithoutTls::contains)
-                        .isPresent()
-                ? new GivenSetting(name, Use.WITHOUT_EFFECT, "Its listener is without TLS.")
-                : setting);
+  void passOver(ListenerSettings listeners) {
+    sorted.replaceAll((name, setting) -> passOver(setting, listeners));
+  }
+
+  private static GivenSetting passOver(GivenSetting setting, ListenerSettings listeners) {
+    String name = setting.name();
+    Optional<ListenerSetting> parsed = ListenerSetting.parse(name);
+    if (parsed.isEmpty()) {
+      return setting.use() == Use.WRONG
+              && name.startsWith("ssl.")
+              && listeners.names().noneMatch(listeners::isProtected)
+          ? new GivenSetting(name, Use.WITHOUT_EFFECT, "No listener has TLS.")
+          : setting;
+    }
+    String listener = parsed.get().listener().toUpperCase(Locale.ROOT);
+    if (listeners.names().noneMatch(listener::equals)) {
+      return listeners.protocols().containsKey(listener)
+          ? new GivenSetting(name, Use.LEFT_OVER, "This node has no such listener.")
+          : new GivenSetting(
+              name,
+              Use.UNKNOWN,
+              "The setting %s names a listener that does not exist.".formatted(name));
+    }
+    return setting.use() == Use.WRONG && parsed.get().isOfTls() && !listeners.isProtected(listener)
+        ? new GivenSetting(name, Use.WITHOUT_EFFECT, "Its listener is without TLS.")
+        : setting;
   }
 
   private GivenSetting sort(String name, String value) {
@@ -118,7 +135,11 @@ final class GivenSettings {
     if (name.startsWith(ConfigProviders.NAMES + ".")) {
       return new GivenSetting(name, Use.IN_USE, "");
     }
-    String here = OTHER_NAMES.getOrDefault(name, name);
+    // Apache Kafka ignores listener.name.INTERNAL.ssl.client.auth, but the file asks for it.
+    String here =
+        ListenerSetting.parse(name).isPresent()
+            ? name.toLowerCase(Locale.ROOT)
+            : OTHER_NAMES.getOrDefault(name, name);
     Optional<ConfigKey> key =
         ListenerSetting.parse(name)
             .map(ListenerSetting::setting)
@@ -132,7 +153,17 @@ final class GivenSettings {
         .section(ofAll)
         .map(section -> ofKafka(name, ofAll, value, section))
         .or(() -> OldNames.find(name, ofAll, value))
-        .orElseGet(() -> wrong(name, SimilarName.noSetting(name, Definitions.all().names())));
+        .orElseGet(() -> new GivenSetting(name, Use.UNKNOWN, noSetting(name)));
+  }
+
+  private static String noSetting(String name) {
+    if (!GivenSetting.isPrintable(name)) {
+      return "This is no setting. If it continues a value, end the line before it with a"
+          + " backslash.";
+    }
+    Set<String> known = new TreeSet<>(Definitions.all().names());
+    known.addAll(KafkaOnly.settings().definitions().names());
+    return SimilarName.noSetting(name, known);
   }
 
   private GivenSetting ofThisNode(String name, String here, String value, ConfigKey key) {

@@ -24,6 +24,10 @@ final class KafkaOnly {
   private static final String EMPTY = "\"\"";
   private static final String UNBOUNDED = "*";
 
+  /** The class to which Kafka's default leaves signed tokens. A node checks them in its way. */
+  private static final String OWN_VALIDATOR =
+      "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator";
+
   /** Loads the settings on first use. That takes a moment, and most starts do not need them. */
   private static final class Loaded {
     static final KafkaOnly ALL = new KafkaOnly();
@@ -98,7 +102,7 @@ final class KafkaOnly {
               value instanceof Password password
                   ? password.value()
                   : value == null ? "" : String.valueOf(ConfigDef.convertToString(value, type));
-          if (!text.isBlank() && !text.equals(neutral)) {
+          if (!text.isBlank() && !text.equals(neutral) && !text.equals(OWN_VALIDATOR)) {
             throw new ConfigException(name + ": " + sentence);
           }
         },

@@ -156,6 +156,43 @@ final class KafkaRows {
       replica.socket.receive.buffer.bytes INT 65536 *
       replica.socket.timeout.ms INT 30000 *
       request.timeout.ms INT 30000 *
+      sasl.client.callback.handler.class CLASS - *
+      sasl.kerberos.kinit.cmd STRING /usr/bin/kinit * live
+      sasl.kerberos.min.time.before.relogin LONG 60000 * live
+      sasl.kerberos.principal.to.local.rules LIST DEFAULT * live
+      sasl.kerberos.service.name STRING - * live
+      sasl.kerberos.ticket.renew.jitter DOUBLE 0.05 * live
+      sasl.kerberos.ticket.renew.window.factor DOUBLE 0.8 * live
+      sasl.login.callback.handler.class CLASS - *
+      sasl.login.class CLASS - *
+      sasl.login.connect.timeout.ms INT - *
+      sasl.login.read.timeout.ms INT - *
+      sasl.login.refresh.buffer.seconds SHORT 300 * live
+      sasl.login.refresh.min.period.seconds SHORT 60 * live
+      sasl.login.refresh.window.factor DOUBLE 0.8 * live
+      sasl.login.refresh.window.jitter DOUBLE 0.05 * live
+      sasl.login.retry.backoff.max.ms LONG 10000 *
+      sasl.login.retry.backoff.ms LONG 100 *
+      sasl.mechanism.controller.protocol STRING GSSAPI *
+      sasl.oauthbearer.allow.unverified.audience BOOLEAN false *
+      sasl.oauthbearer.allow.unverified.issuer BOOLEAN false *
+      sasl.oauthbearer.assertion.algorithm STRING RS256 *
+      sasl.oauthbearer.assertion.claim.aud STRING - *
+      sasl.oauthbearer.assertion.claim.exp.seconds INT 300 0..86400
+      sasl.oauthbearer.assertion.claim.iss STRING - *
+      sasl.oauthbearer.assertion.claim.jti.include BOOLEAN false *
+      sasl.oauthbearer.assertion.claim.nbf.seconds INT 60 0..3600
+      sasl.oauthbearer.assertion.claim.sub STRING - *
+      sasl.oauthbearer.assertion.file STRING - *
+      sasl.oauthbearer.assertion.private.key.file STRING - *
+      sasl.oauthbearer.assertion.private.key.passphrase PASSWORD - *
+      sasl.oauthbearer.assertion.template.file STRING - *
+      sasl.oauthbearer.client.credentials.client.id STRING - *
+      sasl.oauthbearer.client.credentials.client.secret PASSWORD - *
+      sasl.oauthbearer.jwt.retriever.class CLASS \
+          org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever *
+      sasl.oauthbearer.scope STRING - *
+      sasl.oauthbearer.token.endpoint.url STRING - *
       server.max.startup.time.ms LONG 9223372036854775807 0.. hidden
       share.coordinator.append.linger.ms INT -1 -1..
       share.coordinator.cached.buffer.max.bytes INT 1048588 524288.. live
@@ -197,53 +234,11 @@ final class KafkaRows {
           org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder * live
       """;
 
-  /** Passwords and tokens. */
+  /** Classes that check tokens. */
   private static final String SASL =
       """
-      sasl.client.callback.handler.class CLASS - *
-      sasl.kerberos.kinit.cmd STRING /usr/bin/kinit * live
-      sasl.kerberos.min.time.before.relogin LONG 60000 * live
-      sasl.kerberos.principal.to.local.rules LIST DEFAULT * live
-      sasl.kerberos.service.name STRING - * live
-      sasl.kerberos.ticket.renew.jitter DOUBLE 0.05 * live
-      sasl.kerberos.ticket.renew.window.factor DOUBLE 0.8 * live
-      sasl.login.callback.handler.class CLASS - *
-      sasl.login.class CLASS - *
-      sasl.login.connect.timeout.ms INT - *
-      sasl.login.read.timeout.ms INT - *
-      sasl.login.refresh.buffer.seconds SHORT 300 * live
-      sasl.login.refresh.min.period.seconds SHORT 60 * live
-      sasl.login.refresh.window.factor DOUBLE 0.8 * live
-      sasl.login.refresh.window.jitter DOUBLE 0.05 * live
-      sasl.login.retry.backoff.max.ms LONG 10000 *
-      sasl.login.retry.backoff.ms LONG 100 *
-      sasl.mechanism.controller.protocol STRING GSSAPI *
-      sasl.oauthbearer.assertion.algorithm STRING RS256 *
-      sasl.oauthbearer.assertion.claim.aud STRING - *
-      sasl.oauthbearer.assertion.claim.exp.seconds INT 300 0..86400
-      sasl.oauthbearer.assertion.claim.iss STRING - *
-      sasl.oauthbearer.assertion.claim.jti.include BOOLEAN false *
-      sasl.oauthbearer.assertion.claim.nbf.seconds INT 60 0..3600
-      sasl.oauthbearer.assertion.claim.sub STRING - *
-      sasl.oauthbearer.assertion.file STRING - *
-      sasl.oauthbearer.assertion.private.key.file STRING - *
-      sasl.oauthbearer.assertion.private.key.passphrase PASSWORD - *
-      sasl.oauthbearer.assertion.template.file STRING - *
-      sasl.oauthbearer.client.credentials.client.id STRING - *
-      sasl.oauthbearer.client.credentials.client.secret PASSWORD - *
-      sasl.oauthbearer.jwt.retriever.class CLASS \
-          org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever *
       sasl.oauthbearer.jwt.validator.class CLASS \
           org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator *
-      sasl.oauthbearer.scope STRING - *
-      sasl.oauthbearer.token.endpoint.url STRING - *
-      """;
-
-  /** Tokens with an unchecked issuer or audience. */
-  private static final String TOKENS =
-      """
-      sasl.oauthbearer.allow.unverified.audience BOOLEAN false *
-      sasl.oauthbearer.allow.unverified.issuer BOOLEAN false *
       """;
 
   /** Classes that set quotas. */
@@ -294,7 +289,6 @@ final class KafkaRows {
         new Section(false, "It changes nothing here.", TUNING),
         new Section(true, Missing.ACCESS, ACCESS),
         new Section(true, Missing.SASL, SASL),
-        new Section(true, Missing.TOKENS, TOKENS),
         new Section(true, Missing.QUOTAS, QUOTAS),
         new Section(true, Missing.POLICIES, POLICIES),
         new Section(true, Missing.METRICS, METRICS),

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A node's listeners and their advertised addresses, checked.
@@ -44,35 +44,36 @@ record ListenerSettings(
   static ListenerSettings read(Values values, Set<String> given) throws SettingsException {
     List<ListenerAddress> all = addresses(values, "listeners");
     List<ListenerAddress> told = addresses(values, "advertised.listeners");
-    String quorumName = quorumName(values);
-    List<ListenerAddress> listeners = without(quorumName, all);
-    List<ListenerAddress> advertised = without(quorumName, told);
+    List<String> quorumNames = quorumNames(values);
+    String quorumName = quorumNames.getFirst();
+    List<ListenerAddress> listeners = without(quorumNames, all);
     ListenerSettings settings =
         new ListenerSettings(
             listeners,
-            advertised.isEmpty() ? listeners : advertised,
+            advertised(listeners, without(quorumNames, told)),
             quorumName,
             only(quorumName, all),
             only(quorumName, told).or(() -> only(quorumName, all)),
             quorumProtocol(quorumName, protocols(values), given.contains(PROTOCOLS)),
             Map.copyOf(protocols(values)));
     settings.checkListeners();
-    settings.checkAdvertised();
     return settings;
   }
 
-  private static String quorumName(Values values) throws SettingsException {
+  /**
+   * The quorum uses the first, as in Kafka. The others are not opened: they are not for clients.
+   */
+  private static List<String> quorumNames(Values values) throws SettingsException {
     List<String> names = values.list("controller.listener.names");
-    if (names.size() != 1 || names.getFirst().isEmpty()) {
-      throw new SettingsException(
-          "The setting controller.listener.names must be one name, as the cluster's metadata is"
-              + " taken at one address.");
+    if (names.isEmpty() || names.getFirst().isEmpty()) {
+      throw new SettingsException("The setting controller.listener.names must name a listener.");
     }
-    return names.getFirst().toUpperCase(Locale.ROOT);
+    return names.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList();
   }
 
-  private static List<ListenerAddress> without(String name, List<ListenerAddress> addresses) {
-    return addresses.stream().filter(address -> !address.name().equals(name)).toList();
+  private static List<ListenerAddress> without(
+      List<String> names, List<ListenerAddress> addresses) {
+    return addresses.stream().filter(address -> !names.contains(address.name())).toList();
   }
 
   private static Optional<ListenerAddress> only(String name, List<ListenerAddress> addresses) {
@@ -96,13 +97,23 @@ record ListenerSettings(
     }
     for (ListenerAddress listener : listeners) {
       String protocol = protocols.get(listener.name());
-      if (protocol == null || !SERVED.contains(protocol)) {
+      if (protocol == null) {
+        throw new SettingsException(
+            "In listeners, %s has no security protocol: add it to %s, for example as %s:PLAINTEXT."
+                .formatted(listener.name(), PROTOCOLS, listener.name()));
+      }
+      if (!SERVED.contains(protocol)) {
         throw new SettingsException(
             ("In listeners, %s has the security protocol %s; PLAINTEXT, SSL, SASL_PLAINTEXT and"
                     + " SASL_SSL are served.")
-                .formatted(listener.name(), protocol == null ? listener.name() : protocol));
+                .formatted(listener.name(), protocol));
       }
     }
+  }
+
+  /** The names of this node's listeners, the quorum's too. */
+  Stream<String> names() {
+    return Stream.concat(Stream.of(quorumName), listeners.stream().map(ListenerAddress::name));
   }
 
   /** Whether the traffic of one of the listeners is protected. */
@@ -117,27 +128,49 @@ record ListenerSettings(
     return SASL_PLAINTEXT.equals(protocol) || SASL_SSL.equals(protocol);
   }
 
-  private void checkAdvertised() throws SettingsException {
-    Set<String> names = listeners.stream().map(ListenerAddress::name).collect(Collectors.toSet());
-    Set<String> told = advertised.stream().map(ListenerAddress::name).collect(Collectors.toSet());
-    if (!names.equals(told)) {
-      throw new SettingsException(
-          "The settings listeners and advertised.listeners must name the same listeners.");
-    }
-    for (ListenerAddress address : advertised) {
-      if (address.isAnyAddress()) {
+  /** An address for each listener. One that is not advertised stands for itself. */
+  private static List<ListenerAddress> advertised(
+      List<ListenerAddress> listeners, List<ListenerAddress> told) throws SettingsException {
+    List<ListenerAddress> advertised = new ArrayList<>();
+    for (ListenerAddress address : told) {
+      if (only(address.name(), listeners).isEmpty()) {
         throw new SettingsException(
-            "Clients cannot connect to %s: set advertised.listeners to an address they can reach."
-                .formatted(address));
+            "The setting advertised.listeners names %s, which listeners does not name."
+                .formatted(address.name()));
+      }
+      advertised.add(reachable(address));
+    }
+    for (ListenerAddress own : listeners) {
+      if (only(own.name(), told).isEmpty()) {
+        // Kafka refuses 0.0.0.0 only where it would advertise it.
+        boolean isLeftOut = !told.isEmpty() && own.isAnyAddress();
+        advertised.add(
+            reachable(isLeftOut ? new ListenerAddress(own.name(), "", own.port()) : own));
       }
     }
+    return List.copyOf(advertised);
+  }
+
+  /** As in Kafka, an address without a host is advertised with the name of this machine. */
+  private static ListenerAddress reachable(ListenerAddress address) throws SettingsException {
+    if (!address.isAnyAddress()) {
+      return address;
+    }
+    return (address.host().isEmpty() ? HostName.CANONICAL : Optional.<String>empty())
+        .map(host -> new ListenerAddress(address.name(), host, address.port()))
+        .orElseThrow(
+            () ->
+                new SettingsException(
+                    ("Clients cannot connect to %s: set advertised.listeners to an address they can"
+                            + " reach.")
+                        .formatted(address)));
   }
 
   private static List<ListenerAddress> addresses(Values values, String setting)
       throws SettingsException {
     List<ListenerAddress> found = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    for (String text : values.list(setting)) {
+    for (String text : values.list(setting).stream().filter(one -> !one.isEmpty()).toList()) {
       Optional<ListenerAddress> address = ListenerAddress.parse(text);
       if (address.isEmpty()) {
         throw new SettingsException(
@@ -154,10 +187,15 @@ record ListenerSettings(
 
   private static Map<String, String> protocols(Values values) throws SettingsException {
     Map<String, String> protocols = new LinkedHashMap<>();
-    String[] entries = values.text(PROTOCOLS).map(all -> all.split(",", -1)).orElse(new String[0]);
-    for (String entry : entries) {
-      String[] parts = entry.split(":", -1);
-      if (parts.length != 2 || protocols.put(parts[0].trim(), parts[1].trim()) != null) {
+    for (String entry : values.text(PROTOCOLS).orElse("").split(",", -1)) {
+      if (entry.isBlank()) {
+        continue;
+      }
+      String[] parts = entry.toUpperCase(Locale.ROOT).split(":", -1);
+      if (parts.length != 2
+          || !protocols
+              .computeIfAbsent(parts[0].trim(), _ -> parts[1].trim())
+              .equals(parts[1].trim())) {
         throw new SettingsException(
             "The setting listener.security.protocol.map must be like NAME:PROTOCOL, each name once,"
                 + " not "

@@ -7,7 +7,6 @@ final class Missing {
   static final String SASL =
       "Clients log in with SASL PLAIN, SCRAM and OAUTHBEARER, nodes with PLAIN and SCRAM: there are"
           + " no Kerberos and no classes of your own.";
-  static final String TOKENS = "A token counts only if it has the expected issuer and audience.";
   static final String QUOTAS = "The quotas that 'barnabas quotas' sets are enforced, no others.";
   static final String POLICIES =
       "No other classes are loaded: no policy would check the topics and settings of clients.";

@@ -3,7 +3,6 @@ package io.barnabas.server.settings;
 import io.barnabas.server.settings.GivenSetting.Use;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Settings of old Kafka releases and of extensions. Apache Kafka 4 lacks them, but old files still
@@ -16,17 +15,13 @@ final class OldNames {
   private static final String OLD = "Apache Kafka 4 has no such setting either.";
   private static final String EXTENSION = "It belongs to an extension that is not here.";
 
-  /** No quota at all. */
-  private static final String UNLIMITED = Long.toString(Long.MAX_VALUE);
-
   private static final List<OldName> ALL =
       List.of(
-          reliedOn("*authorizer*", "", Missing.ACCESS),
-          reliedOn("sasl.*", "", Missing.SASL),
-          reliedOn("*.sasl.*", "", Missing.SASL),
-          reliedOn("delegation.token.master.key", "", "It is delegation.token.secret.key now."),
-          reliedOn("quota.producer.default", UNLIMITED, Missing.QUOTAS),
-          reliedOn("quota.consumer.default", UNLIMITED, Missing.QUOTAS),
+          // A slip in authorizer.class.name must not switch the ACLs off.
+          reliedOn("authorizer.*", Missing.ACCESS),
+          leftOver("delegation.token.master.key", "It is delegation.token.secret.key now."),
+          leftOver("quota.producer.default", Missing.QUOTAS),
+          leftOver("quota.consumer.default", Missing.QUOTAS),
           leftOver(
               "zookeeper.*",
               "There is no ZooKeeper: without controller.quorum.voters this node is a cluster of"
@@ -68,32 +63,29 @@ final class OldNames {
         .map(old -> new GivenSetting(written, old.use(value), old.sentence()));
   }
 
-  private static OldName reliedOn(String pattern, String neutral, String sentence) {
-    return new OldName(pattern, Set.copyOf(List.of("", neutral)), sentence);
+  private static OldName reliedOn(String pattern, String sentence) {
+    return new OldName(pattern, true, sentence);
   }
 
   private static OldName leftOver(String pattern, String sentence) {
-    return new OldName(pattern, Set.of(), sentence);
+    return new OldName(pattern, false, sentence);
   }
 
   /**
    * One or more names.
    *
-   * @param pattern a name, in which a star at an end stands for anything
-   * @param neutral the values that ask for nothing; none if every value is taken
+   * @param pattern a name, in which a star at the end stands for anything
+   * @param isReliedOn whether a value asks for something that Barnabas lacks
    */
-  private record OldName(String pattern, Set<String> neutral, String sentence) {
+  private record OldName(String pattern, boolean isReliedOn, String sentence) {
     boolean isMeant(String name) {
-      String text = pattern.replace("*", "");
-      boolean isOpen = pattern.startsWith("*");
-      if (pattern.endsWith("*")) {
-        return isOpen ? name.contains(text) : name.startsWith(text);
-      }
-      return isOpen ? name.endsWith(text) : name.equals(text);
+      return pattern.endsWith("*")
+          ? name.startsWith(pattern.replace("*", ""))
+          : name.equals(pattern);
     }
 
     Use use(String value) {
-      return neutral.isEmpty() || neutral.contains(value.trim()) ? Use.LEFT_OVER : Use.NOT_HERE;
+      return isReliedOn && !value.isBlank() ? Use.NOT_HERE : Use.LEFT_OVER;
     }
   }
 }

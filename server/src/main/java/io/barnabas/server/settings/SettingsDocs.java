@@ -18,9 +18,9 @@ public final class SettingsDocs {
 
       The settings of a node, under Kafka's names. They are given in a properties file, with
       `./barnabas start --config FILE`, or one by one, with `-o name=value`, which goes before
-      the file. A node does not start with a setting that is unknown or invalid, and names all of
-      them with their lines. `./barnabas config check FILE` shows the effect of each line of a
-      file, such as Apache Kafka's `server.properties`.
+      the file. A node does not start with an invalid value, and names all of them with their
+      lines. Unknown names get one warning. `./barnabas config check FILE` shows the effect of each
+      line of a file, such as Apache Kafka's `server.properties`, and fails for unknown names, too.
 
       This page is written from the code: `mvn -q test -pl server -am -Dtest=SettingsDocsTest
       -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.rewrite=true`.

@@ -5,14 +5,10 @@ import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsSettings;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
 
@@ -21,6 +17,9 @@ import org.apache.kafka.common.config.types.Password;
  * of all faults at once. Skips the checks that depend on an invalid setting.
  */
 final class SettingsReader {
+  private static final String INTER_BROKER = "inter.broker.listener.name";
+  private static final String PLAINTEXT = "PLAINTEXT";
+
   private static final Set<String> FOR_LISTENERS =
       Set.of(
           "listeners",
@@ -34,7 +33,7 @@ final class SettingsReader {
           "process.roles",
           "controller.quorum.voters",
           "controller.quorum.bootstrap.servers",
-          "inter.broker.listener.name",
+          INTER_BROKER,
           "broker.heartbeat.interval.ms",
           "broker.session.timeout.ms");
 
@@ -81,10 +80,9 @@ final class SettingsReader {
     TlsSettingsReader tls = new TlsSettingsReader(given.own());
     Optional<ListenerSettings> listeners =
         step(FOR_LISTENERS, () -> ListenerSettings.read(values, given.own().keySet()));
-    listeners.ifPresent(read -> given.passOver(withoutTls(read)));
+    listeners.ifPresent(given::passOver);
     Optional<ClusterSettings> cluster =
-        listeners.flatMap(
-            read -> step(FOR_CLUSTER, () -> ClusterSettingsReader.read(values, read, tls)));
+        listeners.flatMap(read -> step(FOR_CLUSTER, () -> cluster(read, tls)));
     Optional<Map<String, TlsSettings>> protections =
         listeners.flatMap(read -> step(Set.of(), () -> tls(read, tls)));
     Optional<SaslParts> sasl =
@@ -114,14 +112,32 @@ final class SettingsReader {
             paths.orElseThrow()));
   }
 
-  /** The names of the listeners without TLS, in small letters as in settings. */
-  private static Set<String> withoutTls(ListenerSettings listeners) {
-    return Stream.concat(
-            Stream.of(listeners.quorumName()),
-            listeners.listeners().stream().map(ListenerAddress::name))
-        .filter(name -> !listeners.isProtected(name))
-        .map(name -> name.toLowerCase(Locale.ROOT))
-        .collect(Collectors.toSet());
+  /**
+   * Without inter.broker.listener.name, nodes use the first listener, and Apache Kafka the one
+   * named PLAINTEXT. So that one is taken if the file has no credentials for the first.
+   */
+  private ClusterSettings cluster(ListenerSettings listeners, TlsSettingsReader tls)
+      throws SettingsException {
+    ClusterSettings cluster = ClusterSettingsReader.read(values, listeners, tls);
+    String first = cluster.interBrokerListener();
+    boolean isKafkasDefault =
+        cluster.hasQuorum()
+            && values.text(INTER_BROKER).isEmpty()
+            && listeners.hasSasl(first)
+            && listeners.listeners().stream().anyMatch(one -> one.name().equals(PLAINTEXT))
+            && !hasCredentials(first);
+    return isKafkasDefault
+        ? ClusterSettingsReader.read(values.with(INTER_BROKER, PLAINTEXT), listeners, tls)
+        : cluster;
+  }
+
+  private boolean hasCredentials(String listener) {
+    try {
+      SaslUser _ = new SaslSettingsReader(given.own()).readNodesUser(listener);
+      return true;
+    } catch (SettingsException e) {
+      return false;
+    }
   }
 
   /** The verdict on each setting so far. */
@@ -150,25 +166,13 @@ final class SettingsReader {
   private Map<String, TlsSettings> tls(ListenerSettings listeners, TlsSettingsReader reader)
       throws SettingsException {
     Map<String, TlsSettings> read = new TreeMap<>();
-    Set<String> known = new TreeSet<>(Set.of(listeners.quorumName().toLowerCase(Locale.ROOT)));
     for (ListenerAddress listener : listeners.listeners()) {
-      known.add(listener.name().toLowerCase(Locale.ROOT));
       if (listeners.isProtected(listener.name())) {
         read.put(
             listener.name(),
             listeners.hasSasl(listener.name())
                 ? reader.readBesideSasl(listener.name())
                 : reader.read(listener.name(), false));
-      }
-    }
-    for (String name : given.own().keySet()) {
-      if (ListenerSetting.parse(name)
-          .filter(setting -> !known.contains(setting.listener()))
-          .isPresent()) {
-        throw new SettingsException(
-            ("The setting %s names a listener that does not exist, or does not name it in"
-                    + " small letters.")
-                .formatted(name));
       }
     }
     return read;

@@ -9,6 +9,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 import static org.apache.kafka.common.config.ConfigDef.ValidString.in;
 
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.CaseInsensitiveValidString;
 
 /**
  * The settings of listeners with the protocol SSL. Each may also be given for one listener alone,
@@ -28,7 +29,7 @@ final class TlsDefinitions {
         "ssl.keystore.type",
         STRING,
         "JKS",
-        in("JKS", "PKCS12", "PEM"),
+        CaseInsensitiveValidString.in("JKS", "JCEKS", "PKCS12", "PEM"),
         MEDIUM,
         "The form of ssl.keystore.location.");
     d.define(
@@ -74,7 +75,7 @@ final class TlsDefinitions {
         "ssl.truststore.type",
         STRING,
         "JKS",
-        in("JKS", "PKCS12", "PEM"),
+        CaseInsensitiveValidString.in("JKS", "JCEKS", "PKCS12", "PEM"),
         MEDIUM,
         "The form of ssl.truststore.location.");
     d.define(
@@ -121,9 +122,9 @@ final class TlsDefinitions {
         "ssl.enabled.protocols",
         LIST,
         "TLSv1.2,TLSv1.3",
-        ConfigDef.ValidList.in(false, "TLSv1.2", "TLSv1.3"),
+        ConfigDef.ValidList.in(true, "TLSv1.2", "TLSv1.3", "TLSv1.1", "TLSv1", "SSLv3"),
         MEDIUM,
-        "The versions of TLS that are spoken.");
+        "The versions of TLS that are spoken. Those before TLSv1.2 are ignored.");
     d.define(
         "ssl.cipher.suites",
         LIST,
@@ -134,7 +135,7 @@ final class TlsDefinitions {
         "ssl.endpoint.identification.algorithm",
         STRING,
         "https",
-        in("https", ""),
+        CaseInsensitiveValidString.in("https", ""),
         LOW,
         "How a node checks that a peer's certificate is for the host that it connects to."
             + " Empty switches the check off.");

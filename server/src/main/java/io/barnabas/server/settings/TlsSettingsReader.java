@@ -5,8 +5,8 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
@@ -18,9 +18,10 @@ final class TlsSettingsReader {
   private static final String SSL = "ssl.";
   private static final String NAME_RULES = "ssl.principal.mapping.rules";
   private static final String PROTOCOL = "TLSv1.3";
-  private static final List<String> NOT_FOR_QUORUM =
-      List.of(
-          "ssl.enabled.protocols", "ssl.cipher.suites", "ssl.endpoint.identification.algorithm");
+  private static final String VERSIONS = "ssl.enabled.protocols";
+  private static final String SUITES = "ssl.cipher.suites";
+  private static final String IDENTIFICATION = "ssl.endpoint.identification.algorithm";
+  private static final List<String> SPOKEN = List.of("TLSv1.2", "TLSv1.3");
 
   private final Map<String, String> given;
 
@@ -54,6 +55,10 @@ final class TlsSettingsReader {
         configs.put(name, value);
       }
     }
+    configs.put(VERSIONS, versions(values));
+    for (String type : List.of("ssl.keystore.type", "ssl.truststore.type")) {
+      configs.put(type, String.valueOf(values.get(type)).toUpperCase(Locale.ROOT));
+    }
     TlsSettings tls = new TlsSettings(listener, configs);
     check(tls, "ssl.keystore.location", "ssl.keystore.key");
     boolean asksForCertificates = !"none".equals(configs.get(CLIENT_AUTH));
@@ -66,21 +71,38 @@ final class TlsSettingsReader {
     return tls;
   }
 
+  /** Old files list versions that the JDK has switched off, for Apache Kafka too. */
+  private static List<String> versions(Values values) throws SettingsException {
+    List<String> given = values.list(VERSIONS);
+    List<String> versions =
+        given.isEmpty() ? SPOKEN : SPOKEN.stream().filter(given::contains).toList();
+    if (versions.isEmpty()) {
+      throw new SettingsException(
+          "The setting %s must name TLSv1.2 or TLSv1.3.".formatted(VERSIONS));
+    }
+    return versions;
+  }
+
   /**
-   * The settings of the quorum's listener. The quorum's library supports only the defaults of some
-   * settings. Other values are refused, because it would ignore them.
+   * The settings of the quorum's listener. The quorum's library speaks both versions of TLS with
+   * its own cipher suites, and checks host names. Settings that it would ignore are refused.
    */
   TlsSettings readForQuorum(String listener) throws SettingsException {
     Values values = ListenerSetting.values(given, listener);
-    for (String name : NOT_FOR_QUORUM) {
-      if (!Objects.equals(values.get(name), Definitions.all().defaultValues().get(name))) {
-        throw new SettingsException(
-            ("The listener %s takes no other %s than the default: set listener.name.NAME.%s for the"
-                    + " listeners that it is meant for.")
-                .formatted(listener, name, name));
-      }
-    }
+    checkDefault(listener, VERSIONS, versions(values).contains(SPOKEN.getFirst()));
+    checkDefault(listener, SUITES, values.list(SUITES).isEmpty());
+    checkDefault(listener, IDENTIFICATION, values.text(IDENTIFICATION).isPresent());
     return read(listener, true);
+  }
+
+  private static void checkDefault(String listener, String name, boolean isKept)
+      throws SettingsException {
+    if (!isKept) {
+      throw new SettingsException(
+          ("The listener %s takes no other %s than the default: set listener.name.NAME.%s for the"
+                  + " listeners that it is meant for.")
+              .formatted(listener, name, name));
+    }
   }
 
   private static void check(TlsSettings tls, String file, String inline) throws SettingsException {

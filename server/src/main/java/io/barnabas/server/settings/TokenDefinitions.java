@@ -29,6 +29,10 @@ final class TokenDefinitions {
 
   private static final String OWN_HANDLER = "OAuthBearerValidatorCallbackHandler";
 
+  /** Kafka's default for PLAIN, which files sometimes spell out. */
+  private static final String PLAIN_HANDLER =
+      "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler";
+
   private TokenDefinitions() {}
 
   static void define(ConfigDef d) {
@@ -92,8 +96,8 @@ final class TokenDefinitions {
         ConfigDef.LambdaValidator.with(
             TokenDefinitions::checkHandler, () -> "empty or " + OWN_HANDLER),
         LOW,
-        "The class that checks logins. The node accepts only Apache Kafka's class for"
-            + " signed tokens, and checks such tokens without this setting, too. It loads no"
+        "The class that checks logins. The node accepts only Apache Kafka's classes for PLAIN and"
+            + " signed tokens, and makes their checks without this setting, too. It loads no"
             + " other classes.");
   }
 
@@ -107,7 +111,7 @@ final class TokenDefinitions {
     boolean isOwn =
         handler.startsWith("org.apache.kafka.common.security.oauthbearer.")
             && handler.endsWith("." + OWN_HANDLER);
-    if (!handler.isEmpty() && !isOwn) {
+    if (!handler.isEmpty() && !isOwn && !handler.equals(PLAIN_HANDLER)) {
       throw new ConfigException("%s: %s".formatted(name, Missing.SASL));
     }
   }

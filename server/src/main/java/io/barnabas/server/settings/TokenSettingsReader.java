@@ -27,7 +27,13 @@ final class TokenSettingsReader {
    * @param tls the TLS options in the listener's JAAS text, for fetching the keys
    */
   TokenSettings read(Map<String, String> tls) throws SettingsException {
-    URI address = address(text(TokenDefinitions.KEYS, "where its issuer's keys are"));
+    URI address =
+        address(
+            text(
+                TokenDefinitions.KEYS,
+                "where its issuer's keys are, or take OAUTHBEARER out of sasl.enabled.mechanisms."
+                    + " Unsigned tokens are not accepted: with them any client could be any"
+                    + " principal"));
     String issuer = text(TokenDefinitions.ISSUER, "the issuer whose tokens count");
     List<String> audiences = values.list(TokenDefinitions.AUDIENCE);
     if (audiences.stream().allMatch(String::isBlank)) {

@@ -1,5 +1,6 @@
 package io.barnabas.server.settings;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,13 @@ final class Values {
     return value instanceof List<?> list
         ? list.stream().map(String::valueOf).collect(Collectors.joining(","))
         : String.valueOf(value);
+  }
+
+  /** A copy with one value replaced. */
+  Values with(String name, Object value) {
+    Map<String, Object> changed = new HashMap<>(values);
+    changed.put(name, value);
+    return new Values(changed);
   }
 
   /** Null if there is neither a value nor a default. */

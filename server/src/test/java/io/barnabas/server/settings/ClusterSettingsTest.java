@@ -158,7 +158,7 @@ class ClusterSettingsTest {
         "process.roles=broker                                    | set controller.quorum.voters",
         "process.roles=                                          | process.roles",
         "process.roles=broker,king                               | process.roles",
-        "controller.listener.names=A,B                           | must be one name",
+        "controller.listener.names=                              | must name a listener",
         "controller.quorum.tls.mode=allowed                      | needs CONTROLLER:SSL",
         QUORUM_TLS + ";controller.quorum.tls.mode=perhaps | controller.quorum.tls.mode",
         "listeners=CONTROLLER://one:9093                         | no address but that of CON",
@@ -177,9 +177,6 @@ class ClusterSettingsTest {
         "listeners=SSL://one:1;ssl.keystore.location=k;ssl.client.auth=required | ssl.truststore",
         "listeners=SSL://one:1;listener.name.ssl.ssl.keystore.location=k"
             + ";listener.name.ssl.ssl.client.auth=requested | ssl.truststore.location",
-        "listener.name.other.ssl.client.auth=none                | a listener that does not exist",
-        "listener.name.plaintext.ssl.shoes=red                   | no setting named listener.name",
-        "listener.name.plaintext.node.id=7                       | no setting named listener.name",
         "listeners=SSL://one:1;listener.name.ssl.ssl.client.auth=perhaps | ssl.client.auth",
       })
   void refusesWhatCannotBe(String given, String says) {

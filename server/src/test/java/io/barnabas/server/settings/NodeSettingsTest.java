@@ -92,14 +92,11 @@ class NodeSettingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "nod.id                         | 7                       | no setting named nod.id"
-            + " (node.id?).",
         "num.io.threads                 | many                    | the setting num.io.threads",
         "num.io.threads                 | 0                       | must be in 1..",
         "authorizer.class.name          | Own                     | StandardAuthorizer",
-        "sasl.kerberos.service.name     | kafka                   | no Kerberos",
         "listeners                      | SASL_PLAINTEXT://h:9092 | set sasl.enabled.mechanisms",
-        "my.authorizer.url              | http://x                | No other classes",
+        "authorizer.class               | Standard                | No other classes",
         "delete.topic.enable            | false                   | delete topics",
         "controller.quorum.bootstrap.servers | one:9093,two:9093  | controller.quorum.voters",
         "node.id                        | '7\u00A0'              | an invisible character",
@@ -114,10 +111,11 @@ class NodeSettingsTest {
         "listeners                      | ''                      | listeners",
         "listeners                      | 127.0.0.1:9092          | NAME://host:port",
         "listeners                      | PLAINTEXT://h:65536     | NAME://host:port",
-        "listeners                      | PLAINTEXT://:9092       | advertised.listeners",
+        "listeners                      | PLAINTEXT://0.0.0.0:1   | advertised.listeners",
+        "listeners                      | INSIDE://h:1            | as INSIDE:PLAINTEXT",
         "listeners                      | SSL://h:9092            | set ssl.keystore",
         "listeners                      | PLAINTEXT://h:1,PLAINTEXT://h:2 | twice",
-        "advertised.listeners           | OTHER://h:9092          | the same listeners",
+        "advertised.listeners           | OTHER://h:9092          | listeners does not name",
         "advertised.listeners           | PLAINTEXT://0.0.0.0:1   | cannot connect",
         "listener.security.protocol.map | PLAINTEXT               | NAME:PROTOCOL",
         "log.dirs                       | /a,/b/../a              | /b/../a twice",
@@ -132,7 +130,7 @@ class NodeSettingsTest {
         "log.roll.ms                    | 0                       | at least 1",
         "log.cleanup.policy             | burn                    | log.cleanup.policy",
       })
-  void refusesUnknownNamesAndImpossibleValues(String name, String value, String says) {
+  void refusesImpossibleValues(String name, String value, String says) {
     assertThatThrownBy(() -> NodeSettings.parse(Map.of(name, value)))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining(says);
@@ -173,7 +171,6 @@ class NodeSettingsTest {
     Map<String, String> given =
         Map.of(
             "node.id", "x",
-            "nod.id", "1",
             "listeners", "SASL_SSL://h:1",
             "log.dirs", "/a,/a",
             "log.retention.ms", "0",
@@ -228,9 +225,9 @@ class NodeSettingsTest {
   void aFileThatGrewIsRefusedForSafetyAlone() throws IOException {
     Map<Use, List<String>> sorted = sorted("grown.properties");
     assertThat(sorted)
-        .doesNotContainKey(Use.WRONG)
+        .doesNotContainKeys(Use.WRONG, Use.UNKNOWN)
         .containsEntry(Use.OTHER_NAME, List.of("broker.id"))
-        .containsEntry(Use.NOT_HERE, List.of("metric.reporters", "quota.producer.default"));
+        .containsEntry(Use.NOT_HERE, List.of("metric.reporters"));
     assertThat(sorted.get(Use.LEFT_OVER)).contains("zookeeper.connect", "delete.topic.enable");
     assertThat(sorted.get(Use.WITHOUT_EFFECT)).contains("num.io.threads", "queued.max.requests");
   }

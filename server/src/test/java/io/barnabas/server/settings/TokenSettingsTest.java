@@ -75,6 +75,8 @@ class TokenSettingsTest {
     "sasl.oauthbearer.expected.audience,set sasl.oauthbearer.expected.audience"
   })
   void aStartWithoutKeysIssuerOrAudienceSaysWhatToSet(String setting, String sentence) {
+    given.put("sasl.oauthbearer.allow.unverified.issuer", "true");
+    given.put("sasl.oauthbearer.allow.unverified.audience", "true");
     given.remove(setting);
     assertThatThrownBy(this::read).hasMessageContaining(sentence);
     given.put(setting, " ");
@@ -86,7 +88,8 @@ class TokenSettingsTest {
     "sasl.oauthbearer.jwks.endpoint.url,ftp://h/keys,https://issuer.example.org/keys",
     "sasl.oauthbearer.jwks.endpoint.url,keys.json,file:///etc/keys.json",
     "sasl.oauthbearer.jwks.endpoint.url,a b,file:///etc/keys.json",
-    "sasl.oauthbearer.allow.unverified.issuer,true,A token counts only if",
+    "listener.name.clients.oauthbearer.sasl.oauthbearer.jwt.validator.class,a.B,no classes of your"
+        + " own",
     "sasl.server.callback.handler.class,org.example.Mine,OAUTHBEARER",
     "listener.name.clients.oauthbearer.sasl.jaas.config,x,OAuthBearerLoginModule required;"
   })

@@ -1,0 +1,152 @@
+package io.barnabas.server.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files with which Apache Kafka starts. */
+class KafkaFilesTest {
+  private static final String TLS = "listeners=SSL://h:1 ssl.keystore.location=k ";
+  private static final String SASL_FIRST =
+      "listeners=SASL_PLAINTEXT://h:1,PLAINTEXT://h:2,CONTROLLER://h:3"
+          + " controller.quorum.voters=1@h:3 sasl.enabled.mechanisms=SCRAM-SHA-256";
+
+  private static Map<String, String> file(String lines) {
+    Map<String, String> given = new TreeMap<>();
+    for (String line : lines.split(" ", -1)) {
+      String[] parts = line.split("=", 2);
+      given.put(parts[0], parts[1]);
+    }
+    return given;
+  }
+
+  private static NodeSettings parse(String lines) throws SettingsException {
+    return NodeSettings.parse(file(lines));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kraft.mode=true",
+        "security.protocol=PLAINTEXT",
+        "sasl.mechanism=PLAIN",
+        "opa.authorizer.url=http://opa",
+        "quota.producer.default=1000",
+        "delegation.token.master.key=old",
+        "sasl.kerberos.service.name=kafka",
+        "sasl.login.refresh.window.factor=0.7",
+        "sasl.oauthbearer.token.endpoint.url=https://issuer.example.org",
+        "listener.name.plaintext.gssapi.sasl.kerberos.service.name=kafka",
+        "listener.name.plaintext.node.id=7",
+        "listener.name.other.ssl.client.auth=none",
+        "listener.name.ssl.ssl.keystore.type=none",
+        "ssl.keystore.type=none",
+      })
+  void aLineThatChangesNothingIsNamedAndDoesNotPreventTheStart(String line)
+      throws SettingsException {
+    assertThat(parse(line).given())
+        .singleElement()
+        .satisfies(
+            one -> {
+              assertThat(one.use()).isNotEqualTo(GivenSetting.Use.IN_USE);
+              assertThat(one.sentence()).isNotEmpty();
+            });
+  }
+
+  @Test
+  void namesOfListenersAndProtocolsCountInAnyCase() throws SettingsException {
+    NodeSettings settings =
+        parse(
+            "listeners=inside://h:1,PLAINTEXT://h:2,quorum://h:3 controller.listener.names=quorum"
+                + " listener.security.protocol.map=inside:ssl,PLAINTEXT:plaintext,quorum:Plaintext,"
+                + " inter.broker.listener.name=inside controller.quorum.voters=1@h:3"
+                + " ssl.keystore.location=k");
+    assertThat(settings.cluster().interBrokerListener()).isEqualTo("INSIDE");
+    assertThat(settings.tls("INSIDE")).isPresent();
+    assertThat(settings.securityProtocol("PLAINTEXT")).isEqualTo("PLAINTEXT");
+  }
+
+  @Test
+  void aListenersOwnSettingInCapitalsProtectsIt() throws SettingsException {
+    NodeSettings settings =
+        parse(TLS + "ssl.truststore.location=t listener.name.SSL.ssl.client.auth=required");
+    assertThat(settings.tls("SSL").orElseThrow().configs())
+        .containsEntry("ssl.client.auth", "required");
+  }
+
+  @Test
+  void aListenerNeedNotBeAdvertised() throws SettingsException {
+    assertThat(
+            parse(TLS + "listeners=SSL://h:1,PLAINTEXT://h:2 advertised.listeners=SSL://out:3,")
+                .advertisedListeners())
+        .extracting(ListenerAddress::toString)
+        .containsExactly("SSL://out:3", "PLAINTEXT://h:2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "listeners=PLAINTEXT://:1",
+        "listeners=PLAINTEXT://0.0.0.0:2 advertised.listeners=PLAINTEXT://:1",
+        TLS + "listeners=PLAINTEXT://0.0.0.0:1,SSL://:2 advertised.listeners=SSL://h:2",
+      })
+  void anAddressWithoutAHostIsAdvertisedWithTheMachinesName(String lines) throws Exception {
+    assertThat(parse(lines).advertisedListeners())
+        .contains(
+            new ListenerAddress("PLAINTEXT", InetAddress.getLocalHost().getCanonicalHostName(), 1));
+  }
+
+  @Test
+  void aSecondControllerListenerIsNotOpenedForClients() throws SettingsException {
+    NodeSettings settings =
+        parse(
+            "listeners=PLAINTEXT://h:1,CONTROLLER://h:2,OLD://h:3"
+                + " controller.listener.names=CONTROLLER,OLD");
+    assertThat(settings.listeners()).extracting(ListenerAddress::name).containsExactly("PLAINTEXT");
+  }
+
+  @Test
+  void nodesUseThePlaintextListenerOnlyIfTheFileAsksForNoOther() throws SettingsException {
+    assertThat(parse(SASL_FIRST).cluster().interBrokerListener()).isEqualTo("PLAINTEXT");
+    assertThatThrownBy(() -> parse(SASL_FIRST + " security.inter.broker.protocol=SASL_PLAINTEXT"))
+        .hasMessageContaining("sasl.mechanism.inter.broker.protocol");
+    Map<String, String> given =
+        file(SASL_FIRST + " sasl.mechanism.inter.broker.protocol=SCRAM-SHA-256");
+    given.put(
+        "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
+        "org.apache.kafka.common.security.scram.ScramLoginModule required username=a password=b;");
+    assertThat(NodeSettings.parse(given).cluster().interBrokerListener())
+        .isEqualTo("SASL_PLAINTEXT");
+  }
+
+  @Test
+  void oldVersionsOfTlsAreIgnoredAndStoreTypesCountInAnyCase() throws SettingsException {
+    NodeSettings settings =
+        parse(
+            TLS
+                + "ssl.enabled.protocols=TLSv1.2,TLSv1.1,TLSv1 ssl.keystore.type=pkcs12"
+                + " ssl.endpoint.identification.algorithm=HTTPS");
+    assertThat(settings.tls("SSL").orElseThrow().configs())
+        .containsEntry("ssl.enabled.protocols", List.of("TLSv1.2"))
+        .containsEntry("ssl.keystore.type", "PKCS12");
+    assertThatThrownBy(() -> parse(TLS + "ssl.enabled.protocols=TLSv1"))
+        .hasMessageContaining("must name TLSv1.2 or TLSv1.3");
+  }
+
+  /** Tools write back what they have read. */
+  @Test
+  void aTuningValueOfAFeatureThatIsOffCanBeChanged() {
+    var changeable = LiveSettings.ofBrokers().changeable();
+    assertThat(changeable.parse(Map.of("sasl.kerberos.min.time.before.relogin", "58000")))
+        .containsEntry("sasl.kerberos.min.time.before.relogin", 58_000L);
+    assertThatThrownBy(() -> changeable.parse(Map.of("principal.builder.class", "a.B")))
+        .hasMessageContaining("No other classes");
+  }
+}
