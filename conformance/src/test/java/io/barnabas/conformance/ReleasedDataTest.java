@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.conformance.load.NamedCluster;
 import io.barnabas.conformance.load.ReleasedData;
 import io.barnabas.conformance.load.SampleData;
+import io.barnabas.conformance.load.SampleTransactions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,15 +20,18 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Data directories that the first release has written are opened with all that is in them, and left
- * so that it opens them again.
+ * Data directories that a release has written are opened with all that is in them. Those of the
+ * first release are left so that it opens them again.
  */
 class ReleasedDataTest {
   private static final String LEVEL = "barnabas.version";
@@ -64,25 +68,27 @@ class ReleasedDataTest {
   @Test
   void ofANodeThatIsItsWholeCluster() throws Exception {
     Path home = directory.resolve("alone");
-    unpack("alone.zip", home);
+    unpack("3c26858/alone.zip", home);
     try (BrokerProcess node = BrokerProcess.barnabas(classPaths, home, List.of(), Map.of())) {
-      assertThat(SampleData.describe(node.bootstrapServers())).isEqualTo(lines("alone.txt"));
+      assertThat(SampleData.describe(node.bootstrapServers()))
+          .isEqualTo(lines("3c26858/alone.txt"));
       useAsBefore(node.bootstrapServers());
       stopForTheFirstRelease(List.of(node));
       node.restart();
       useAsNew(node.bootstrapServers());
       node.stop();
       node.restart();
-      assertThat(SampleData.describe(node.bootstrapServers())).containsAll(lines("alone.txt"));
+      assertThat(SampleData.describe(node.bootstrapServers()))
+          .containsAll(lines("3c26858/alone.txt"));
     }
   }
 
   @Test
   void ofAControllerWithAQuorum() throws Exception {
-    unpack("quorum.zip", directory.resolve("node-1"));
+    unpack("3c26858/quorum.zip", directory.resolve("node-1"));
     try (ClusterProcess cluster = ClusterProcess.barnabas(launcher(), directory, 1, Map.of())) {
       String servers = cluster.bootstrapServers();
-      assertThat(SampleData.describe(servers)).isEqualTo(lines("quorum.txt"));
+      assertThat(SampleData.describe(servers)).isEqualTo(lines("3c26858/quorum.txt"));
       useAsBefore(servers);
       useAsNew(servers);
     }
@@ -92,13 +98,50 @@ class ReleasedDataTest {
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs loopback addresses beside 127.0.0.1")
   void ofThreeNodes() throws Exception {
     for (int id = 1; id <= NamedCluster.NODES; id++) {
-      unpack("three-nodes-" + id + ".zip", directory.resolve("node-" + id));
+      unpack("3c26858/three-nodes-" + id + ".zip", directory.resolve("node-" + id));
     }
     try (ClusterProcess cluster = NamedCluster.start(launcher(), directory, Map.of())) {
       String servers = cluster.bootstrapServers();
-      assertThat(SampleData.describe(servers)).isEqualTo(lines("three-nodes.txt"));
+      assertThat(SampleData.describe(servers)).isEqualTo(lines("3c26858/three-nodes.txt"));
       useAsBefore(servers);
       stopForTheFirstRelease(cluster.ids().stream().map(cluster::node).toList());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3c26858/alone-killed", "29b5937/alone", "29b5937/alone-killed"})
+  void ofANodeAfterAStopOrAKill(String name) throws Exception {
+    unpack(name + ".zip", directory);
+    loseWhatOnlyTheJournalHad(name, directory);
+    try (BrokerProcess node = BrokerProcess.barnabas(classPaths, directory, List.of(), Map.of())) {
+      assertHasEverything(name, List.of(node));
+    }
+  }
+
+  /** The page cache survives a kill. Without this step no record would depend on the replay. */
+  private static void loseWhatOnlyTheJournalHad(String name, Path home) throws IOException {
+    if (name.startsWith("29b5937/") && name.endsWith("-killed")) {
+      Path segment = home.resolve("data/" + SampleData.LAST + "-0/00000000000000000000.log");
+      assertThat(segment).isNotEmptyFile();
+      Files.write(segment, new byte[0]);
+    }
+  }
+
+  private static void assertHasEverything(String name, List<BrokerProcess> nodes) throws Exception {
+    String servers = nodes.getFirst().bootstrapServers();
+    assertThat(SampleData.describe(servers)).isEqualTo(lines(name + ".txt"));
+    if (name.startsWith("29b5937/")) {
+      SampleTransactions.abortOpen(servers);
+      assertThat(SampleTransactions.read(servers, IsolationLevel.READ_UNCOMMITTED))
+          .containsExactly("committed first", "aborted", "open", "committed last");
+      assertThat(SampleTransactions.read(servers, IsolationLevel.READ_COMMITTED))
+          .containsExactly("committed first", "committed last");
+      assertThat(SampleTransactions.committedByGroup(servers)).isEqualTo("committed last");
+    }
+    for (BrokerProcess node : nodes) {
+      assertThat(node.output()).doesNotContain("is damaged", "is corrupt");
+      // Quicker than a stop.
+      node.kill();
     }
   }
 
@@ -108,23 +151,19 @@ class ReleasedDataTest {
     SampleData.writeUntil(
         nodes.getFirst().bootstrapServers(),
         nodes.size(),
-        () -> nodes.stream().noneMatch(node -> journalFiles(node).isEmpty()));
+        () -> nodes.stream().noneMatch(node -> ReleasedData.journal(node).isEmpty()));
     for (BrokerProcess node : nodes) {
       assertThat(identity(node)).contains("version=2");
     }
     for (BrokerProcess node : nodes) {
       node.stop();
       assertThat(identity(node)).contains("version=1");
-      assertThat(journalFiles(node)).isEmpty();
+      assertThat(ReleasedData.journal(node)).isEmpty();
     }
   }
 
   private static List<String> identity(BrokerProcess node) throws IOException {
     return Files.readAllLines(node.dataDirectory().resolve("meta.properties"));
-  }
-
-  private static List<String> journalFiles(BrokerProcess node) {
-    return List.of(node.dataDirectory().toFile().list((_, name) -> name.startsWith("journal.")));
   }
 
   /** Until the level is raised, the first release has to read all that is written. */

@@ -46,6 +46,14 @@ public final class SampleData {
   private static final int RECORDS = 40;
   private static final Map<String, String> TOPICS =
       Map.of("plain", "delete", "compacted", "compact", "deleted", "delete");
+
+  /** Has no record that compaction can remove, after {@link #writeCleaned}. */
+  private static final String CLEANED = "cleaned";
+
+  /** Is written by {@link #writeLast}. */
+  public static final String LAST = "last";
+
+  private static final Set<String> READ = Set.of("plain", "compacted", CLEANED, LAST);
   private static final Duration POLL = Duration.ofMillis(100);
 
   private SampleData() {}
@@ -161,6 +169,41 @@ public final class SampleData {
         .get();
   }
 
+  /** Writes a topic, and waits until compaction has removed the first value of its key. */
+  static void writeCleaned(String bootstrapServers, int nodes)
+      throws IOException, InterruptedException, ExecutionException {
+    Map<String, String> soon =
+        Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0.01");
+    writeKeys(bootstrapServers, nodes, CLEANED, soon, List.of("twice", "twice", "once", "end"));
+    Until.holds("the topic is compacted", () -> records(bootstrapServers, CLEANED, 1).size() == 3);
+  }
+
+  /** Writes a topic of one partition. Right after that, only a journal has it on disk. */
+  static void writeLast(String bootstrapServers, int nodes)
+      throws InterruptedException, ExecutionException {
+    writeKeys(bootstrapServers, nodes, LAST, Map.of("retention.ms", "-1"), List.of("a", "b", "c"));
+  }
+
+  private static void writeKeys(
+      String bootstrapServers,
+      int nodes,
+      String topic,
+      Map<String, String> settings,
+      List<String> keys)
+      throws InterruptedException, ExecutionException {
+    try (Admin admin = Admin.create(adminSettings(bootstrapServers))) {
+      NewTopic wanted = new NewTopic(topic, 1, (short) nodes).configs(settings);
+      admin.createTopics(List.of(wanted)).all().get();
+    }
+    Map<String, Object> config = Map.of("bootstrap.servers", bootstrapServers);
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      for (int i = 0; i < keys.size(); i++) {
+        producer.send(new ProducerRecord<>(topic, keys.get(i), "value " + i)).get();
+      }
+    }
+  }
+
   /** Writes records to a topic of their own until a condition holds. */
   public static void writeUntil(String bootstrapServers, int nodes, Callable<Boolean> condition)
       throws IOException, InterruptedException, ExecutionException {
@@ -227,11 +270,14 @@ public final class SampleData {
   private static List<String> records(String bootstrapServers, String topic, int partitions)
       throws IOException, InterruptedException {
     Map<String, String> last = new TreeMap<>();
-    if (!TOPICS.containsKey(topic)) {
+    if (!READ.contains(topic)) {
       return List.of();
     }
     Map<String, Object> config =
-        Map.of("bootstrap.servers", bootstrapServers, "enable.auto.commit", "false");
+        Map.of(
+            "bootstrap.servers", bootstrapServers,
+            "enable.auto.commit", "false",
+            "fetch.max.wait.ms", "10");
     try (KafkaConsumer<String, String> consumer =
         new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       for (int number = 0; number < partitions; number++) {
@@ -243,7 +289,7 @@ public final class SampleData {
             partition + " is read",
             () -> {
               for (ConsumerRecord<String, String> record : consumer.poll(POLL)) {
-                String place = TOPICS.get(topic).equals("compact") ? "" : record.offset() + " ";
+                String place = topic.equals("compacted") ? "" : record.offset() + " ";
                 last.put(partition + " " + place + record.key(), record.value());
               }
               return consumer.position(partition) >= end;
