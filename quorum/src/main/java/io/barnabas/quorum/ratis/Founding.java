@@ -10,14 +10,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -29,19 +27,18 @@ import java.util.stream.Stream;
  * stay, and the node asks for the rest again.
  */
 final class Founding {
-  private static final long ASK_TIMEOUT_MS = 1_000;
-
-  /** A node that runs answers within it, however busy its machine is. */
-  private static final long PATIENCE_MS = 8_000;
-
   private final RatisOptions options;
   private final QuorumMember self;
-  private final MembershipRpc rpc;
+  private final Greetings greetings;
 
   Founding(RatisOptions options, QuorumMember self, MembershipRpc rpc) {
     this.options = options;
     this.self = self;
-    this.rpc = rpc;
+    greetings = new Greetings(options, rpc);
+  }
+
+  Greetings greetings() {
+    return greetings;
   }
 
   /**
@@ -94,12 +91,21 @@ final class Founding {
 
   /** Asks all voters once. What comes of it is on disk. */
   Round ask() throws IOException {
+    return ask(Optional::empty);
+  }
+
+  /**
+   * The same.
+   *
+   * @param veto says why this node must not bootstrap a cluster although all voters agree
+   */
+  Round ask(Supplier<Optional<String>> veto) throws IOException {
     Optional<Origin> alone = options.heritage().alone();
     if (alone.isPresent()) {
       return grow(alone.get());
     }
     Question question = new Question(Kind.GREET, Optional.empty(), self, false);
-    Map<Voter, Answer> answers = greet(question, options.voters()).join();
+    Map<Voter, Answer> answers = greetings.greet(question, greetings.named()).join();
     List<UUID> clusters =
         answers.values().stream()
             .flatMap(answer -> answer.clusterId().stream())
@@ -107,14 +113,14 @@ final class Founding {
             .toList();
     if (clusters.size() > 1) {
       throw new IOException(
-          "The voters of controller.quorum.voters belong to different clusters: %s"
-              .formatted(describe(answers)));
+          "The voters of %s belong to different clusters: %s"
+              .formatted(options.votersSetting(), describe(answers)));
     }
     if (clusters.size() == 1) {
       checkClusterId(clusters.get(0));
       return join(clusters.get(0), newest(answers.values()).orElseThrow());
     }
-    return foundIfAllAgree(answers);
+    return foundIfAllAgree(answers, veto.get());
   }
 
   /**
@@ -145,7 +151,7 @@ final class Founding {
   }
 
   /** Goes on with the answers of voters of which none belongs to a cluster. */
-  Round foundIfAllAgree(Map<Voter, Answer> answers) throws IOException {
+  Round foundIfAllAgree(Map<Voter, Answer> answers, Optional<String> veto) throws IOException {
     Optional<String> objection = objection(answers);
     if (objection.isPresent()) {
       return new Round(Optional.empty(), objection.get());
@@ -164,16 +170,22 @@ final class Founding {
     if (differing.isPresent()) {
       return new Round(
           Optional.empty(),
-          ("voter %s has another controller.quorum.voters (%s) than this node (%s); it has to be"
-                  + " the same for all")
+          ("voter %s has another %s (%s) than this node (%s); it has to be" + " the same for all")
               .formatted(
                   differing.get(),
+                  options.votersSetting(),
                   ids(Objects.requireNonNull(answers.get(differing.get())).voters()),
-                  ids(options.namedVoters())));
+                  ids(greetings.namedMembers())));
     }
-    int lowest = options.voters().stream().mapToInt(Voter::nodeId).min().orElseThrow();
+    if (greetings.named().isEmpty()) {
+      return new Round(Optional.empty(), "no bootstrap server is a controller");
+    }
+    int lowest = greetings.named().getFirst().nodeId();
     if (lowest != self.nodeId()) {
       return new Round(Optional.empty(), "voter %s founds the cluster".formatted(lowest));
+    }
+    if (veto.isPresent()) {
+      return new Round(Optional.empty(), veto.get());
     }
     List<QuorumMember> founders = new ArrayList<>();
     founders.add(self);
@@ -185,7 +197,7 @@ final class Founding {
 
   /** The other voters that have not answered. */
   private List<Voter> missing(Map<Voter, Answer> answers) {
-    return options.voters().stream()
+    return Stream.concat(greetings.named().stream(), greetings.unidentified().stream())
         .filter(voter -> voter.nodeId() != self.nodeId() && !answers.containsKey(voter))
         .toList();
   }
@@ -197,14 +209,14 @@ final class Founding {
    */
   private Round grow(Origin alone) throws IOException {
     UUID clusterId = options.clusterId().orElseThrow();
-    if (!options.namesSelf()) {
+    if (!options.roles().isController()) {
       throw new IOException(
           "The cluster's metadata is on node "
               + self.nodeId()
               + ", so controller.quorum.voters has to name it as well");
     }
     Question question = new Question(Kind.GREET, Optional.of(clusterId), self, false);
-    Map<Voter, Answer> answers = greetPatiently(question, options.voters()).join();
+    Map<Voter, Answer> answers = greetings.greetPatiently(question, greetings.named()).join();
     for (var answer : answers.entrySet()) {
       if (answer.getValue().clusterId().isPresent()) {
         UUID other = answer.getValue().clusterId().get();
@@ -239,7 +251,7 @@ final class Founding {
               + " to this cluster already would say that this node's metadata is an old copy");
     }
     List<Integer> invited =
-        options.voters().stream().map(Voter::nodeId).filter(id -> id != self.nodeId()).toList();
+        greetings.named().stream().map(Voter::nodeId).filter(id -> id != self.nodeId()).toList();
     ClusterFile founded =
         new ClusterFile(
             clusterId, self, List.of(self), true, Generation.first(clusterId), 0, invited, false);
@@ -271,7 +283,7 @@ final class Founding {
   }
 
   private boolean namesSameVoters(Answer answer) {
-    return ids(answer.voters()).equals(ids(options.namedVoters()));
+    return ids(answer.voters()).equals(ids(greetings.namedMembers()));
   }
 
   /** Not the addresses: one node may well reach another in its own way. */
@@ -362,7 +374,9 @@ final class Founding {
     if (2 * others > options.voters().size()) {
       throw new IOException(
           text
-              + "; correct controller.quorum.voters, or, if this node is to join them without its"
+              + "; correct "
+              + options.votersSetting()
+              + ", or, if this node is to join them without its"
               + " data, give it a data directory that is empty as a whole");
     }
     return Optional.of(text);
@@ -374,44 +388,5 @@ final class Founding {
         (voter, answer) ->
             texts.add(voter + " to " + answer.clusterId().map(ClusterIds::text).orElse("none")));
     return String.join(", ", texts);
-  }
-
-  /** The answers of these nodes, this one left out, as far as they answer soon. */
-  CompletableFuture<Map<Voter, Answer>> greet(Question question, List<Voter> voters) {
-    return greet(question, voters, ASK_TIMEOUT_MS);
-  }
-
-  /**
-   * The same before a decision that one of them may know to be wrong. Takes long only if a machine
-   * is off, or cannot be reached: where no node runs, the connection is refused.
-   */
-  CompletableFuture<Map<Voter, Answer>> greetPatiently(Question question, List<Voter> voters) {
-    return greet(question, voters, PATIENCE_MS);
-  }
-
-  private CompletableFuture<Map<Voter, Answer>> greet(
-      Question question, List<Voter> voters, long timeoutMs) {
-    Map<Voter, CompletableFuture<Optional<Answer>>> asked = new LinkedHashMap<>();
-    for (Voter voter : voters) {
-      if (voter.nodeId() != options.nodeId()) {
-        asked.put(
-            voter,
-            rpc.ask(voter.host(), voter.port(), question, timeoutMs)
-                .handle(
-                    (answer, failure) ->
-                        failure == null && answer.self().nodeId() == voter.nodeId()
-                            ? Optional.of(answer)
-                            : Optional.empty()));
-      }
-    }
-    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
-        .thenApply(all -> present(asked));
-  }
-
-  private static Map<Voter, Answer> present(Map<Voter, CompletableFuture<Optional<Answer>>> asked) {
-    Map<Voter, Answer> answers = new TreeMap<>(Comparator.comparingInt(Voter::nodeId));
-    asked.forEach(
-        (voter, answer) -> answer.join().ifPresent(present -> answers.put(voter, present)));
-    return answers;
   }
 }

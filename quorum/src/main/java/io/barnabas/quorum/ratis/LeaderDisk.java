@@ -1,6 +1,8 @@
 package io.barnabas.quorum.ratis;
 
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * Notices that the disk of the node that leads hangs. Ratis commits nothing that is not on the
@@ -42,5 +44,17 @@ final class LeaderDisk {
   /** This node does not lead. */
   void forget() {
     waits = false;
+  }
+
+  /** Whether this node leads other voters, and its disk hangs. To be called in each round. */
+  boolean hangs(RaftServer.Division division, long nowNanos) {
+    if (!division.getInfo().isLeader()) {
+      forget();
+      return false;
+    }
+    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    return last != null
+        && division.getRaftConf().getCurrentPeers().size() > 1
+        && hangs(division.getRaftLog().getFlushIndex(), last.getIndex(), nowNanos);
   }
 }

@@ -120,7 +120,7 @@ final class LeaderWatch {
     if (peer == null) {
       return;
     }
-    QuorumMember member = PeerNames.member(peer);
+    QuorumMember member = rpc.addresses().of(PeerNames.member(peer));
     begun.call =
         rpc.watch(
             member.host(),
@@ -178,7 +178,8 @@ final class LeaderWatch {
       RatisGroup kept, RaftServer.Division division, RaftPeerId gone) {
     LogEnd own = LogEnd.of(division);
     CompletableFuture<Boolean> first = CompletableFuture.completedFuture(true);
-    for (QuorumMember voter : PeerNames.members(division.getRaftConf().getCurrentPeers())) {
+    for (QuorumMember voter :
+        rpc.addresses().of(PeerNames.members(division.getRaftConf().getCurrentPeers()))) {
       if (voter.nodeId() != self.nodeId() && !PeerNames.peerId(voter).equals(gone)) {
         CompletableFuture<Boolean> afterThis =
             rpc.ask(voter.host(), voter.port(), greeting(kept), answerTimeoutMs)

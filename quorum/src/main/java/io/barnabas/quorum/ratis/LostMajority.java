@@ -73,13 +73,15 @@ public final class LostMajority {
   public List<Other> others() {
     Map<Integer, Voter> byNode = new LinkedHashMap<>();
     stored.voters().forEach(each -> byNode.put(each.nodeId(), Voter.of(each)));
-    options.voters().forEach(each -> byNode.put(each.nodeId(), each));
+    options.voters().stream()
+        .filter(each -> !each.isBootstrapServer())
+        .forEach(each -> byNode.put(each.nodeId(), each));
     byNode.remove(options.nodeId());
     List<Voter> voters = List.copyOf(byNode.values());
     Map<Voter, Answer> answers;
     try (MembershipRpc rpc = new MembershipRpc(options)) {
       answers =
-          new Founding(options, options.self(), rpc)
+          new Greetings(options, rpc)
               .greetPatiently(Question.of(Kind.GREET, cluster, options.self()), voters)
               .join();
     }

@@ -90,6 +90,7 @@ final class MembershipRpc implements Closeable {
   private static final int MAX_WATCHERS = 64;
 
   private final RatisOptions options;
+  private final VoterAddresses addresses;
   private final Map<String, ManagedChannel> channels = new HashMap<>();
   private boolean closed;
 
@@ -105,6 +106,11 @@ final class MembershipRpc implements Closeable {
 
   MembershipRpc(RatisOptions options) {
     this.options = options;
+    addresses = new VoterAddresses(options);
+  }
+
+  VoterAddresses addresses() {
+    return addresses;
   }
 
   /**

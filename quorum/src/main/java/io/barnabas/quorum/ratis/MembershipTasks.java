@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class MembershipTasks {
   private static final long ASK_TIMEOUT_MS = 8_000;
+
+  /** A voter that is silent for so long at its address may take a new one. */
+  private static final long MOVE_TIMEOUT_MS = 3_000;
+
   private static final long AGAIN_NANOS = 1_000_000_000L;
   private static final long JOIN_AGAIN_NANOS = 100_000_000L;
 
@@ -71,7 +76,10 @@ final class MembershipTasks {
     if (asked == null) {
       if (nowNanos - greetedNanos >= AGAIN_NANOS) {
         greetedNanos = nowNanos;
-        greetings = founding.greet(Question.of(Kind.GREET, cluster, self), options.voters());
+        greetings =
+            founding
+                .greetings()
+                .greet(Question.of(Kind.GREET, cluster, self), founding.greetings().named());
       }
       return Optional.empty();
     }
@@ -126,7 +134,8 @@ final class MembershipTasks {
     }
     Question here = Question.of(Kind.HERE, cluster, self);
     for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
-      for (QuorumMember member : PeerNames.members(members.getCurrentPeers(role))) {
+      for (QuorumMember member :
+          rpc.addresses().of(PeerNames.members(members.getCurrentPeers(role)))) {
         if (member.nodeId() != self.nodeId()) {
           var _ = rpc.ask(member.host(), member.port(), here, ASK_TIMEOUT_MS);
         }
@@ -167,6 +176,16 @@ final class MembershipTasks {
         : Optional.of(refusal).filter(text -> !text.isEmpty());
   }
 
+  /** Has this node send to the addresses at which the members are now. */
+  void followAddresses(RatisGroup group) {
+    RaftConfiguration members = Objects.requireNonNull(group.node().configuration());
+    Question greeting = Question.of(Kind.GREET, group.cluster(), self);
+    List<QuorumMember> voters = PeerNames.members(members.getCurrentPeers());
+    rpc.addresses()
+        .check(voters, voter -> rpc.ask(voter.host(), voter.port(), greeting, MOVE_TIMEOUT_MS));
+    PeerAddresses.follow(world, group.node(), members, rpc.addresses().of(voters));
+  }
+
   /** What a node waits for while it asks to join. A member asks again when it hears no leader. */
   String waitsFor(RaftConfiguration members) {
     return PeerNames.contains(members.getCurrentPeers(RaftPeerRole.LISTENER), self)
@@ -181,6 +200,7 @@ final class MembershipTasks {
    */
   CompletableFuture<Optional<String>> askForLeader(ClusterFile cluster, RaftConfiguration members) {
     return founding
+        .greetings()
         .greet(
             Question.of(Kind.GREET, cluster, self),
             possibleVoters(members).stream().map(RatisOptions.Voter::of).distinct().toList())
@@ -258,9 +278,9 @@ final class MembershipTasks {
   private List<QuorumMember> possibleVoters(@Nullable RaftConfiguration members) {
     List<QuorumMember> voters = new ArrayList<>();
     if (members != null) {
-      voters.addAll(PeerNames.members(members.getCurrentPeers()));
+      voters.addAll(rpc.addresses().of(PeerNames.members(members.getCurrentPeers())));
     }
-    voters.addAll(options.namedVoters());
+    voters.addAll(founding.greetings().namedMembers());
     voters.removeIf(voter -> voter.nodeId() == self.nodeId());
     return voters;
   }

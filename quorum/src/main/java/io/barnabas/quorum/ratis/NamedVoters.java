@@ -1,6 +1,5 @@
 package io.barnabas.quorum.ratis;
 
-import io.barnabas.quorum.QuorumMember;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -12,11 +11,16 @@ import org.slf4j.Logger;
 final class NamedVoters {
   private static final Logger LOG = QuorumLog.LOG;
 
+  /** Empty for bootstrap servers, which need not be the voters. */
   private final List<Integer> named;
+
   private List<Integer> told = List.of();
 
   NamedVoters(RatisOptions options) {
-    named = options.namedVoters().stream().map(QuorumMember::nodeId).sorted().toList();
+    named =
+        options.hasBootstrapServers()
+            ? List.of()
+            : options.voters().stream().map(RatisOptions.Voter::nodeId).sorted().toList();
   }
 
   /**
@@ -27,7 +31,7 @@ final class NamedVoters {
    */
   void compare(List<Integer> real, List<Integer> invited) {
     List<Integer> coming = Stream.concat(real.stream(), invited.stream()).sorted().toList();
-    if (!coming.equals(named) && !real.equals(told)) {
+    if (!named.isEmpty() && !coming.equals(named) && !real.equals(told)) {
       LOG.warn(
           "The quorum's voters are the nodes {}, but controller.quorum.voters names {}: correct"
               + " the setting, or change the voters with 'barnabas cluster add-controller' or"

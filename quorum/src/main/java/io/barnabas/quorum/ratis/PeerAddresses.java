@@ -5,8 +5,8 @@ import io.barnabas.world.World;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -21,18 +21,11 @@ import org.apache.ratis.util.function.CheckedSupplier;
 final class PeerAddresses {
   private PeerAddresses() {}
 
-  /**
-   * Has Ratis send to the addresses in the newest list of members. A voter in the cluster file
-   * keeps its address, because each node may reach such a voter in its own way.
-   */
-  static void follow(World world, RaftNode node, ClusterFile cluster) {
-    RaftConfiguration members = Objects.requireNonNull(node.configuration());
+  /** Has Ratis send to the observers in the newest list of members, and to these voters. */
+  static void follow(
+      World world, RaftNode node, RaftConfiguration members, List<QuorumMember> voters) {
     members.getCurrentPeers(RaftPeerRole.LISTENER).forEach(observer -> use(world, node, observer));
-    for (QuorumMember voter : PeerNames.members(members.getCurrentPeers())) {
-      if (!PeerNames.isIn(cluster.voters(), voter)) {
-        use(world, node, PeerNames.peer(voter, RaftPeerRole.FOLLOWER));
-      }
-    }
+    voters.forEach(voter -> use(world, node, PeerNames.peer(voter, RaftPeerRole.FOLLOWER)));
   }
 
   /** Has Ratis send to this address of a member. A sender connects anew after its next failure. */

@@ -25,14 +25,21 @@ import org.jspecify.annotations.Nullable;
 final class Progress {
   private final RaftNode node;
   private final QuorumMember self;
+  private final VoterAddresses addresses;
   private final Clock clock;
   private final int electionTimeoutMaxMs;
   private final Map<RaftPeerId, Long> caughtUpMs = new ConcurrentHashMap<>();
   private final OwnPart own;
 
-  Progress(RaftNode node, QuorumMember self, Clock clock, int electionTimeoutMaxMs) {
+  Progress(
+      RaftNode node,
+      QuorumMember self,
+      VoterAddresses addresses,
+      Clock clock,
+      int electionTimeoutMaxMs) {
     this.node = node;
     this.self = self;
+    this.addresses = addresses;
     this.clock = clock;
     this.electionTimeoutMaxMs = electionTimeoutMaxMs;
     own = new OwnPart(clock);
@@ -154,7 +161,7 @@ final class Progress {
     return new QuorumStatus(
         leadership,
         index,
-        progress(members.voters(), followers, machine, index),
+        progress(addresses.of(members.voters()), followers, machine, index),
         progress(members.listeners(), followers, machine, index),
         own.of(division));
   }

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +49,7 @@ final class QuorumSupervisor {
   private final Returning returning;
   private final MembershipTasks tasks;
   private final LeaderWatch watch;
+  private final EarlierCluster earlier;
   private final CompletableFuture<ClusterFile> cluster = new CompletableFuture<>();
   private final Monitor monitor;
 
@@ -83,6 +83,7 @@ final class QuorumSupervisor {
     returning = new Returning(options, self, rpc, founding);
     tasks = new MembershipTasks(world, options, self, rpc, founding);
     watch = new LeaderWatch(self, rpc, world.clock(), options.tuning().electionTimeoutMinMs());
+    earlier = new EarlierCluster(world.clock(), options.roles());
     obstacles = new Obstacles(world.clock());
     named = new NamedVoters(options);
     silence = new LeaderSilence(world.clock());
@@ -185,7 +186,9 @@ final class QuorumSupervisor {
       try {
         remembered = founding.remembered();
         Founding.Round round =
-            remembered.isPresent() ? returning.ask(remembered.get()) : founding.ask();
+            remembered.isPresent()
+                ? returning.ask(remembered.get())
+                : founding.ask(earlier::objection);
         if (round.cluster().isPresent()) {
           ClusterFile found = round.cluster().get();
           tellCluster(remembered, found);
@@ -231,10 +234,11 @@ final class QuorumSupervisor {
    * A node that sends its first question has just started, so this node asks it at once for its
    * cluster.
    */
-  void heardOf(int nodeId) {
+  void heard(Question question) {
+    earlier.heard(question);
     monitor.lock();
     try {
-      if (heardOf.size() < MOST_HEARD_OF && heardOf.add(nodeId)) {
+      if (heardOf.size() < MOST_HEARD_OF && heardOf.add(question.member().nodeId())) {
         heard = true;
         monitor.signalAll();
       }
@@ -273,13 +277,12 @@ final class QuorumSupervisor {
         return;
       }
     }
-    if (division.getInfo().isLeader()) {
-      leadWithDisk(kept, division);
-    } else {
-      disk.forget();
+    if (disk.hangs(division, world.clock().nanoTime())) {
+      LOG.warn("The disk of this node, which leads the quorum, hangs: another one is to lead");
+      kept.handOver();
     }
     watch.look(kept, division);
-    PeerAddresses.follow(world, kept.node(), kept.cluster());
+    tasks.followAddresses(kept);
     boolean led = kept.leadership().leaderId().isPresent();
     if (!led || kept.cluster().generation().number() > 0) {
       Optional<String> obstacle =
@@ -288,18 +291,6 @@ final class QuorumSupervisor {
       obstacle.ifPresent(text -> obstacles.tell("Waiting for a leader", text));
     }
     keepRole(kept, division);
-  }
-
-  private void leadWithDisk(RatisGroup kept, RaftServer.Division division) {
-    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-    boolean alone = division.getRaftConf().getCurrentPeers().size() == 1;
-    if (last != null
-        && !alone
-        && disk.hangs(
-            division.getRaftLog().getFlushIndex(), last.getIndex(), world.clock().nanoTime())) {
-      LOG.warn("The disk of this node, which leads the quorum, hangs: another one is to lead");
-      kept.handOver();
-    }
   }
 
   /**
@@ -363,7 +354,7 @@ final class QuorumSupervisor {
             && !PeerNames.contains(members.getCurrentPeers(), self))
         || (!votes && (!follows || members.getLogEntryIndex() < 0))) {
       join(kept, members, false);
-    } else if (follows && options.namesSelf() && isVoterWithOtherDirectory(members)) {
+    } else if (follows && options.roles().isController() && isVoterWithOtherDirectory(members)) {
       join(kept, members, true);
     } else if (follows && isInvited()) {
       join(kept, members, true);
@@ -376,7 +367,8 @@ final class QuorumSupervisor {
   }
 
   private boolean isInvited() {
-    return options.namesSelf() && invited().contains(self.nodeId());
+    return options.roles().isController()
+        && (options.roles().autoJoins() || invited().contains(self.nodeId()));
   }
 
   /**
@@ -473,7 +465,8 @@ final class QuorumSupervisor {
       }
       clusterId = options.clusterId();
     }
-    List<QuorumMember> voters = known == null ? options.namedVoters() : returning.voters(known);
+    List<QuorumMember> voters =
+        known == null ? founding.greetings().namedMembers() : returning.voters(known);
     List<QuorumMember> listeners = List.of();
     if (members != null) {
       voters = PeerNames.members(members.getCurrentPeers());
@@ -484,7 +477,7 @@ final class QuorumSupervisor {
         self,
         running != null && running.node().isReadyLeader(),
         running == null ? returning.end() : LogEnd.of(running.node().division()),
-        voters,
+        rpc.addresses().of(voters),
         listeners,
         known == null && refusal.isEmpty() ? founding.objection() : refusal,
         Optional.ofNullable(known).map(file -> standing(file, settled)));

@@ -38,7 +38,8 @@ public record RatisOptions(
     List<Voter> voters,
     Optional<RatisTls> tls,
     RatisTuning tuning,
-    Heritage heritage) {
+    Heritage heritage,
+    Roles roles) {
   /** Options of a node that brings nothing along. */
   public RatisOptions(
       Path directory,
@@ -66,11 +67,21 @@ public record RatisOptions(
         voters,
         tls,
         tuning,
-        Heritage.none());
+        Heritage.none(),
+        new Roles(true, voters.stream().anyMatch(voter -> voter.nodeId() == nodeId), false));
   }
 
   /** The same with what the node has from before. */
   public RatisOptions with(Heritage other) {
+    return with(other, roles);
+  }
+
+  /** The same with other roles than that of a broker which is a controller if it is a voter. */
+  public RatisOptions with(Roles other) {
+    return with(heritage, other);
+  }
+
+  private RatisOptions with(Heritage otherHeritage, Roles otherRoles) {
     return new RatisOptions(
         directory,
         nodeId,
@@ -84,7 +95,8 @@ public record RatisOptions(
         voters,
         tls,
         tuning,
-        other);
+        otherHeritage,
+        otherRoles);
   }
 
   /** Checks and copies the voters. */
@@ -93,24 +105,47 @@ public record RatisOptions(
     if (voters.isEmpty() || voters.size() > io.barnabas.quorum.Quorum.MAX_VOTERS) {
       throw new IllegalArgumentException("One to five voters, not " + voters.size());
     }
-    if (voters.stream().map(Voter::nodeId).distinct().count() < voters.size()) {
+    List<Integer> ids =
+        voters.stream().filter(voter -> !voter.isBootstrapServer()).map(Voter::nodeId).toList();
+    if (ids.stream().distinct().count() < ids.size()) {
       throw new IllegalArgumentException("A node is a voter twice: " + voters);
     }
   }
 
   /**
+   * What the settings ask of this node.
+   *
+   * @param autoJoins whether it asks for a vote whenever it is a controller without one
+   */
+  public record Roles(boolean isBroker, boolean isController, boolean autoJoins) {}
+
+  /**
    * A voter that the settings name.
    *
+   * @param nodeId {@link #UNKNOWN_ID} for a bootstrap server, which the settings name by its
+   *     address
    * @param host where the quorum's traffic reaches it
    */
   public record Voter(int nodeId, String host, int port) {
+    /** The id of a bootstrap server. */
+    public static final int UNKNOWN_ID = -1;
+
+    /** A controller whose id is known only once it responds. */
+    public static Voter bootstrapServer(String host, int port) {
+      return new Voter(UNKNOWN_ID, host, port);
+    }
+
+    boolean isBootstrapServer() {
+      return nodeId == UNKNOWN_ID;
+    }
+
     static Voter of(QuorumMember member) {
       return new Voter(member.nodeId(), member.host(), member.port());
     }
 
     @Override
     public String toString() {
-      return "%s@%s:%s".formatted(nodeId, host, port);
+      return (isBootstrapServer() ? "" : nodeId + "@") + host + ":" + port;
     }
   }
 
@@ -119,15 +154,14 @@ public record RatisOptions(
     return new QuorumMember(nodeId, directoryId, host, port);
   }
 
-  /** The voters that the settings name, whose directories are not known. */
-  List<QuorumMember> namedVoters() {
-    return voters.stream()
-        .map(voter -> new QuorumMember(voter.nodeId(), new UUID(0, 0), voter.host(), voter.port()))
-        .toList();
+  /** The setting that names the controllers. */
+  String votersSetting() {
+    return hasBootstrapServers()
+        ? "controller.quorum.bootstrap.servers"
+        : "controller.quorum.voters";
   }
 
-  /** Whether the settings name this node as a voter. */
-  boolean namesSelf() {
-    return voters.stream().anyMatch(voter -> voter.nodeId() == nodeId);
+  boolean hasBootstrapServers() {
+    return voters.stream().anyMatch(Voter::isBootstrapServer);
   }
 }

@@ -138,7 +138,12 @@ public final class RatisQuorum implements Quorum {
             () -> existingGroup().newStateMachine());
     node = listening;
     progress =
-        new Progress(listening, self, world.clock(), options.tuning().electionTimeoutMaxMs());
+        new Progress(
+            listening,
+            self,
+            rpc.addresses(),
+            world.clock(),
+            options.tuning().electionTimeoutMaxMs());
     members = new MemberChanges(world, listening, progress, this::existingGroup);
   }
 
@@ -322,16 +327,21 @@ public final class RatisQuorum implements Quorum {
 
   /** On threads of gRPC, which may be held up. */
   private Answer answer(Question question) {
-    supervisor.heardOf(question.member().nodeId());
+    supervisor.heard(question);
     String refusal = "";
     if (question.kind() != MembershipMessage.Kind.GREET) {
       refusal = carryOut(question);
     }
-    return supervisor.describe(
-        group,
-        node == null ? null : node.configuration(),
-        question.clusterId().isPresent(),
-        refusal);
+    Answer answer =
+        supervisor.describe(
+            group,
+            node == null ? null : node.configuration(),
+            question.clusterId().isPresent(),
+            refusal);
+    if (question.kind() != MembershipMessage.Kind.REMOVE) {
+      rpc.addresses().heardFrom(question.member(), answer.voters());
+    }
+    return answer;
   }
 
   private CompletableFuture<Long> answerReadIndex(Question question) {

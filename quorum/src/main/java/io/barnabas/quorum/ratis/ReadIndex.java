@@ -38,7 +38,7 @@ final class ReadIndex {
     if (leader == null) {
       return CompletableFuture.failedFuture(new IOException("No leader of the quorum is known"));
     }
-    QuorumMember asked = PeerNames.member(leader);
+    QuorumMember asked = rpc.addresses().of(PeerNames.member(leader));
     return rpc.readIndex(
             asked.host(),
             asked.port(),

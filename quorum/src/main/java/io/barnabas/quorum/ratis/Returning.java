@@ -117,12 +117,12 @@ final class Returning {
   private Map<Voter, Answer> hear(ClusterFile own) {
     Question question = Question.of(Kind.GREET, own, self);
     List<Voter> others = controllers(own);
-    Map<Voter, Answer> answers = founding.greet(question, others).join();
+    Map<Voter, Answer> answers = founding.greetings().greet(question, others).join();
     boolean mayGoOn =
         2 * (answers.size() + 1) > others.size() + 1
             && answers.values().stream().noneMatch(Answer::leads);
     return mayGoOn && answers.size() < others.size()
-        ? founding.greetPatiently(question, others).join()
+        ? founding.greetings().greetPatiently(question, others).join()
         : answers;
   }
 
@@ -150,8 +150,10 @@ final class Returning {
   /** Those of the settings, and others that vote as far as is known here. */
   private List<Voter> controllers(ClusterFile own) {
     Map<Integer, Voter> byNode = new LinkedHashMap<>();
-    options.voters().forEach(voter -> byNode.put(voter.nodeId(), voter));
-    voters(own).forEach(voter -> byNode.putIfAbsent(voter.nodeId(), Voter.of(voter)));
+    founding.greetings().named().forEach(voter -> byNode.put(voter.nodeId(), voter));
+    rpc.addresses()
+        .of(voters(own))
+        .forEach(voter -> byNode.putIfAbsent(voter.nodeId(), Voter.of(voter)));
     byNode.remove(self.nodeId());
     return List.copyOf(byNode.values());
   }

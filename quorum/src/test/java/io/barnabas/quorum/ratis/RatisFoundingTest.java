@@ -74,7 +74,9 @@ class RatisFoundingTest {
         Founding founding = new Founding(first, first.self(), rpc);
         Question greeting = new Question(Kind.GREET, Optional.empty(), first.self(), false);
         Founding.Round round =
-            founding.foundIfAllAgree(founding.greetPatiently(greeting, first.voters()).join());
+            founding.foundIfAllAgree(
+                founding.greetings().greetPatiently(greeting, first.voters()).join(),
+                Optional.empty());
         assertThat(round.obstacle()).contains("node %s has partitions".formatted(withPartitions));
         assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
         assertThat(second.founded()).isNotDone();

@@ -123,6 +123,14 @@ final class TestNodes implements AutoCloseable {
   }
 
   RatisOptions options(int node, RatisTuning itsTuning) {
+    return options(node, itsTuning, voters);
+  }
+
+  RatisOptions options(int node, List<Voter> named) {
+    return options(node, tuning, named);
+  }
+
+  private RatisOptions options(int node, RatisTuning itsTuning, List<Voter> named) {
     return new RatisOptions(
         directory(node),
         node,
@@ -133,7 +141,7 @@ final class TestNodes implements AutoCloseable {
         of(ports, node),
         hosts.getOrDefault(node, HOST),
         advertised.getOrDefault(node, of(ports, node)),
-        voters,
+        named,
         Optional.ofNullable(tls),
         itsTuning);
   }
@@ -142,19 +150,19 @@ final class TestNodes implements AutoCloseable {
   RatisOptions options(int node, UUID clusterId, Heritage heritage) {
     RatisOptions plain = options(node);
     return new RatisOptions(
-        plain.directory(),
-        node,
-        plain.directoryId(),
-        plain.newClusterId(),
-        Optional.of(clusterId),
-        plain.bindHost(),
-        plain.bindPort(),
-        plain.host(),
-        plain.port(),
-        plain.voters(),
-        plain.tls(),
-        plain.tuning(),
-        heritage);
+            plain.directory(),
+            node,
+            plain.directoryId(),
+            plain.newClusterId(),
+            Optional.of(clusterId),
+            plain.bindHost(),
+            plain.bindPort(),
+            plain.host(),
+            plain.port(),
+            plain.voters(),
+            plain.tls(),
+            plain.tuning())
+        .with(heritage);
   }
 
   /** As {@link #open}, of a node that may found its cluster anew. */

@@ -1,0 +1,137 @@
+package io.barnabas.quorum.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.quorum.ratis.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.RatisOptions.Roles;
+import io.barnabas.quorum.ratis.RatisOptions.Voter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The settings name the controllers by their addresses alone. */
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class BootstrapServersTest {
+  private static final Roles BROKER = new Roles(true, false, false);
+  private static final Roles COMBINED = new Roles(true, true, false);
+  private static final Roles JOINING = new Roles(true, true, true);
+
+  @TempDir Path root;
+
+  @Test
+  void theServersBecomeTheVotersAndAMajorityOfThemRestarts() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 1)) {
+      start(
+          nodes,
+          List.of(
+              options(nodes, 1, COMBINED, 1, 2, 3),
+              options(nodes, 2, COMBINED, 1, 2, 3),
+              options(nodes, 3, COMBINED, 1, 2),
+              options(nodes, 4, BROKER, 1, 2, 3)));
+      nodes.commit("first");
+      nodes.get(4).witness().await(seen -> seen.entries().contains("first"));
+      assertThat(voters(nodes)).containsExactly(1, 2, 3);
+
+      nodes.stop(4, 1, 2, 3);
+      start(
+          nodes,
+          List.of(
+              options(nodes, 2, COMBINED, 1, 2, 3),
+              options(nodes, 3, COMBINED, 1, 2),
+              options(nodes, 4, BROKER, 1, 2, 3)));
+      nodes.commit("second");
+      nodes.get(4).witness().await(seen -> seen.entries().equals(List.of("first", "second")));
+    }
+  }
+
+  @Test
+  void aControllerThatIsNoServerVotesOnlyIfItJoinsByItself() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
+      start(
+          nodes,
+          List.of(
+              options(nodes, 1, COMBINED, 1),
+              options(nodes, 2, COMBINED, 1),
+              options(nodes, 3, JOINING, 1)));
+      nodes.commit("first");
+      nodes.get(2).witness().await(seen -> seen.entries().contains("first"));
+      while (voters(nodes).size() < 2) {
+        nodes.world.threads().sleep(2_000_000);
+      }
+      assertThat(voters(nodes)).containsExactly(1, 3);
+    }
+  }
+
+  @Test
+  void noClusterBeginsWhileAServerIsSilent() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
+      RatisOptions first = options(nodes, 1, COMBINED, 2);
+      try (MembershipRpc rpc = new MembershipRpc(first)) {
+        Founding.Round round = new Founding(first, first.self(), rpc).ask();
+        assertThat(round.cluster()).isEmpty();
+        assertThat(round.obstacle())
+            .contains("[127.0.0.1:" + nodes.options(2).port() + "] do not answer");
+      }
+    }
+  }
+
+  @Test
+  void anEmptyControllerBeginsNoClusterWhileABrokerAsksForAnEarlierOne() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 1)) {
+      RatisOptions options = nodes.options(1).with(new Roles(false, true, false));
+      ManualClock clock = new ManualClock();
+      EarlierCluster earlier = new EarlierCluster(clock, options.roles());
+      try (MembershipRpc rpc = new MembershipRpc(options)) {
+        Founding founding = new Founding(options, options.self(), rpc);
+        assertThat(founding.ask(earlier::objection).obstacle()).contains("listens for brokers");
+
+        earlier.heard(
+            new Question(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(2).self(), false));
+        clock.advance(5_000_000_000L);
+        assertThat(founding.ask(earlier::objection).obstacle())
+            .contains("node 2 belongs to the cluster");
+        assertThat(RatisQuorum.isKnownIn(options.directory())).isFalse();
+
+        clock.advance(5_000_000_000L);
+        assertThat(founding.ask(earlier::objection).cluster()).isPresent();
+      }
+    }
+  }
+
+  private static List<Integer> voters(TestNodes nodes) {
+    return nodes.get(nodes.awaitActive()).quorum().status().voters().stream()
+        .map(QuorumStatus.Progress::member)
+        .map(member -> member.nodeId())
+        .toList();
+  }
+
+  private static void start(TestNodes nodes, List<RatisOptions> all) throws IOException {
+    List<RatisQuorum> opened = new ArrayList<>();
+    for (RatisOptions options : all) {
+      opened.add(RatisQuorum.open(nodes.world, options));
+    }
+    for (int i = 0; i < all.size(); i++) {
+      nodes.started(all.get(i).nodeId(), opened.get(i));
+    }
+  }
+
+  private static RatisOptions options(TestNodes nodes, int node, Roles roles, int... servers) {
+    return nodes
+        .options(
+            node,
+            IntStream.of(servers)
+                .mapToObj(
+                    server -> Voter.bootstrapServer(TestNodes.HOST, nodes.options(server).port()))
+                .toList())
+        .with(roles);
+  }
+}

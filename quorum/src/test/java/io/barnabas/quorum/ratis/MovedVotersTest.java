@@ -1,0 +1,98 @@
+package io.barnabas.quorum.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.quorum.ratis.MembershipMessage.Answer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Voters come back with their disks at other addresses. */
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class MovedVotersTest {
+  private static final int OBSERVER = 4;
+
+  @TempDir Path root;
+
+  @Test
+  void allNodesMoveAtOnce() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 1)) {
+      nodes.start(1, 2, 3, OBSERVER);
+      commitAndRead(nodes, "before", 1, 2, 3, OBSERVER);
+      nodes.stop(OBSERVER, 1, 2, 3);
+      List.of(1, 2, 3, OBSERVER).forEach(nodes::changePort);
+      nodes.nameOnly(1, 2, 3);
+      nodes.start(1, 2, 3, OBSERVER);
+      commitAndRead(nodes, "after", 1, 2, 3, OBSERVER);
+      int leader = nodes.awaitActive();
+      assertThat(nodes.get(leader).quorum().status().voters())
+          .extracting(QuorumStatus.Progress::member)
+          .containsExactly(
+              nodes.options(1).self(), nodes.options(2).self(), nodes.options(3).self());
+      nodes.stop(leader);
+      commitAndRead(nodes, "from the next leader", OBSERVER);
+      assertThat(nodes.get(OBSERVER).witness().seen().entries())
+          .containsExactly("before", "after", "from the next leader");
+    }
+  }
+
+  @Test
+  void oneVoterMovesWhileTheOthersRunWithTheirOldSettings() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
+      nodes.start(1, 2, 3);
+      commitAndRead(nodes, "before", 1, 2, 3);
+      nodes.stop(3);
+      nodes.changePort(3);
+      nodes.nameOnly(1, 2, 3);
+      nodes.start(3);
+      commitAndRead(nodes, "after", 3);
+      nodes.stop(1);
+      commitAndRead(nodes, "with its vote", 2, 3);
+    }
+  }
+
+  @Test
+  void aCopyOfADiskTakesAVotersPlaceOnlyOnceThatVoterIsSilent() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
+      VoterAddresses addresses = new VoterAddresses(nodes.options(1));
+      QuorumMember original = nodes.options(2).self();
+      nodes.changePort(2);
+      QuorumMember copy = nodes.options(2).self();
+      List<QuorumMember> voters = List.of(original);
+      Answer runs =
+          new Answer(
+              Optional.empty(),
+              original,
+              false,
+              LogEnd.NONE,
+              voters,
+              List.of(),
+              "",
+              Optional.empty());
+
+      addresses.heardFrom(copy, voters);
+      addresses.check(voters, _ -> CompletableFuture.completedFuture(runs));
+      assertThat(addresses.of(original)).isEqualTo(original);
+
+      addresses.heardFrom(copy, voters);
+      addresses.check(voters, _ -> CompletableFuture.failedFuture(new IOException("refused")));
+      assertThat(addresses.of(original)).isEqualTo(copy);
+    }
+  }
+
+  private static void commitAndRead(TestNodes nodes, String entry, int... readers)
+      throws IOException {
+    nodes.commit(entry);
+    for (int reader : readers) {
+      nodes.get(reader).witness().await(seen -> seen.entries().contains(entry));
+      assertThat(nodes.readIndex(reader)).isPositive();
+    }
+  }
+}
