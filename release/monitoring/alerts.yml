@@ -85,8 +85,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The group {{ $labels.consumergroup }} has {{ $value }} unread records in {{ $labels.topic }}, and more and more.
-          do: Run 'barnabas groups describe {{ $labels.consumergroup }}'. Add members, or find out why they are slow.
+          summary: The group {{ $labels.consumergroup | printf "%q" }} has {{ $value }} unread records in {{ $labels.topic }}, and more and more.
+          do: Run 'barnabas groups describe GROUP' for this group. Add members, or find out why they are slow.
       - alert: BarnabasManyOpenFiles
         expr: process_open_fds{job="barnabas"} / process_max_fds > 0.8
         for: 5m

@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import io.barnabas.world.Printable;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.security.cert.CertPathBuilderException;
@@ -17,9 +18,12 @@ import org.apache.kafka.common.protocol.Errors;
 public final class Sentences {
   private Sentences() {}
 
-  /** One sentence that describes the failure. */
+  /** One sentence that describes the failure. It may quote a client, so it is escaped. */
   public static String of(Throwable failure) {
-    Throwable reason = reason(failure);
+    return Printable.lines(describe(reason(failure)));
+  }
+
+  private static String describe(Throwable reason) {
     String message = reason.getMessage();
     String text =
         message == null || message.isBlank() ? reason.getClass().getSimpleName() : message;

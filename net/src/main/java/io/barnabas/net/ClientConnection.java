@@ -56,7 +56,7 @@ final class ClientConnection {
     writer = new AnswerWriter(connection, shared.pool());
     answers = new AnswerQueue(shared.world().threads().newMonitor(), writer, new Answering());
     holds = new Holds(shared.world());
-    login = serving.newLogin(shared).orElse(null);
+    login = serving.newLogin(shared, this::loginFailed).orElse(null);
     session = new Session(client, answers, holds, shared.admission(), shared.counters());
     frames =
         new FrameReader(
@@ -155,15 +155,23 @@ final class ClientConnection {
     if (answers.isEnded()) {
       return;
     }
-    if (isLoggedIn()) {
-      LOG.info("Closing the connection of {}: {}.", client().remoteAddress(), reason);
-    } else {
-      shared.failedHandshakes().loginLine(client(), reason).ifPresent(LOG::info);
-      if (login == null || !login.isUnjudged()) {
-        shared.admission().loginFailed(client(), reason);
+    if (login == null || !login.hasFailed()) {
+      if (login == null || isLoggedIn() || login.isUnjudged()) {
+        logEnd(reason);
+      } else {
+        loginFailed(reason);
       }
     }
     end();
+  }
+
+  private void loginFailed(String reason) {
+    logEnd(reason);
+    shared.admission().loginFailed(client(), reason);
+  }
+
+  private void logEnd(String reason) {
+    shared.failedHandshakes().lineForReason(client(), reason).ifPresent(LOG::info);
   }
 
   /** Whether the client has proved its identity, if the listener expects that. */

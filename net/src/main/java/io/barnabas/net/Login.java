@@ -8,6 +8,7 @@ import io.barnabas.world.World;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -30,6 +31,11 @@ final class Login {
   private final LongTokens longTokens;
   private final RefusalPace refusals;
 
+  /** Hears why a login failed, even if the client hangs up before the response. */
+  private final Consumer<String> failed;
+
+  private volatile boolean hasFailed;
+
   /** The login under way. */
   private @Nullable SaslExchange exchange;
 
@@ -49,11 +55,17 @@ final class Login {
   /** The delegation token of the last login, if it had one. */
   private Optional<Delegation> delegation = Optional.empty();
 
-  Login(World world, SaslServers servers, LongTokens longTokens, RefusalPace refusals) {
+  Login(
+      World world,
+      SaslServers servers,
+      LongTokens longTokens,
+      RefusalPace refusals,
+      Consumer<String> failed) {
     this.world = world;
     this.servers = servers;
     this.longTokens = longTokens;
     this.refusals = refusals;
+    this.failed = failed;
   }
 
   /** The identity that the client has proved; empty before its first login. For any thread. */
@@ -64,6 +76,11 @@ final class Login {
   /** Whether the next frame is a token without a request around it. */
   boolean takesBareToken() {
     return bare;
+  }
+
+  /** Whether a first or a later login has failed. For any thread. */
+  boolean hasFailed() {
+    return hasFailed;
   }
 
   /** Whether the login ended because this node could not judge it. */
@@ -83,6 +100,10 @@ final class Login {
    * @param frame the request, from its position to its limit
    */
   void check(ByteBuffer frame) throws MalformedRequestException {
+    if (hasFailed) {
+      // The refusal may wait behind an earlier request. Meanwhile the client gets no further try.
+      throw new MalformedRequestException("its login has failed");
+    }
     requestBytes = frame.remaining();
     short api = frame.getShort(frame.position());
     if (api == ApiKeys.SASL_HANDSHAKE.id || api == ApiKeys.SASL_AUTHENTICATE.id) {
@@ -163,8 +184,14 @@ final class Login {
   }
 
   private void refuse(PendingCall call, ApiMessage answer, String reason) {
-    refusals.await(requestBytes);
+    fail(reason);
     call.answerAndClose(answer, reason);
+  }
+
+  private void fail(String reason) {
+    hasFailed = true;
+    failed.accept(reason);
+    refusals.await(requestBytes);
   }
 
   private static String sentence(RefusedLoginException e) {
@@ -185,7 +212,7 @@ final class Login {
     try {
       return answer(current, token);
     } catch (RefusedLoginException e) {
-      refusals.await(requestBytes);
+      fail(sentence(e));
       throw new CloseException(sentence(e));
     }
   }

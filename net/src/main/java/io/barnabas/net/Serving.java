@@ -5,6 +5,7 @@ import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +48,9 @@ final class Serving {
   }
 
   /** The login of a new connection; empty if the listener expects none. */
-  Optional<Login> newLogin(Shared shared) {
-    return sasl.map(servers -> new Login(world, servers, shared.longTokens(), shared.refusals()));
+  Optional<Login> newLogin(Shared shared, Consumer<String> failed) {
+    return sasl.map(
+        servers -> new Login(world, servers, shared.longTokens(), shared.refusals(), failed));
   }
 
   /** Serves all APIs from now on. */

@@ -46,6 +46,23 @@ class FailedHandshakesTest {
   }
 
   @Test
+  void aHostWithManyReasonsDoesNotSilenceTheOthers() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    world.run(
+        () -> {
+          FailedHandshakes failed = new FailedHandshakes(world.clock());
+          int lines = 0;
+          for (int user = 0; user < 1_000; user++) {
+            lines += failed.lineForReason(client("a", 1), "no user " + user).isPresent() ? 1 : 0;
+          }
+          assertThat(lines).isBetween(100, 101);
+
+          assertThat(failed.lineForReason(client("b", 1), "no user bob")).isPresent();
+          assertThat(failed.lineForReason(client("c", 1), "no user bob")).isPresent();
+        });
+  }
+
+  @Test
   void manyHostsDoNotFillTheLogEither() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     world.run(

@@ -144,6 +144,19 @@ class TokenLoginTest {
   }
 
   @Test
+  void aTokenWithAnEmptyScopeLogsIn() {
+    simulate(
+        () -> {
+          issuer.publish(world, KEYS);
+          for (Object scope : List.of("", List.of(""), List.of("a", "a"))) {
+            Map<String, Object> claims = claims();
+            claims.put("scope", scope);
+            assertThat(result(issuer.token(claims))).isEqualTo(Errors.NONE);
+          }
+        });
+  }
+
+  @Test
   void aLoginLastsAsLongAsItsToken() {
     simulate(
         () -> {

@@ -4,12 +4,12 @@ import io.barnabas.metadata.Authorizer.Reason;
 import io.barnabas.metadata.Authorizer.Subject;
 import io.barnabas.metadata.Authorizer.Verdict;
 import io.barnabas.world.Clock;
+import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -27,7 +27,7 @@ final class RefusalLog {
   /** Only names of topics have a limit in the protocol, which is lower. */
   private static final int MAX_NAME_LENGTH = 250;
 
-  private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
+  private static final int MAX_LINE_LENGTH = 1_000;
 
   private final Clock clock;
   private final boolean enforces;
@@ -76,9 +76,9 @@ final class RefusalLog {
                 start,
                 reason(verdict),
                 advice(subject, operation));
-    // A name may be any text, also one that looks like another line.
-    String safe = CONTROL_CHARACTER.matcher(line).replaceAll("?");
-    return lines.isDue(safe) ? Optional.of(safe) : Optional.empty();
+    String shown = Printable.line(line, MAX_LINE_LENGTH);
+    String source = Printable.shortened(subject.principal(), MAX_NAME_LENGTH);
+    return lines.take(source, shown).isPresent() ? Optional.of(shown) : Optional.empty();
   }
 
   private boolean isKnown(Refusal refusal) {

@@ -54,7 +54,7 @@ class RefusalLogTest {
               .hasValueSatisfying(
                   line ->
                       assertThat(line)
-                          .contains("TOPIC a?User:bob may?[2Kbbb")
+                          .contains("TOPIC a\\nUser:bob may\\u001b[2Kbbb")
                           .matches("\\P{Cntrl}{100,400}"));
         });
   }

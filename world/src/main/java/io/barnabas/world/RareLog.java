@@ -9,11 +9,19 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class RareLog {
   private static final String OTHERS = "";
 
+  /** When all places are taken, a source gets more until it has this many. */
+  private static final int RESERVED_SUBJECTS = 5;
+
+  /** The places with all reserves, as a multiple of the usual ones. */
+  private static final int RESERVE_FACTOR = 3;
+
   private static final class Written {
+    final String source;
     long atNanos;
     long passedOver;
 
-    Written(long atNanos) {
+    Written(String source, long atNanos) {
+      this.source = source;
       this.atNanos = atNanos;
     }
   }
@@ -48,10 +56,20 @@ public final class RareLog {
    *     too
    */
   public OptionalLong take(String subject) {
+    return take(OTHERS, subject);
+  }
+
+  /**
+   * Like {@link #take(String)}, for subjects that a client chooses. A source that takes all places
+   * does not silence the others.
+   *
+   * @param source such as the client's host or principal
+   */
+  public OptionalLong take(String source, String subject) {
     lock.lock();
     try {
       long now = clock.nanoTime();
-      Written written = find(subject, now);
+      Written written = find(source, subject, now);
       if (now - written.atNanos < pauseNanos && written.passedOver >= 0) {
         written.passedOver++;
         return OptionalLong.empty();
@@ -65,17 +83,25 @@ public final class RareLog {
     }
   }
 
-  private Written find(String subject, long now) {
+  private Written find(String source, String subject, long now) {
     if (!bySubject.containsKey(subject) && bySubject.size() >= maxSubjects) {
       bySubject.values().removeIf(written -> now - written.atNanos >= pauseNanos);
     }
-    boolean hasRoom = bySubject.containsKey(subject) || bySubject.size() < maxSubjects;
+    boolean hasRoom =
+        bySubject.containsKey(subject) || bySubject.size() < maxSubjects || hasReserve(source);
     return bySubject.computeIfAbsent(
         hasRoom ? subject : OTHERS,
         _ -> {
-          Written first = new Written(now);
+          Written first = new Written(source, now);
           first.passedOver = -1;
           return first;
         });
+  }
+
+  private boolean hasReserve(String source) {
+    return !source.equals(OTHERS)
+        && bySubject.size() < RESERVE_FACTOR * maxSubjects
+        && bySubject.values().stream().filter(each -> each.source.equals(source)).count()
+            < RESERVED_SUBJECTS;
   }
 }

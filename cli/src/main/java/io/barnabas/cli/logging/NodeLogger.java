@@ -1,14 +1,20 @@
 package io.barnabas.cli.logging;
 
+import io.barnabas.world.Printable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
+import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** A logger with a changeable level. {@link Lines} writes its messages. Thread-safe. */
+/**
+ * A logger with a changeable level. {@link Lines} writes its messages. Messages contain clients'
+ * text, so each one is escaped and shortened here. Thread-safe.
+ */
 final class NodeLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1L;
+  private static final int MAX_MESSAGE_LENGTH = 8_000;
 
   private transient volatile Threshold threshold;
 
@@ -60,12 +66,10 @@ final class NodeLogger extends LegacyAbstractLogger {
       @Nullable Throwable cause) {
     LoggingEventBuilder event = Lines.of(name).atLevel(level);
     if (cause != null) {
-      event = event.setCause(cause);
+      event = event.setCause(PrintableFailure.of(cause, MAX_MESSAGE_LENGTH));
     }
-    if (arguments == null) {
-      event.log(message);
-    } else {
-      event.log(message, arguments);
-    }
+    String text =
+        arguments == null ? message : MessageFormatter.basicArrayFormat(message, arguments);
+    event.log(Printable.line(String.valueOf(text), MAX_MESSAGE_LENGTH));
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.cli.text;
 
+import io.barnabas.world.Printable;
 import java.io.BufferedOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -12,6 +13,7 @@ public final class Output {
 
   private final PrintStream out;
   private final boolean isJson;
+  private final boolean isTerminal = Progress.isOutTerminal();
 
   /**
    * Writes to a stream, which the caller closes.
@@ -30,9 +32,9 @@ public final class Output {
     return isJson;
   }
 
-  /** Prints a line, for people or programs. */
+  /** Prints a line, for people or programs. Control characters are escaped, but not line feeds. */
   public void line(Object line) {
-    out.print(line);
+    out.print(Printable.lines(line.toString()));
     out.print('\n');
   }
 
@@ -43,14 +45,18 @@ public final class Output {
 
   /** Clears the screen, if the output is a terminal. */
   public void clear() {
-    if (Progress.isOutTerminal()) {
+    if (isTerminal) {
       out.print("\033[H\033[2J");
     }
   }
 
-  /** Writes bytes as they are. */
+  /** Writes bytes as they are. A terminal gets them as text with escaped control characters. */
   public void bytes(byte[] bytes) {
-    out.write(bytes, 0, bytes.length);
+    if (isTerminal) {
+      out.print(Printable.lines(new String(bytes, StandardCharsets.UTF_8)));
+    } else {
+      out.write(bytes, 0, bytes.length);
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.barnabas.cli.text;
 
+import io.barnabas.world.Printable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class Table {
     if (cells.length != headings.size()) {
       throw new IllegalArgumentException(cells.length + " cells for " + headings);
     }
-    rows.add(Arrays.stream(cells).map(String::valueOf).toList());
+    rows.add(Arrays.stream(cells).map(String::valueOf).map(Printable::line).toList());
   }
 
   /** The lines, without a line break at the end. */

@@ -1,8 +1,13 @@
 package io.barnabas.net.sasl;
 
+import io.barnabas.world.Printable;
+
 /** A client could not prove its identity. */
 public final class RefusedLoginException extends Exception {
   private static final long serialVersionUID = 1;
+
+  /** The most characters of one text from the client that a reason repeats. */
+  private static final int MAX_QUOTED_LENGTH = 100;
 
   private final String reason;
 
@@ -15,6 +20,11 @@ public final class RefusedLoginException extends Exception {
   public RefusedLoginException(String message, String reason) {
     super(message, null, false, false);
     this.reason = reason;
+  }
+
+  /** The beginning of a text that the client has chosen, for a reason. */
+  static String quoted(String text) {
+    return Printable.line(text, MAX_QUOTED_LENGTH);
   }
 
   /** The cause in a few words, for the operator only. */

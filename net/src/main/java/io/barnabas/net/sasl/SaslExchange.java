@@ -62,7 +62,7 @@ public final class SaslExchange {
   private String reason(String cause) {
     return cause.startsWith(WRONG_NONCE)
         ? "its client library has a defect in SCRAM, as librdkafka has before 2.6.1: update it"
-        : check.reason().orElse(cause);
+        : check.reason().orElse(RefusedLoginException.quoted(cause));
   }
 
   /** The name of the mechanism. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.UnsupportedCallbackException;
 import org.apache.kafka.common.security.oauthbearer.JwtValidatorException;
@@ -79,7 +80,9 @@ final class TokenCheck implements LoginCheck {
     } catch (InvalidJwtException e) {
       refuse(asked, TokenRefusals.sentence(e, expected));
     } catch (MalformedClaimException | JwtValidatorException e) {
-      refuse(asked, "its token has an invalid claim: " + Shown.of("" + e.getMessage()));
+      refuse(
+          asked,
+          "its token has an invalid claim: " + RefusedLoginException.quoted("" + e.getMessage()));
     }
   }
 
@@ -120,18 +123,21 @@ final class TokenCheck implements LoginCheck {
     JwtClaims claims = consumer.processToClaims(token);
     return new BasicOAuthBearerToken(
         token,
-        ClaimValidationUtils.validateScopes(expected.scope(), scopes(claims)),
+        scopes(claims),
         claims.getExpirationTime().getValueInMillis(),
         ClaimValidationUtils.validateSubject(
             expected.user(), claims.getStringClaimValue(expected.user())),
         claims.getIssuedAt().getValueInMillis());
   }
 
-  /** Issuers write one scope, or several in one text or in a list. */
-  private Collection<String> scopes(JwtClaims claims) {
+  /**
+   * Issuers write one scope, or several in one text or in a list. Keycloak writes an empty text for
+   * none. Scopes give no rights, so no form is refused.
+   */
+  private Set<String> scopes(JwtClaims claims) {
     return switch (claims.getClaimValue(expected.scope())) {
-      case String text -> List.of(text);
-      case Collection<?> list -> list.stream().map(String::valueOf).toList();
+      case String text -> text.isBlank() ? Set.of() : Set.of(text);
+      case Collection<?> list -> list.stream().map(String::valueOf).collect(Collectors.toSet());
       case null, default -> Set.of();
     };
   }

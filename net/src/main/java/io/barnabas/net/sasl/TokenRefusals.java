@@ -39,7 +39,8 @@ final class TokenRefusals {
         .map(
             detail ->
                 "its token cannot be used: "
-                    + Shown.of("" + detail.getErrorMessage()).replaceFirst("\\.$", ""))
+                    + RefusedLoginException.quoted("" + detail.getErrorMessage())
+                        .replaceFirst("\\.$", ""))
         .orElse("its token cannot be read");
   }
 
@@ -58,6 +59,6 @@ final class TokenRefusals {
 
   private static String claim(InvalidJwtException refusal, String name) {
     Object value = refusal.getJwtContext().getJwtClaims().getClaimValue(name);
-    return value == null ? "none" : Shown.of(value.toString());
+    return value == null ? "none" : RefusedLoginException.quoted(value.toString());
   }
 }

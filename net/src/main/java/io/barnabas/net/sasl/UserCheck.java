@@ -100,7 +100,7 @@ final class UserCheck implements LoginCheck {
   }
 
   private String shown() {
-    return Shown.of(user);
+    return RefusedLoginException.quoted(user);
   }
 
   @Override

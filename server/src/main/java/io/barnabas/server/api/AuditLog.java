@@ -5,13 +5,13 @@ import io.barnabas.server.audit.AuditRecord;
 import io.barnabas.server.audit.AuditShare;
 import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.world.Clock;
+import io.barnabas.world.Printable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -34,8 +34,6 @@ final class AuditLog {
 
   /** Further changes of a request are only counted. */
   private static final int MAX_NAMED = 50;
-
-  private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
 
   private final AuditTrail trail;
   private final Budget ofTokens;
@@ -97,9 +95,7 @@ final class AuditLog {
       return Optional.empty();
     }
     String line = "%s at %s %s".formatted(client.principal(), client.host(), words(changes));
-    String start = line.length() > MAX_LENGTH ? line.substring(0, MAX_LENGTH) + " and more" : line;
-    // A name may contain line breaks, and could forge another log line.
-    String safe = CONTROL_CHARACTER.matcher(start).replaceAll("?");
+    String safe = Printable.line(line, MAX_LENGTH);
     return Optional.of(
         before.getAsLong() == 0
             ? safe

@@ -1,6 +1,7 @@
 package io.barnabas.server.audit;
 
 import io.barnabas.net.Client;
+import io.barnabas.world.Printable;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -46,7 +47,7 @@ public record AuditRecord(
   private static void add(StringBuilder out, char letter) {
     if (letter == '"' || letter == '\\') {
       out.append('\\').append(letter);
-    } else if (letter < ' ' || Character.isSurrogate(letter)) {
+    } else if (Printable.needsEscape(letter) || Character.isSurrogate(letter)) {
       out.append("\\u").append(Integer.toHexString(0x10000 | letter), 1, 5);
     } else {
       out.append(letter);

@@ -286,7 +286,7 @@ class AuditLogTest {
         () -> {
           AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
           assertThat(log.line(ALICE, CREATE_TOPICS, created("a\n", Errors.NONE)))
-              .contains("User:alice at 127.0.0.1 created the topic a?");
+              .contains("User:alice at 127.0.0.1 created the topic a\\n");
           assertThat(
                   log.line(ALICE, CREATE_TOPICS, created("a".repeat(5_000), Errors.NONE))
                       .orElseThrow())
