@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Restores a cluster that has lost most of its controllers, from the metadata of one stopped node.
@@ -92,8 +94,7 @@ public final class ClusterRecovery implements AutoCloseable {
           "These settings have no controller.quorum.voters: a node alone needs no others to"
               + " start.");
     }
-    if (settings.cluster().voters().stream()
-        .noneMatch(voter -> voter.nodeId() == settings.nodeId())) {
+    if (!settings.cluster().isController()) {
       throw new StartupException(
           "Node "
               + settings.nodeId()
@@ -140,7 +141,7 @@ public final class ClusterRecovery implements AutoCloseable {
             .filter(found -> found.clusterId().isPresent())
             .orElseThrow(() -> nothing);
     LostMajority quorum =
-        LostMajority.read(world, Quorums.forRecovery(world, settings, identity))
+        LostMajority.read(world, Quorums.forRecovery(world, settings, identity, Set.of()))
             .orElseThrow(() -> nothing);
     String clusterId = identity.clusterId().orElseThrow();
     ClusterImage image = StoredMetadata.read(world, clusterId, quorum.stored());
@@ -152,10 +153,12 @@ public final class ClusterRecovery implements AutoCloseable {
     if (others.isEmpty()) {
       throw new StartupException("This node is the only controller: it needs no others to start.");
     }
+    Set<Integer> givenUp = others.stream().map(Other::nodeId).collect(Collectors.toSet());
     return new ClusterRecovery(
         settings,
         lock,
-        quorum,
+        LostMajority.read(world, Quorums.forRecovery(world, settings, identity, givenUp))
+            .orElseThrow(() -> nothing),
         new Report(
             clusterId,
             settings.nodeId(),

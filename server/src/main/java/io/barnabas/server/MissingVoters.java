@@ -1,15 +1,15 @@
 package io.barnabas.server;
 
 import io.barnabas.quorum.Leadership;
-import io.barnabas.server.settings.ClusterSettings.Voter;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +23,10 @@ final class MissingVoters implements AutoCloseable {
   private static final long CONNECT_NANOS = 500_000_000;
 
   private final World world;
-  private final List<Voter> others;
+
+  /** The other controllers of the settings, by the text that names them there. */
+  private final Map<String, InetSocketAddress> others = new LinkedHashMap<>();
+
   private final Consumer<String> warn;
   private final Signal signal;
 
@@ -37,14 +40,21 @@ final class MissingVoters implements AutoCloseable {
   MissingVoters(World world, NodeSettings settings, Consumer<String> warn) {
     this.world = world;
     this.warn = warn;
-    others =
-        settings.cluster().voters().stream()
-            .filter(voter -> voter.nodeId() != settings.nodeId())
-            .toList();
+    settings.cluster().voters().stream()
+        .filter(voter -> voter.nodeId() != settings.nodeId())
+        .forEach(voter -> watch(voter.nodeId() + "@", voter.host(), voter.port()));
+    settings
+        .cluster()
+        .bootstrapServers()
+        .forEach(server -> watch("", server.host(), server.port()));
     signal = new Signal(world);
     if (!others.isEmpty()) {
       world.threads().startVirtual("missing-voters", this::run);
     }
+  }
+
+  private void watch(String prefix, String host, int port) {
+    others.put(prefix + host + ":" + port, InetSocketAddress.createUnresolved(host, port));
   }
 
   /** Takes the present leadership of the quorum. */
@@ -65,7 +75,11 @@ final class MissingVoters implements AutoCloseable {
   }
 
   private void tell() {
-    List<Voter> missing = others.stream().filter(voter -> !answers(voter)).toList();
+    List<String> missing =
+        others.entrySet().stream()
+            .filter(other -> !answers(other.getValue()))
+            .map(Map.Entry::getKey)
+            .toList();
     if (!leaderless) {
       return;
     }
@@ -74,14 +88,11 @@ final class MissingVoters implements AutoCloseable {
     } else {
       warn.accept(
           "Waiting for the cluster: of its controllers, these cannot be reached: "
-              + missing.stream()
-                  .map(each -> each.nodeId() + "@" + each.host() + ":" + each.port())
-                  .collect(Collectors.joining(", ")));
+              + String.join(", ", missing));
     }
   }
 
-  private boolean answers(Voter voter) {
-    InetSocketAddress address = InetSocketAddress.createUnresolved(voter.host(), voter.port());
+  private boolean answers(InetSocketAddress address) {
     try (var _ = world.network().connect(address, CONNECT_NANOS)) {
       return true;
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.server.settings.ClusterSettings;
+import io.barnabas.server.settings.ListenerAddress;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.net.ssl.SSLEngine;
@@ -60,8 +62,9 @@ final class NodesOnly extends X509ExtendedTrustManager {
     this.trusted = trusted;
     own = certificates(keys);
     controllers =
-        settings.cluster().voters().stream()
-            .map(ClusterSettings.Voter::host)
+        Stream.concat(
+                settings.cluster().voters().stream().map(ClusterSettings.Voter::host),
+                settings.cluster().bootstrapServers().stream().map(ListenerAddress::host))
             .map(host -> host.toLowerCase(Locale.ROOT))
             .collect(Collectors.toSet());
     superUsers = settings.authorizer().superUsers();

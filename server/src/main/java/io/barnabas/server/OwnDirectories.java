@@ -163,7 +163,9 @@ final class OwnDirectories {
             .flatMap(path -> clusterOf(path).map(id -> new OrphanedPartitions(path, id)).stream())
             .findFirst();
     boolean isOnlyVoter =
-        settings.cluster().voters().stream().allMatch(each -> each.nodeId() == settings.nodeId());
+        settings.cluster().bootstrapServers().isEmpty()
+            && settings.cluster().voters().stream()
+                .allMatch(each -> each.nodeId() == settings.nodeId());
     if (orphans.isPresent() && isOnlyVoter) {
       throw new StartupException(
           ("%s is empty, but %s has partitions of a cluster whose metadata was there, and no other"

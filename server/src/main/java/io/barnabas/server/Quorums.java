@@ -20,11 +20,12 @@ import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -197,14 +198,14 @@ final class Quorums implements QuorumFactory {
     }
   }
 
-  /** The options with which a stopped node founds its cluster again. */
-  static RatisOptions forRecovery(World world, NodeSettings settings, DirectoryIdentity identity)
+  /**
+   * The options with which a stopped node founds its cluster again.
+   *
+   * @param others the controllers that it gives up
+   */
+  static RatisOptions forRecovery(
+      World world, NodeSettings settings, DirectoryIdentity identity, Set<Integer> others)
       throws IOException, StartupException {
-    Set<Integer> others =
-        settings.cluster().voters().stream()
-            .map(voter -> voter.nodeId())
-            .filter(id -> id != settings.nodeId())
-            .collect(Collectors.toSet());
     return new Quorums()
         .options(world, settings, identity)
         .with(heritage(world, settings, identity, false, others));
@@ -219,26 +220,36 @@ final class Quorums implements QuorumFactory {
     tls =
         cluster.tls().isPresent() ? Optional.of(QuorumTls.load(world, settings)) : Optional.empty();
     return new RatisOptions(
-        settings.metadataLogDir().resolve(FOLDER),
-        settings.nodeId(),
-        uuid(identity.directoryId()),
-        () -> uuid(NewIds.draw(world.randomness())),
-        clusterId(settings, identity),
-        bound.host(),
-        bound.port(),
-        told.host(),
-        told.port(),
-        cluster.voters().stream()
-            .map(each -> new RatisOptions.Voter(each.nodeId(), each.host(), each.port()))
-            .toList(),
-        tls.map(QuorumTls::forRatis),
-        new RatisTuning(
-            cluster.electionTimeoutMs(),
-            2 * cluster.electionTimeoutMs(),
-            usual.snapshotAfterEntries(),
-            cluster.snapshotBytes(),
-            usual.keptEntries(),
-            usual.maxEntryBytes()));
+            settings.metadataLogDir().resolve(FOLDER),
+            settings.nodeId(),
+            uuid(identity.directoryId()),
+            () -> uuid(NewIds.draw(world.randomness())),
+            clusterId(settings, identity),
+            bound.host(),
+            bound.port(),
+            told.host(),
+            told.port(),
+            controllers(cluster),
+            tls.map(QuorumTls::forRatis),
+            new RatisTuning(
+                cluster.electionTimeoutMs(),
+                2 * cluster.electionTimeoutMs(),
+                usual.snapshotAfterEntries(),
+                cluster.snapshotBytes(),
+                usual.keptEntries(),
+                usual.maxEntryBytes()))
+        .with(
+            new RatisOptions.Roles(
+                cluster.isBroker(), cluster.isController(), cluster.autoJoins()));
+  }
+
+  private static List<RatisOptions.Voter> controllers(ClusterSettings cluster) {
+    return Stream.concat(
+            cluster.voters().stream()
+                .map(each -> new RatisOptions.Voter(each.nodeId(), each.host(), each.port())),
+            cluster.bootstrapServers().stream()
+                .map(each -> RatisOptions.Voter.bootstrapServer(each.host(), each.port())))
+        .toList();
   }
 
   /** The cluster id of the directory or else of the settings, if either has one. */

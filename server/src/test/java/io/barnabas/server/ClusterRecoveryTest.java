@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -110,8 +111,10 @@ class ClusterRecoveryTest {
     NodeSettings second = settings(2, ports[1], voters);
     DirectoryIdentity other =
         DirectoryIdentity.establishMember(world, second.metadataLogDir(), 2, Optional.empty());
-    try (RatisQuorum quorum = RatisQuorum.open(world, Quorums.forRecovery(world, first, identity));
-        RatisQuorum _ = RatisQuorum.open(world, Quorums.forRecovery(world, second, other))) {
+    try (RatisQuorum quorum =
+            RatisQuorum.open(world, Quorums.forRecovery(world, first, identity, Set.of()));
+        RatisQuorum _ =
+            RatisQuorum.open(world, Quorums.forRecovery(world, second, other, Set.of()))) {
       UUID id = quorum.founded().join();
       // The second node has no vote yet, so there is no leader.
       quorum.start(new Deaf());

@@ -23,6 +23,8 @@ final class ClusterDefinitions {
 
   static final String BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
 
+  static final String AUTO_JOIN = "controller.quorum.auto.join.enable";
+
   static final String NODES_ONLY = "controller.quorum.nodes.only";
 
   static final String TLS_MODE = "controller.quorum.tls.mode";
@@ -54,17 +56,24 @@ final class ClusterDefinitions {
         LIST,
         "",
         HIGH,
-        "The controllers of the cluster, as ID@host:port, one to five; the same at all nodes. Empty"
-            + " means that this node is the whole cluster. The port is for the cluster's metadata"
-            + " alone, and no Kafka client can use it.");
+        "The controllers of the cluster, as ID@host:port, one to five; the same at all nodes."
+            + " Without it and controller.quorum.bootstrap.servers, this node is the whole cluster."
+            + " The port is for the cluster's metadata alone, and no Kafka client can use it.");
     d.define(
         BOOTSTRAP_SERVERS,
         LIST,
         "",
+        HIGH,
+        "The controllers as host:port, one to five, if controller.quorum.voters is empty. They"
+            + " become the voters of a new cluster. A node with both roles that names only itself,"
+            + " at a loopback address, is the whole cluster.");
+    d.define(
+        AUTO_JOIN,
+        BOOLEAN,
+        false,
         LOW,
-        "Kafka's other way to name controllers. A node that is the whole cluster may name"
-            + " itself here, as Kafka's own server.properties does. A cluster of several nodes"
-            + " must use controller.quorum.voters.");
+        "Whether a controller with controller.quorum.bootstrap.servers becomes a voter by itself"
+            + " once it has caught up.");
     d.define(
         "controller.listener.names",
         LIST,

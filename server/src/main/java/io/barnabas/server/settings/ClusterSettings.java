@@ -8,7 +8,9 @@ import java.util.Optional;
  * How a node is part of a cluster. Immutable.
  *
  * @param voters the controllers at the cluster's beginning, by id; none if this node is the whole
- *     cluster
+ *     cluster, or has bootstrap servers instead
+ * @param bootstrapServers the addresses of controllers whose ids the settings do not name
+ * @param autoJoins whether a controller asks for a vote by itself
  * @param quorumListener where this node takes the quorum's traffic, if there are voters
  * @param quorumAddress the address of that listener for other nodes
  * @param interBrokerListener the listener at which nodes reach each other with requests
@@ -22,6 +24,8 @@ public record ClusterSettings(
     boolean isBroker,
     boolean isController,
     List<Voter> voters,
+    List<ListenerAddress> bootstrapServers,
+    boolean autoJoins,
     Optional<ListenerAddress> quorumListener,
     Optional<ListenerAddress> quorumAddress,
     String interBrokerListener,
@@ -34,14 +38,15 @@ public record ClusterSettings(
     TlsMode tlsMode,
     boolean admitsOnlyNodes) {
 
-  /** Copies the list. */
+  /** Copies the lists. */
   public ClusterSettings {
     voters = List.copyOf(voters);
+    bootstrapServers = List.copyOf(bootstrapServers);
   }
 
   /** Whether there may be other nodes. */
   public boolean hasQuorum() {
-    return !voters.isEmpty();
+    return !voters.isEmpty() || !bootstrapServers.isEmpty();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.quorum.Quorum;
 import io.barnabas.server.settings.ClusterSettings.TlsMode;
 import io.barnabas.server.settings.ClusterSettings.Voter;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,13 +43,24 @@ final class ClusterSettingsReader {
     boolean isBroker = roles.contains("broker");
     boolean isController = roles.contains("controller");
     List<Voter> voters = voters();
-    checkRoles(isBroker, isController, voters);
-    Optional<ListenerAddress> quorumAddress = quorumAddress(voters);
+    List<ListenerAddress> servers =
+        voters.isEmpty() ? bootstrapServers(isBroker && isController) : List.of();
+    if (servers.isEmpty()) {
+      checkRoles(isBroker, isController, voters);
+    } else if (isController && listeners.quorum().isEmpty()) {
+      throw new SettingsException(
+          "The setting listeners must name this controller's address, such as %s://HOST:9093."
+              .formatted(listeners.quorumName()));
+    }
+    boolean isAlone = voters.isEmpty() && servers.isEmpty();
+    Optional<ListenerAddress> quorumAddress = isAlone ? Optional.empty() : quorumAddress(voters);
     return new ClusterSettings(
         isBroker,
         isController,
         voters,
-        voters.isEmpty() ? Optional.empty() : listeners.quorum().or(() -> quorumAddress),
+        servers,
+        !servers.isEmpty() && values.isOn(ClusterDefinitions.AUTO_JOIN),
+        isAlone ? Optional.empty() : listeners.quorum().or(() -> quorumAddress),
         quorumAddress,
         interBrokerListener(),
         values.integer("controller.quorum.election.timeout.ms"),
@@ -57,7 +69,7 @@ final class ClusterSettingsReader {
         values.integer("broker.heartbeat.interval.ms"),
         sessionTimeoutMs(),
         values.isOn("controlled.shutdown.enable"),
-        voters.isEmpty() ? Optional.empty() : tls(),
+        isAlone ? Optional.empty() : tls(),
         tlsMode(),
         AccessDefinitions.admitsOnlyNodes(values));
   }
@@ -97,11 +109,10 @@ final class ClusterSettingsReader {
   private void checkRoles(boolean isBroker, boolean isController, List<Voter> voters)
       throws SettingsException {
     if (voters.isEmpty()) {
-      checkNamesNoOtherNode();
       if (!isBroker || !isController) {
         throw new SettingsException(
             "A node with one of the process.roles alone needs other nodes: set"
-                + " controller.quorum.voters.");
+                + " controller.quorum.voters or controller.quorum.bootstrap.servers.");
       }
       return;
     }
@@ -121,45 +132,53 @@ final class ClusterSettingsReader {
   }
 
   /**
-   * Refuses bootstrap servers other than this node. Without voters, the node would found a cluster
-   * of its own instead of joining them.
+   * None if the setting names only this node at a loopback address, as Kafka's own
+   * server.properties does: no other machine could join, so the node runs without Raft.
    */
-  private void checkNamesNoOtherNode() throws SettingsException {
-    List<ListenerAddress> own =
-        Stream.of(listeners.quorum(), listeners.quorumAdvertised())
+  private List<ListenerAddress> bootstrapServers(boolean hasBothRoles) throws SettingsException {
+    String setting = ClusterDefinitions.BOOTSTRAP_SERVERS;
+    Set<ListenerAddress> servers = new LinkedHashSet<>();
+    for (String text : values.list(setting)) {
+      servers.add(
+          ListenerAddress.parse(listeners.quorumName() + "://" + text.strip())
+              .filter(server -> !server.isAnyAddress() && server.port() > 0)
+              .filter(server -> !server.host().contains("@"))
+              .orElseThrow(
+                  () ->
+                      new SettingsException(
+                          ("The setting %s must be like host:port, with addresses that other"
+                                  + " nodes can reach, not %s.")
+                              .formatted(setting, text))));
+    }
+    if (servers.size() > Quorum.MAX_VOTERS) {
+      throw new SettingsException(
+          "The setting %s names %s controllers; there may be %s."
+              .formatted(setting, servers.size(), Quorum.MAX_VOTERS));
+    }
+    boolean isAlone =
+        hasBothRoles
+            && !values.isOn(ClusterDefinitions.AUTO_JOIN)
+            && servers.stream().allMatch(this::isOwnAtLoopback);
+    return isAlone ? List.of() : List.copyOf(servers);
+  }
+
+  private boolean isOwnAtLoopback(ListenerAddress server) {
+    return LOOPBACK.contains(server.host())
+        && Stream.of(listeners.quorum(), listeners.quorumAdvertised())
             .flatMap(Optional::stream)
-            .toList();
-    for (String text : values.list(ClusterDefinitions.BOOTSTRAP_SERVERS)) {
-      boolean isOwn =
-          ListenerAddress.parse(listeners.quorumName() + "://" + text)
-              .filter(named -> own.stream().anyMatch(listener -> isSame(named, listener)))
-              .isPresent();
-      if (!isOwn) {
-        throw new SettingsException(
-            ("The setting %s names %s, which is not this node's listener %s: name the controllers"
-                    + " of a cluster in controller.quorum.voters, as ID@host:port.")
-                .formatted(ClusterDefinitions.BOOTSTRAP_SERVERS, text, listeners.quorumName()));
-      }
-    }
+            .anyMatch(own -> own.port() == server.port());
   }
 
-  private static boolean isSame(ListenerAddress named, ListenerAddress listener) {
-    return named.port() == listener.port()
-        && (named.host().equalsIgnoreCase(listener.host()) || LOOPBACK.contains(named.host()));
-  }
-
-  /** This node's quorum address for other nodes; empty on a lone node. */
+  /** This node's quorum address for other nodes. */
   private Optional<ListenerAddress> quorumAddress(List<Voter> voters) throws SettingsException {
-    if (voters.isEmpty()) {
-      return Optional.empty();
-    }
     String name = listeners.quorumName();
     Optional<ListenerAddress> asVoter =
         voters.stream()
             .filter(voter -> voter.nodeId() == nodeId)
             .findFirst()
             .map(voter -> new ListenerAddress(name, voter.host(), voter.port()));
-    Optional<ListenerAddress> address = asVoter.or(listeners::quorumAdvertised);
+    Optional<ListenerAddress> address =
+        asVoter.or(() -> listeners.quorumAdvertised().map(ClusterSettingsReader::withHost));
     if (address.isEmpty()) {
       throw new SettingsException(
           ("The setting listeners must name an address for %s: this node, which is not a"
@@ -174,6 +193,13 @@ final class ClusterSettingsReader {
               .formatted(listeners.quorum().orElse(address.get())));
     }
     return address;
+  }
+
+  /** As in Kafka, an address without a host is advertised with the name of this machine. */
+  private static ListenerAddress withHost(ListenerAddress address) {
+    return address.isAnyAddress()
+        ? new ListenerAddress(address.name(), HostName.CANONICAL.orElse(""), address.port())
+        : address;
   }
 
   private String interBrokerListener() throws SettingsException {

@@ -24,7 +24,6 @@ final class KafkaRows {
       controller.performance.always.log.threshold.ms LONG 2000 0.. hidden
       controller.performance.sample.period.ms LONG 60000 100.. hidden
       controller.quorum.append.linger.ms INT 25 0..
-      controller.quorum.auto.join.enable BOOLEAN false *
       controller.quorum.election.backoff.max.ms INT 1000 0..
       controller.quorum.fetch.max.bytes INT 1048576 1..
       controller.quorum.fetch.snapshot.max.bytes INT 1048576 1..

@@ -98,7 +98,7 @@ class NodeSettingsTest {
         "listeners                      | SASL_PLAINTEXT://h:9092 | set sasl.enabled.mechanisms",
         "authorizer.class               | Standard                | No other classes",
         "delete.topic.enable            | false                   | delete topics",
-        "controller.quorum.bootstrap.servers | one:9093,two:9093  | controller.quorum.voters",
+        "controller.quorum.bootstrap.servers | 1@one:9093 | must be like host:port",
         "node.id                        | '7\u00A0'              | an invisible character",
         "node.id                        | '\"7\"'                 | quotation marks",
         "node.id                        | 7 # the large one       | a comment",
