@@ -5,8 +5,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Limits the amount that its users take per second. Each amount costs time: the amount divided by
- * the rate. The bucket stores only the time until which its users have paid, so each call may give
- * another rate. Thread-safe.
+ * the rate. The bucket stores the time until which its users have paid. Each call may give another
+ * rate, at which the debt is paid from then on. Thread-safe.
  */
 public final class TokenBucket {
   private static final double MILLISECOND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -16,6 +16,7 @@ public final class TokenBucket {
 
   // Under the lock.
   private long paidUntilNanos;
+  private double lastPerSecond;
   private final RecentValues taken;
   private final RecentValues pausesMs;
 
@@ -46,7 +47,8 @@ public final class TokenBucket {
     lock.lock();
     try {
       taken.add(nowNanos, amount);
-      long balance = balance(nowNanos) + (long) Math.clamp(cost, -most, most);
+      long balance = balanceAt(nowNanos, perSecond) + (long) Math.clamp(cost, -most, most);
+      lastPerSecond = perSecond;
       paidUntilNanos = nowNanos + Math.min(balance, terms.maxDebtNanos());
       return Math.max(0, balance(nowNanos));
     } finally {
@@ -54,14 +56,12 @@ public final class TokenBucket {
     }
   }
 
-  /** The time after which the users have paid for all that they took; 0 if they have already. */
-  public long owedNanos(long nowNanos) {
-    lock.lock();
-    try {
-      return Math.max(0, balance(nowNanos));
-    } finally {
-      lock.unlock();
-    }
+  /** A raised rate must not leave the users with the long debt of the old one. */
+  private long balanceAt(long nowNanos, double perSecond) {
+    long balance = balance(nowNanos);
+    return balance <= 0 || perSecond == lastPerSecond
+        ? balance
+        : (long) Math.min(balance * (lastPerSecond / perSecond), (double) terms.maxDebtNanos());
   }
 
   /** The time that the users owe; less than 0 if they may take something at once. */

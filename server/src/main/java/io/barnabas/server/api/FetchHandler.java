@@ -81,6 +81,16 @@ final class FetchHandler extends Handler<FetchRequestData> {
 
   @Override
   public void handle(FetchRequestData request, Call call) {
+    handle(request, call, Function.identity());
+  }
+
+  /** Answers a throttled consumer at once, with offsets and errors only. Its session goes on. */
+  void handleWithoutRecords(FetchRequestData request, Call call) {
+    handle(request.setMaxWaitMs(0), call, FetchReader::withoutRecords);
+  }
+
+  private void handle(
+      FetchRequestData request, Call call, Function<FetchReader, FetchReader> limit) {
     byte isolation = request.isolationLevel();
     if (isolation < 0 || isolation >= IsolationLevel.values().length) {
       call.answer(FetchAnswer.refusal(Errors.INVALID_REQUEST, 0));
@@ -89,13 +99,14 @@ final class FetchHandler extends Handler<FetchRequestData> {
     switch (sessions.context(FetchAsked.of(request, call.version()))) {
       case FetchContext.Refused(Errors error) -> call.answer(FetchAnswer.refusal(error, 0));
       case FetchContext.Full full ->
-          fetch(request, call, full, reader -> new WholeFetch(reader, full.fetched()));
+          fetch(request, call, full, reader -> new WholeFetch(limit.apply(reader), full.fetched()));
       case FetchContext.Incremental incremental ->
           fetch(
               request,
               call,
               incremental,
-              reader -> new SessionFetch(reader, incremental.session(), world.clock()));
+              reader ->
+                  new SessionFetch(limit.apply(reader), incremental.session(), world.clock()));
     }
   }
 

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the partitions of one fetch, in their order, within its bounds. Never waits. */
 final class FetchReader {
+  /** In place of a limit in bytes: not even a first batch is read. */
+  private static final int NO_RECORDS = -1;
+
   private final Replicas replicas;
   private final FetchRights rights;
   private final int maxBytes;
@@ -83,6 +86,11 @@ final class FetchReader {
         new FollowerFetch(broker, brokerEpoch, false));
   }
 
+  /** A reader that finds the same offsets and errors, and no records. */
+  FetchReader withoutRecords() {
+    return new FetchReader(replicas, rights, NO_RECORDS, upTo, consumer, asks, waits);
+  }
+
   /** Is called before each read, with the replica that will be read. */
   @FunctionalInterface
   interface Watcher {
@@ -99,8 +107,8 @@ final class FetchReader {
     FetchResult result = new FetchResult(partitions, others, upTo);
     FetchRights.Check check = rights.now();
     try {
-      int room = maxBytes;
-      boolean atLeastOneBatch = true;
+      int room = Math.max(0, maxBytes);
+      boolean atLeastOneBatch = maxBytes != NO_RECORDS;
       for (int i = 0; i < partitions.size(); i++) {
         FetchedPartition partition = partitions.get(i);
         FetchSpec spec = partition.spec(room, atLeastOneBatch, upTo, consumer.leaderOnly());

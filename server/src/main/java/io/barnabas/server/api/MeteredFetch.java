@@ -1,12 +1,12 @@
 package io.barnabas.server.api;
 
-import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.server.quotas.Quota;
 import io.barnabas.server.quotas.QuotaKind;
 import io.barnabas.server.quotas.Quotas;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -16,14 +16,15 @@ import org.apache.kafka.common.requests.FetchRequest;
 
 /**
  * Slows consumers down to their quotas, consumer_byte_rate. A fetch returns at most a second's
- * worth of records, and the consumer's next request waits. Followers have no quota here.
+ * worth of records or one batch, and the consumer's next request waits. Until those records are
+ * paid for, the connection's fetches return none. Followers have no quota here.
  */
 final class MeteredFetch extends Handler<FetchRequestData> {
   private final Quotas quotas;
-  private final ApiHandler<FetchRequestData> handler;
+  private final FetchHandler handler;
 
   /** The handler carries the requests out. */
-  MeteredFetch(Quotas quotas, ApiHandler<FetchRequestData> handler) {
+  MeteredFetch(Quotas quotas, FetchHandler handler) {
     super(ApiKeys.FETCH, handler.oldestVersion(), handler.newestVersion());
     this.quotas = quotas;
     this.handler = handler;
@@ -40,21 +41,31 @@ final class MeteredFetch extends Handler<FetchRequestData> {
       return;
     }
     Quota quota = found.get();
-    request.setMaxBytes((int) Math.min(request.maxBytes(), Math.ceil(quota.perSecond())));
-    handler.handle(
-        request,
-        new AnsweringCall(
-            call,
-            answer -> {
-              if (answer instanceof FetchResponseData response) {
-                long pauseNanos = quota.pause(quota.take((double) bytes(response)));
-                if (pauseNanos > 0) {
-                  call.holdFor(pauseNanos);
-                  response.setThrottleTimeMs((int) TimeUnit.NANOSECONDS.toMillis(pauseNanos));
-                }
-              }
-              call.answer(answer);
-            }));
+    long connection = call.client().connectionId();
+    long waitNanos = quota.claimTurn(connection);
+    if (waitNanos > 0) {
+      handler.handleWithoutRecords(request, pausing(call, quota, _ -> waitNanos));
+    } else {
+      request.setMaxBytes((int) Math.min(request.maxBytes(), Math.ceil(quota.perSecond())));
+      handler.handle(
+          request,
+          pausing(call, quota, response -> quota.takeInTurn(connection, (double) bytes(response))));
+    }
+  }
+
+  private static Call pausing(Call call, Quota quota, ToLongFunction<FetchResponseData> owedNanos) {
+    return new AnsweringCall(
+        call,
+        answer -> {
+          if (answer instanceof FetchResponseData response) {
+            long pauseNanos = quota.pause(owedNanos.applyAsLong(response));
+            if (pauseNanos > 0) {
+              call.holdFor(pauseNanos);
+              response.setThrottleTimeMs((int) TimeUnit.NANOSECONDS.toMillis(pauseNanos));
+            }
+          }
+          call.answer(answer);
+        });
   }
 
   private static long bytes(FetchResponseData response) {

@@ -54,7 +54,9 @@ final class MeteredRequests<Q extends ApiMessage> extends Handler<Q> {
   public void handle(Q request, Call call) {
     Call pausing = OF_CONTROLLER.contains(api()) ? pausingByAnswer(call) : call;
     Optional<Quota> quota =
-        isOfNode(request) ? Optional.empty() : quotas.find(QuotaKind.REQUEST, call);
+        isOfNode(request) && call.access().mayBeNode()
+            ? Optional.empty()
+            : quotas.find(QuotaKind.REQUEST, call);
     if (quota.isEmpty()) {
       handler.handle(request, pausing);
       return;
@@ -76,7 +78,7 @@ final class MeteredRequests<Q extends ApiMessage> extends Handler<Q> {
     return clock.nanoTime() - begin - waitedNanos.get();
   }
 
-  /** Other nodes must not wait for clients. */
+  /** Whether a request says that a node sends it. Other nodes must not wait for clients. */
   private static boolean isOfNode(ApiMessage request) {
     return switch (request) {
       case FetchRequestData fetch -> FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch));

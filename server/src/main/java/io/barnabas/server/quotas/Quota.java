@@ -9,12 +9,14 @@ public final class Quota {
   private final QuotaKind kind;
   private final TokenBucket bucket;
   private final double perSecond;
+  private final Turns turns;
 
-  Quota(Clock clock, QuotaKind kind, TokenBucket bucket, double perSecond) {
+  Quota(Clock clock, QuotaKind kind, TokenBucket bucket, double perSecond, Turns turns) {
     this.clock = clock;
     this.kind = kind;
     this.bucket = bucket;
     this.perSecond = perSecond;
+    this.turns = turns;
   }
 
   /** How much the client may take in a second. */
@@ -33,7 +35,25 @@ public final class Quota {
 
   /** The time after which the client has paid for all that it took; 0 if it has already. */
   public long owedNanos() {
-    return bucket.owedNanos(clock.nanoTime());
+    return take(0);
+  }
+
+  /**
+   * Uses up a connection's turn to get records, if it has come.
+   *
+   * @return the time until the turn; 0 if it has come
+   */
+  public long claimTurn(long connectionId) {
+    return turns.claim(bucket, connectionId, clock.nanoTime(), owedNanos());
+  }
+
+  /** As {@link #take}. The connection's next turn comes after the returned time. */
+  public long takeInTurn(long connectionId, double amount) {
+    long owedNanos = take(amount);
+    if (owedNanos > 0) {
+      turns.queue(bucket, connectionId, clock.nanoTime() + owedNanos);
+    }
+    return owedNanos;
   }
 
   /**

@@ -5,11 +5,14 @@ import java.util.concurrent.TimeUnit;
 
 /** The kinds of quotas, with Kafka's names. */
 public enum QuotaKind {
-  /** Bytes of records that clients write. */
-  PRODUCE("producer_byte_rate", "Produce", "byte_rate", 1, 60, 10),
+  /**
+   * Bytes of records that clients write. A write cannot be held back, so the pause after it lasts
+   * for the whole debt, as in Kafka. Its bound lets a raised quota take effect.
+   */
+  PRODUCE("producer_byte_rate", "Produce", "byte_rate", 1, 86_400, 300),
 
-  /** Bytes of records that clients read. */
-  FETCH("consumer_byte_rate", "Fetch", "byte_rate", 1, 60, 10),
+  /** Bytes of records that clients read. If a pause is too short, the next fetch gets none. */
+  FETCH("consumer_byte_rate", "Fetch", "byte_rate", 1, 86_400, 10),
 
   /**
    * The time for which threads of this node work for clients, in percent of one thread. The pauses
@@ -65,7 +68,7 @@ public enum QuotaKind {
 
   /**
    * The longest pause of a connection. Requests that the client sent before it heard of the pause
-   * wait for its end, and Kafka's clients give up after 30 s.
+   * wait for its end, and many clients give up after 30 s.
    */
   long maxPauseNanos() {
     return maxPauseNanos;

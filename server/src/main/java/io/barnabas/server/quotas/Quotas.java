@@ -29,6 +29,7 @@ public final class Quotas {
   private final Clock clock;
   private final Supplier<ClusterImage> images;
   private final TokenBuckets<Holder> buckets;
+  private final Turns turns = new Turns();
   private final Memo<SecurityImage, Question, Optional<Limit>> limits =
       new Memo<>(Quotas::search, Question::characters);
   private volatile InUse inUse = new InUse(Map.of(), Set.of());
@@ -94,7 +95,7 @@ public final class Quotas {
     }
     return limits
         .get(security, new Question(kind, call.client().principal().getName(), call.clientId()))
-        .map(limit -> new Quota(clock, kind, buckets.of(limit.holder()), limit.perSecond()));
+        .map(limit -> new Quota(clock, kind, buckets.of(limit.holder()), limit.perSecond(), turns));
   }
 
   private static Optional<Limit> search(SecurityImage security, Question asked) {

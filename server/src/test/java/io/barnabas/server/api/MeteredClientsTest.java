@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact;
+import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.server.quotas.Quota;
 import io.barnabas.server.quotas.QuotaKind;
@@ -11,14 +12,18 @@ import io.barnabas.server.quotas.Quotas;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -192,6 +197,36 @@ class MeteredClientsTest {
                     assertThat(usage.perSecond()).isBetween(9.0, 11.0);
                     assertThat(usage.averagePauseMs()).isBetween(400.0, 500.0);
                   });
+        });
+  }
+
+  @Test
+  void onlyNodesSkipTheirShareWithAReplicaId() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    ClientQuotaEntity client = new ClientQuotaEntity(Map.of("client-id", "test"));
+    ClusterImage image =
+        ClusterImage.empty("cluster")
+            .apply(List.of(new Fact.QuotaChanged(client, "request_percentage", Optional.of(1.0))));
+    Handler<ListOffsetsRequestData> working =
+        new Handler<>(ApiKeys.LIST_OFFSETS, 1, 10) {
+          @Override
+          public void handle(ListOffsetsRequestData request, Call call) {
+            world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+            call.answer(new ListOffsetsResponseData());
+          }
+        };
+    Access ofClient = (operation, _, _) -> operation == AclOperation.DESCRIBE;
+    world.run(
+        () -> {
+          MeteredRequests<ListOffsetsRequestData> handler =
+              new MeteredRequests<>(world.clock(), new Quotas(world.clock(), () -> image), working);
+          List<Boolean> paused = new ArrayList<>();
+          for (Access access : List.of(ofClient, ofClient, Access.UNLIMITED)) {
+            FakeCall call = new FakeCall(9, "test", access);
+            handler.handle(new ListOffsetsRequestData().setReplicaId(-2), call);
+            paused.add(call.heldNanos() > 0);
+          }
+          assertThat(paused).containsExactly(false, true, false);
         });
   }
 
