@@ -43,6 +43,7 @@
     <!-- Kafka's command line tools are published up to this version. -->
     <kafka.tools.version>4.3.1</kafka.tools.version>
     <ratis.version>3.3.0</ratis.version>
+    <jackson.version>2.21.7</jackson.version>
     <jose4j.version>0.9.6</jose4j.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>

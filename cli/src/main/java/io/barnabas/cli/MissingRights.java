@@ -62,7 +62,7 @@ final class MissingRights {
       case "produce" -> List.of(Kind.TOPIC.needs("write"));
       case "consume" -> List.of(Kind.TOPIC.needs("read"), Kind.GROUP.needs("read"));
       case "topics create" -> List.of(Kind.TOPIC.needs("create"));
-      case "topics delete" -> List.of(Kind.TOPIC.needs("delete"));
+      case "topics delete", "topics trim" -> List.of(Kind.TOPIC.needs("delete"));
       case "topics list" -> List.of(Kind.TOPIC.needs("describe"));
       case "topics add-partitions" -> List.of(Kind.TOPIC.needs("alter"));
       case "topics config get" -> List.of(Kind.TOPIC.needs("describe-configs"));

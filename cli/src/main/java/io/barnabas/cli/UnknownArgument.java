@@ -14,6 +14,9 @@ final class UnknownArgument {
   /** The most letters in which a mistyped command may differ. Two swapped letters count as two. */
   private static final int MAX_EDITS = 2;
 
+  /** What other programs call these commands. A doctor tries each node's advertised address. */
+  private static final Map<String, String> OTHER_NAMES = Map.of("doctor", "status", "rm", "delete");
+
   private UnknownArgument() {}
 
   /** A sentence with suggestions; empty if no command or option is similar. */
@@ -24,8 +27,7 @@ final class UnknownArgument {
     if (wrong.isUnknownOption()) {
       addParameter(command, name, meant);
     }
-    // Other programs call it a doctor: the command that tries each node's advertised address.
-    addCommands(command, name.equals("doctor") ? "status" : name, meant);
+    addCommands(command, OTHER_NAMES.getOrDefault(name, name), meant);
     if (meant.isEmpty()) {
       SimilarName.of(name, command.getSubcommands().keySet(), MAX_EDITS)
           .ifPresent(similar -> meant.add(path(command) + similar));

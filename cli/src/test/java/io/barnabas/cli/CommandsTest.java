@@ -81,11 +81,12 @@ class CommandsTest {
             + " or 'barnabas users delete' or 'barnabas acls delete'",
         "strat, 'barnabas start'",
         "--verison, '--version'",
+        "topics rm, 'barnabas topics delete'",
         "topics ls, 'barnabas topics list'",
         "topics --list, 'barnabas topics list'",
         "topics create --topic x, 'barnabas topics create TOPIC'",
         "consume --topic x, 'barnabas consume TOPIC'",
-        "topics list --bootstrap-server x:1, '--bootstrap'",
+        "topics list --bootstrap-servers x:1, '--bootstrap' or '--bootstrap-server'",
       })
   void whatWasPerhapsMeantIsNamed(String arguments, String meant) {
     assertThat(Commands.run(arguments.split(" ", -1))).isEqualTo(2);
@@ -93,7 +94,7 @@ class CommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"stop", "version", "topics rm"})
+  @ValueSource(strings = {"stop", "version", "topics erase"})
   void nothingIsNamedWhereNothingIsNear(String arguments) {
     assertThat(Commands.run(arguments.split(" ", -1))).isEqualTo(2);
     assertThat(err()).startsWith("Unknown argument: ").doesNotContain("mean");

@@ -43,7 +43,12 @@ class MembershipCommandsTest {
   }
 
   private Node start(int id) throws Exception {
-    String voters = id == 1 ? "" : ",2@127.0.0.1:" + quorumPorts.getLast();
+    return start(id, "broker,controller");
+  }
+
+  private Node start(int id, String roles) throws Exception {
+    String voters =
+        id == 1 || roles.equals("broker") ? "" : ",2@127.0.0.1:" + quorumPorts.getLast();
     Node node =
         Node.start(
             RealWorld.create(),
@@ -51,6 +56,8 @@ class MembershipCommandsTest {
                 Map.of(
                     "node.id",
                     Integer.toString(id),
+                    "process.roles",
+                    roles,
                     "listeners",
                     "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + quorumPorts.get(id - 1),
                     "controller.quorum.voters",
@@ -83,7 +90,7 @@ class MembershipCommandsTest {
     terminal.await("cluster add-controller 2 --json", "{\"node\":2,\"changed\":false}\n"::equals);
     terminal.await("cluster ready-to-stop 2", why -> why.contains("2 of the 2 controllers must"));
     assertThat(terminal.output("cluster remove-controller 2"))
-        .isEqualTo("Node 2 has no vote any more.\n");
+        .isEqualTo("Node 2 has no vote any more.\nThe quorum has 1 voter, and none may fail.\n");
     terminal.await("cluster ready-to-stop 2", "Node 2 may be stopped now.\n"::equals);
     assertThat(terminal.errors(1, "cluster unregister 2")).contains("Node 2 runs.");
     stop(2);
@@ -91,6 +98,23 @@ class MembershipCommandsTest {
     assertThat(terminal.output("cluster unregister 2"))
         .isEqualTo("The cluster has forgotten node 2.\n");
     terminal.await("cluster status", status -> status.contains(" 1 node,"));
+  }
+
+  @Test
+  void aControllerWithoutAVoteIsNotHealthyUntilItIsOnlyABroker() throws Exception {
+    terminal.await("cluster status", status -> status.contains("cluster add-controller 2'"));
+    assertThat(terminal.run("cluster status").exitCode()).isEqualTo(3);
+    stop(2);
+    start(2, "broker");
+    terminal.await("cluster status --json", status -> status.contains("\"healthy\":true"));
+  }
+
+  @Test
+  void aRunningControllerIsNotUnregistered() throws Exception {
+    stop(2);
+    terminal.await("cluster unregister 2", "The cluster has forgotten node 2.\n"::equals);
+    start(2, "controller");
+    assertThat(terminal.errors(1, "cluster unregister 2")).contains("Node 2 runs");
   }
 
   @Test

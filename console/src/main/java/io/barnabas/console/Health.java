@@ -69,6 +69,7 @@ final class Health {
     status.put("clusterId", image.clusterId());
     status.put("activeController", parts.controller().leadership().leaderId().orElse(-1));
     status.put("diskHung", parts.isDiskHung());
+    status.put("diskFull", parts.isDiskFull());
     status.put("partitions", parts.replicas().all().size());
     status.put("leads", led);
     status.put("underReplicated", underReplicated);

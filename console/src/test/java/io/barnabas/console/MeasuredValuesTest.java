@@ -85,6 +85,20 @@ class MeasuredValuesTest {
         });
   }
 
+  @Test
+  void theStatusNamesAFullDisk() {
+    run(
+        12,
+        node -> {
+          completeWithTopic(node);
+          assertThat(node.get("/status").body()).contains("\"diskFull\":false");
+          node.machine().disk().resize(0);
+          node.send(produce(0));
+          assertThat(node.get("/status").body()).contains("\"diskFull\":true");
+          node.machine().disk().resize(1L << 30);
+        });
+  }
+
   /** Kafka counts such a write, too, and does not call it failed. */
   @Test
   void countsAWriteThatIsTooLarge() {

@@ -24,6 +24,11 @@ public record NodeParts(
     ClientServer clients,
     Quotas quotas) {
 
+  /** Whether a data directory refuses records for lack of free space. Never waits. */
+  public boolean isDiskFull() {
+    return !directories.full().isEmpty();
+  }
+
   /** Whether a disk has not answered for so long that other brokers should lead. Never waits. */
   public boolean isDiskHung() {
     return directories.all().stream().anyMatch(each -> DiskHealth.isHung(each.busyNanos()));

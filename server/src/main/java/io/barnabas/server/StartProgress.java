@@ -39,7 +39,10 @@ final class StartProgress {
     /** The directory names its cluster. */
     WAITS_FOR_CONTROLLER(0, "Node %s is starting, and waits for an active controller."),
     /** The node has the cluster metadata. */
-    TAKES_PART(0, "Node %s is starting, and is about to serve.");
+    TAKES_PART(
+        0,
+        "Node %s is starting, and registers with the active controller. If this lasts, its log says"
+            + " why, such as a failed authentication.");
 
     private final int epoch;
     private final String sentence;

@@ -116,6 +116,22 @@ final class AclResource {
         .orElse(ResourcePatternFilter.ANY);
   }
 
+  /**
+   * Refuses a topic such as ord*. An ACL takes the star literally, and no topic's name has one.
+   *
+   * @throws WrongUsageException if the ACL could cover no topic for that reason
+   */
+  static void refuseWildcard(ResourcePattern pattern) {
+    String name = pattern.name();
+    boolean isAll = name.equals("*") && pattern.patternType() == PatternType.LITERAL;
+    if (pattern.resourceType() == ResourceType.TOPIC && name.contains("*") && !isAll) {
+      throw new WrongUsageException(
+          ("No topic's name contains a star, so an ACL for '%s' would cover none. For all topics"
+               + " that begin with a text, use --topic TEXT --prefix; for all, --topic '*' alone.")
+              .formatted(name));
+    }
+  }
+
   /** The principal of a user: User:alice for alice. */
   static String principal(String user) {
     return user.contains(":") ? user : "User:" + user;

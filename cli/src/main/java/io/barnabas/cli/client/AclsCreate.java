@@ -47,6 +47,7 @@ final class AclsCreate extends ClusterCommand {
   @Override
   void run(Cluster cluster, Output out) {
     ResourcePattern pattern = resource.require();
+    AclResource.refuseWildcard(pattern);
     AclPermissionType permission = deny ? AclPermissionType.DENY : AclPermissionType.ALLOW;
     List<AclBinding> rules =
         operations.stream()

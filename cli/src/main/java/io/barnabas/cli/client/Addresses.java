@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -31,9 +32,34 @@ record Addresses(List<String> all) {
    */
   record Found(int index, InetSocketAddress address, Optional<Port> port, String problem) {}
 
-  /** Reads addresses with commas between them. */
-  static Addresses parse(String text) {
-    return new Addresses(Arrays.stream(text.split(",", -1)).map(String::strip).toList());
+  /**
+   * Reads addresses with commas between them. Each may begin with a listener's name, as in
+   * PLAINTEXT://host:9092.
+   *
+   * @param protocol the security protocol of the clients
+   * @throws WrongUsageException if an address asks for a protection that the protocol lacks
+   */
+  static Addresses parse(String text, String protocol) {
+    return new Addresses(
+        Arrays.stream(text.split(",", -1))
+            .map(each -> hostAndPort(each.strip(), protocol))
+            .toList());
+  }
+
+  private static String hostAndPort(String address, String protocol) {
+    int end = address.indexOf("://");
+    if (end < 0) {
+      return address;
+    }
+    String named = address.substring(0, end).toUpperCase(Locale.ROOT);
+    boolean lacksTls = named.matches("(SASL_)?SSL") && !protocol.endsWith("SSL");
+    boolean lacksSasl = named.matches("SASL_(SSL|PLAINTEXT)") && !protocol.startsWith("SASL");
+    if (lacksTls || lacksSasl) {
+      throw new WrongUsageException(
+          "The address '%s' needs a file with security.protocol=%s in --client-config."
+              .formatted(address, named));
+    }
+    return address.substring(end + "://".length());
   }
 
   /**

@@ -1,10 +1,10 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.PropertiesFile;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -13,6 +13,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
@@ -22,27 +24,50 @@ import picocli.CommandLine.Option;
 final class Cluster {
   private static final int REQUEST_LIMIT_MS = 5_000;
   private static final int CALL_LIMIT_MS = 10_000;
+  private static final String REQUEST_LIMIT = "request.timeout.ms";
+  private static final String CALL_LIMIT = "default.api.timeout.ms";
 
   @Option(
-      names = {"-b", "--bootstrap"},
+      names = {"-b", "--bootstrap", "--bootstrap-server"},
       paramLabel = "HOST:PORT",
       description = {
         "Where the cluster is; several addresses with commas between them.",
-        "Default: $BARNABAS_BOOTSTRAP, else 127.0.0.1:9092."
+        "Default: $BARNABAS_BOOTSTRAP, else bootstrap.servers in the client's file, else"
+            + " 127.0.0.1:9092."
       })
-  private String bootstrap = defaultBootstrap();
+  private @Nullable String bootstrap;
 
   @Option(
-      names = "--client-config",
+      names = {"--client-config", "--command-config"},
       paramLabel = "FILE",
-      description = "A properties file with settings of Kafka's Java clients.")
+      description = "A properties file with settings of Kafka's Java clients or of librdkafka.")
   private @Nullable Path clientConfig;
 
-  private static String defaultBootstrap() {
-    String fromEnvironment = System.getenv("BARNABAS_BOOTSTRAP");
-    return fromEnvironment == null || fromEnvironment.isBlank()
-        ? "127.0.0.1:9092"
-        : fromEnvironment;
+  private @Nullable ClientFile file;
+
+  /** The client's file. It is read once, because it may be a pipe. */
+  ClientFile file() {
+    if (file == null) {
+      file = clientConfig == null ? ClientFile.NONE : ClientFile.read(clientConfig);
+    }
+    return file;
+  }
+
+  private Addresses addresses() {
+    String text =
+        Optional.ofNullable(bootstrap)
+            .or(() -> unlessBlank(System.getenv("BARNABAS_BOOTSTRAP")))
+            .or(() -> unlessBlank(file().settings().get("bootstrap.servers")))
+            .orElse("127.0.0.1:9092");
+    return Addresses.parse(text, file().protocol());
+  }
+
+  private static Optional<String> unlessBlank(@Nullable String text) {
+    return Optional.ofNullable(text).filter(each -> !each.isBlank());
+  }
+
+  private Addresses.Found awaitBroker() {
+    return addresses().awaitBroker(file().protocol().endsWith("SSL"));
   }
 
   /** An admin client, to be closed by the caller. */
@@ -60,9 +85,25 @@ final class Cluster {
   /** Finds a node that takes connections, and returns a client that asks only this node. */
   AskedNode askedNode() {
     Deadline deadline = Deadline.ofThisProcess();
+    return new AskedNode(awaitBroker(), unchecked(), deadline);
+  }
+
+  /** A broker at one of the addresses, under an id that no real node has. */
+  Node anyBroker() {
+    InetSocketAddress address = awaitBroker().address();
+    return new Node(Integer.MAX_VALUE, address.getHostString(), address.getPort());
+  }
+
+  /** A client for chosen nodes, to be closed by the caller. */
+  NodeClient nodeClient() {
+    return new NodeClient(unchecked(), true);
+  }
+
+  /** A client for chosen nodes under a name that they know, to be closed by the caller. */
+  NodeClient nodeClient(String clientId) {
     Properties config = unchecked();
-    Addresses.Found found = Addresses.parse(bootstrap).awaitBroker(speaksTls(config));
-    return new AskedNode(found, config, deadline);
+    config.put("client.id", clientId);
+    return new NodeClient(config, true);
   }
 
   /** A client that asks each node about its replicas, to be closed by the caller. */
@@ -72,9 +113,18 @@ final class Cluster {
 
   private Properties adminConfig() {
     Properties config = config();
-    config.putIfAbsent("default.api.timeout.ms", Integer.toString(CALL_LIMIT_MS));
-    config.putIfAbsent("request.timeout.ms", Integer.toString(REQUEST_LIMIT_MS));
+    // The admin client refuses a request's limit that is longer than the call's.
+    int callMs = millis(CALL_LIMIT, Math.max(CALL_LIMIT_MS, millis(REQUEST_LIMIT, 0)));
+    config.putIfAbsent(CALL_LIMIT, Integer.toString(callMs));
+    config.putIfAbsent(REQUEST_LIMIT, Integer.toString(Math.min(REQUEST_LIMIT_MS, callMs)));
     return config;
+  }
+
+  private int millis(String name, int otherwise) {
+    String value = file().settings().get(name);
+    return value == null
+        ? otherwise
+        : (Integer) ConfigDef.parseType(name, value, ConfigDef.Type.INT);
   }
 
   /**
@@ -95,7 +145,7 @@ final class Cluster {
    */
   Consumer<byte[], byte[]> consumer(Map<String, String> settings) {
     Properties config = config();
-    config.putIfAbsent("default.api.timeout.ms", Integer.toString(CALL_LIMIT_MS));
+    config.putIfAbsent(CALL_LIMIT, Integer.toString(CALL_LIMIT_MS));
     config.putAll(settings);
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
@@ -105,30 +155,19 @@ final class Cluster {
    * clients would try for a minute and only say that time ran out.
    */
   private Properties config() {
-    Properties config = unchecked();
-    Addresses.parse(bootstrap).awaitBroker(speaksTls(config));
-    return config;
+    awaitBroker();
+    return unchecked();
   }
 
   /** Whether the clients log in with a password or a token. */
   boolean usesSasl() {
-    return protocol(unchecked()).startsWith("SASL");
-  }
-
-  private static boolean speaksTls(Properties config) {
-    return protocol(config).endsWith("SSL");
-  }
-
-  private static String protocol(Properties config) {
-    return config.getProperty("security.protocol", "").toUpperCase(Locale.ROOT);
+    return file().protocol().startsWith("SASL");
   }
 
   private Properties unchecked() {
     Properties config = new Properties();
-    if (clientConfig != null) {
-      config.putAll(PropertiesFile.read(clientConfig));
-    }
-    config.put("bootstrap.servers", bootstrap);
+    config.putAll(file().settings());
+    config.put("bootstrap.servers", String.join(",", addresses().all()));
     config.putIfAbsent("client.id", "barnabas-cli");
     config.putIfAbsent("enable.metrics.push", "false");
     config.putIfAbsent("metric.reporters", "");

@@ -49,12 +49,17 @@ final class ClusterAdvice {
     }
     List<Member> fenced = view.members(Member.State.FENCED);
     if (!fenced.isEmpty()) {
-      advice.add("Start %s again, or see its log output if it runs.".formatted(nodes(fenced)));
+      advice.add(
+          "Start %s again, or see its log output if it runs. If a node is lost for good, run"
+                  .formatted(nodes(fenced))
+              + " 'barnabas cluster remove-broker NODE'.");
     } else if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
       advice.add("'barnabas topics list' shows the topics of these partitions.");
     }
+    advice.addAll(aboutVoters(view));
     advice.addAll(aboutUnregistered(view));
-    List<Member> silent = view.members(Member.State.SILENT);
+    List<Member> silent =
+        view.members(Member.State.SILENT).stream().filter(Member::isBroker).toList();
     if (!silent.isEmpty()) {
       advice.add(
           "This machine gets no answer from %s. If the cluster does not fence the node soon, see"
@@ -65,6 +70,38 @@ final class ClusterAdvice {
       member.disks().ifPresent(disks -> advice.addAll(aboutDisks(member.id(), disks)));
     }
     advice.addAll(aboutReplicas(view));
+    return advice;
+  }
+
+  private static List<String> aboutVoters(ClusterView view) {
+    QuorumView quorum = view.quorum();
+    List<String> advice = new ArrayList<>();
+    List<Integer> fenced = view.members(Member.State.FENCED).stream().map(Member::id).toList();
+    List<Controller> silent =
+        quorum.silent().stream().filter(voter -> !fenced.contains(voter.id())).toList();
+    if (!silent.isEmpty()) {
+      advice.add(
+          "The active controller hears nothing from %s. Start it, or see its log."
+              .formatted(controllers(silent)));
+    }
+    for (int id : quorum.withoutVote()) {
+      advice.add(
+          ("Node %s has the controller role but is no voter: run 'barnabas cluster add-controller"
+                  + " %s'. If that is intended, restart it with process.roles=broker, or stop it"
+                  + " and remove it from the cluster.")
+              .formatted(id, id));
+    }
+    List<Integer> missing =
+        quorum.intended().named().stream().filter(id -> !quorum.isVoter(id)).toList();
+    if (quorum.lacksVoters() && !quorum.withoutVote().containsAll(missing)) {
+      advice.add(
+          ("%s But controller.quorum.voters names %s. Start %s and run 'barnabas cluster"
+                  + " add-controller NODE', or correct the setting and restart the controllers.")
+              .formatted(
+                  Voters.tolerance(quorum.voters().size()),
+                  quorum.intended().named().size(),
+                  named(missing)));
+    }
     return advice;
   }
 
@@ -90,7 +127,8 @@ final class ClusterAdvice {
     }
     for (String path : disks.full()) {
       advice.add(
-          "Make room on the full disk of %s on node %s: lower the retention, or delete topics."
+          ("Free space on the full disk of %s on node %s: 'barnabas cluster disks --topics' shows"
+                  + " the largest topics, and 'barnabas topics trim' deletes records at once.")
               .formatted(path, node));
     }
     return advice;

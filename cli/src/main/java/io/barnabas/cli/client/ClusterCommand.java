@@ -30,6 +30,7 @@ abstract class ClusterCommand implements Callable<Integer> {
   public final Integer call() {
     Output out = new Output(System.out, json);
     try {
+      cluster.file().warnings().forEach(warning -> Warning.print(out, warning));
       run(cluster, out);
     } finally {
       out.flush();

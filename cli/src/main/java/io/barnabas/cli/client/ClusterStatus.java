@@ -19,8 +19,8 @@ import picocli.CommandLine.Command;
     name = "status",
     description = {
       "Show what a node knows of its cluster: the nodes, the controllers, and the topics.",
-      "The exit code is 0 if all nodes are there and all partitions have their leaders and"
-          + " replicas, 3 if not, 1 if no node answers."
+      "The exit code is 0 if all nodes and voters are there, no disk is full or failed, and all"
+          + " partitions have their leaders and replicas; 3 if not; 1 if no node answers."
     })
 final class ClusterStatus extends ClusterCommand {
   private static final int UNHEALTHY = 3;

@@ -31,6 +31,10 @@ final class ClusterUnregister extends ClusterCommand.WithAdmin {
           "Node %s has a vote. First take it away: 'barnabas cluster remove-controller %s'."
               .formatted(id, id));
     }
+    if (Brokers.find(admin, id).isEmpty() && Voters.observes(admin, id)) {
+      throw new CliException(
+          "Node %s runs, and would register again. Stop it first.".formatted(id));
+    }
     Cluster.await(admin.unregisterBroker(id).all());
     if (out.isJson()) {
       out.json(Map.of("node", id));

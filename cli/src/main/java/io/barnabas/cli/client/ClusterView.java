@@ -218,11 +218,16 @@ record ClusterView(
     return members.stream().filter(member -> member.state() == state).toList();
   }
 
-  /** Whether a controller is active, no broker is fenced, and no leader or replica is missing. */
+  /**
+   * Whether a controller is active, no broker is fenced, no disk is full or failed, and no voter,
+   * leader or replica is missing.
+   */
   boolean isHealthy() {
     return withoutLeader() == 0
         && underReplicated() == 0
         && members(Member.State.FENCED).isEmpty()
-        && activeController.isPresent();
+        && members.stream().flatMap(member -> member.disks().stream()).allMatch(Disks::areUsable)
+        && activeController.isPresent()
+        && quorum.isComplete();
   }
 }

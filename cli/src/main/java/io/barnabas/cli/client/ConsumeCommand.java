@@ -58,13 +58,15 @@ public final class ConsumeCommand extends ClusterCommand {
   @Option(
       names = "--from",
       paramLabel = "WHERE",
-      defaultValue = "beginning",
       description = {
         "Where to begin: beginning, end, an offset, -N for the last N records of each partition,",
         "a time such as 2026-11-21T13:00:00Z, or a duration such as 1h30m or 7d for the records"
             + " that have come since then. Default: beginning."
       })
-  private String from = "";
+  private String from = "beginning";
+
+  @Option(names = "--from-beginning", description = "The same as --from beginning.")
+  private boolean fromBeginning;
 
   @Option(
       names = {"-n", "--max"},
@@ -99,6 +101,9 @@ public final class ConsumeCommand extends ClusterCommand {
   @Override
   void run(Cluster cluster, Output out) {
     From start = From.parse(from);
+    if (fromBeginning && !(start instanceof From.Beginning)) {
+      throw new WrongUsageException("Say where to begin either with --from or --from-beginning.");
+    }
     Map<String, String> settings = settings();
     if (group != null) {
       settings.putAll(groupSettings(group, start));

@@ -42,6 +42,11 @@ record Disks(long bytes, List<String> failed, List<String> full) {
     return new Disks(bytes, failed, full);
   }
 
+  /** Whether all directories take records. */
+  boolean areUsable() {
+    return failed.isEmpty() && full.isEmpty();
+  }
+
   /** Whether a disk is full or nearly so. An unknown size is negative. */
   static boolean isFull(long usableBytes, long totalBytes) {
     return usableBytes >= 0

@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A group: its members, and its progress in each partition that it owns or has committed.
+ * A group: its members, and its progress in each partition of the topics that it reads or has
+ * committed.
  *
  * @param members by their ids
  * @param rows by topic and partition
@@ -30,19 +30,19 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
    *
    * @param committed the next offset that it reads; empty when it has not committed
    * @param end behind the last record; empty when no leader answers
+   * @param unread see {@link UnreadRecords}; empty when no leader answers
    * @param owner the member that reads the partition now
    */
   record Row(
       TopicPartition id,
       OptionalLong committed,
       OptionalLong end,
+      OptionalLong unread,
       Optional<MemberDescription> owner) {
 
-    /** The number of offsets that the group has not read. */
+    /** The unread records behind the committed offset. */
     OptionalLong lag() {
-      return committed.isPresent() && end.isPresent()
-          ? OptionalLong.of(Math.max(0, end.getAsLong() - committed.getAsLong()))
-          : OptionalLong.empty();
+      return committed.isPresent() ? unread : OptionalLong.empty();
     }
   }
 
@@ -51,7 +51,7 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
    *
    * @throws io.barnabas.cli.CliException if there is no such group
    */
-  static GroupView read(Admin admin, String name) {
+  static GroupView read(Admin admin, NodeClient client, String name) {
     ConsumerGroupDescription group =
         GroupErrors.about(name, () -> GroupDescriptions.of(admin, name));
     Map<TopicPartition, OffsetAndMetadata> answers = answers(admin, name);
@@ -65,14 +65,16 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
     // offset.
     all.addAll(answers.keySet());
     all.addAll(owners.keySet());
-    Map<TopicPartition, Long> ends = PartitionOffsets.read(admin, all, OffsetSpec.latest());
+    UnreadRecords unread = UnreadRecords.read(admin, client, all, committed);
+    all.addAll(unread.partitions());
     List<Row> rows = new ArrayList<>();
     for (TopicPartition id : all) {
       rows.add(
           new Row(
               id,
               PartitionOffsets.of(id, committed),
-              PartitionOffsets.of(id, ends),
+              PartitionOffsets.of(id, unread.ends()),
+              PartitionOffsets.of(id, unread.counts()),
               Optional.ofNullable(owners.get(id))));
     }
     List<MemberDescription> members =
@@ -103,5 +105,13 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
    */
   long lag() {
     return rows.stream().map(Row::lag).mapToLong(lag -> lag.orElse(0)).sum();
+  }
+
+  /** The records in partitions without a committed offset, which {@link #lag} leaves out. */
+  long uncommitted() {
+    return rows.stream()
+        .filter(row -> row.committed().isEmpty())
+        .mapToLong(row -> row.unread().orElse(0))
+        .sum();
   }
 }

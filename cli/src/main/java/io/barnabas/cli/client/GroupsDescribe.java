@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "describe",
     description = "Show groups: the reader, the committed offset and the lag of each partition.")
-final class GroupsDescribe extends ClusterCommand.WithAdmin {
+final class GroupsDescribe extends ClusterCommand {
   @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups.")
   private List<String> names = List.of();
 
@@ -33,16 +33,19 @@ final class GroupsDescribe extends ClusterCommand.WithAdmin {
   @Mixin private Watch watch = new Watch();
 
   @Override
-  void run(Admin admin, Output out) {
-    watch.run(out, () -> show(admin, out));
+  void run(Cluster cluster, Output out) {
+    try (Admin admin = cluster.admin();
+        NodeClient client = cluster.nodeClient()) {
+      watch.run(out, () -> show(admin, client, out));
+    }
   }
 
-  private void show(Admin admin, Output out) {
+  private void show(Admin admin, NodeClient client, Output out) {
     List<Map<String, @Nullable Object>> all = new ArrayList<>();
     PerName.run(
         names,
         name -> {
-          GroupView view = GroupView.read(admin, name);
+          GroupView view = GroupView.read(admin, client, name);
           if (out.isJson()) {
             all.add(json(view));
           } else {
@@ -66,6 +69,7 @@ final class GroupsDescribe extends ClusterCommand.WithAdmin {
     json.put("coordinator", group.coordinator().id());
     json.put("lag", view.lag());
     json.put("members", view.members().stream().map(GroupsDescribe::json).toList());
+    json.put("recordsWithoutCommit", view.uncommitted());
     json.put("partitions", view.rows().stream().map(GroupsDescribe::json).toList());
     return json;
   }
@@ -109,6 +113,11 @@ final class GroupsDescribe extends ClusterCommand.WithAdmin {
     }
     if (!view.rows().isEmpty()) {
       out.line(partitions(view));
+    }
+    if (view.uncommitted() > 0) {
+      out.line(
+          "The lag leaves out %s in partitions without a committed offset."
+              .formatted(Amounts.count(view.uncommitted(), "record")));
     }
   }
 

@@ -10,12 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
@@ -76,7 +73,8 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
             : new OffsetReset.To(From.parse(where));
     refuseMembers(admin);
     Map<TopicPartition, Long> committed = GroupView.committed(admin, group);
-    List<Row> rows = rows(admin, reset, partitions(admin, committed), committed);
+    List<OffsetTarget> rows =
+        OffsetTarget.read(admin, reset, partitions(admin, committed), committed);
     if (execute) {
       execute(admin, rows);
     }
@@ -109,49 +107,16 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
     return committed.keySet();
   }
 
-  /** The old and the new offset of a partition. */
-  private record Row(TopicPartition id, OptionalLong committed, long then, long end) {}
-
-  private static List<Row> rows(
-      Admin admin,
-      OffsetReset reset,
-      Set<TopicPartition> wanted,
-      Map<TopicPartition, Long> committed) {
-    SortedMap<TopicPartition, Long> starts =
-        PartitionOffsets.read(admin, wanted, OffsetSpec.earliest());
-    SortedMap<TopicPartition, Long> ends =
-        PartitionOffsets.read(admin, wanted, OffsetSpec.latest());
-    OptionalLong time = reset.time(System.currentTimeMillis());
-    Map<TopicPartition, Long> found =
-        time.isPresent()
-            ? PartitionOffsets.read(admin, wanted, OffsetSpec.forTimestamp(time.getAsLong()))
-            : Map.of();
-    List<Row> rows = new ArrayList<>();
-    for (TopicPartition id : wanted.stream().sorted(PartitionOffsets.ORDER).toList()) {
-      Long start = starts.get(id);
-      Long end = ends.get(id);
-      if (start == null || end == null || (time.isPresent() && !found.containsKey(id))) {
-        throw new CliException(
-            "The offsets of %s are unknown: it is deleted, or has no leader.".formatted(id));
-      }
-      OptionalLong before = PartitionOffsets.of(id, committed);
-      long then =
-          reset.offset(
-              id, new OffsetReset.Known(before, start, end, PartitionOffsets.of(id, found)));
-      rows.add(new Row(id, before, then, end));
-    }
-    return rows;
-  }
-
-  private void execute(Admin admin, List<Row> rows) {
+  private void execute(Admin admin, List<OffsetTarget> rows) {
     Map<TopicPartition, OffsetAndMetadata> offsets =
-        rows.stream().collect(Collectors.toMap(Row::id, row -> new OffsetAndMetadata(row.then())));
+        rows.stream()
+            .collect(Collectors.toMap(OffsetTarget::id, row -> new OffsetAndMetadata(row.then())));
     GroupErrors.await(group, admin.alterConsumerGroupOffsets(group, offsets).all());
   }
 
-  private void print(Output out, List<Row> rows) {
+  private void print(Output out, List<OffsetTarget> rows) {
     Table table = new Table("TOPIC", ">PARTITION", ">COMMITTED", ">THEN", ">END", ">LAG THEN");
-    for (Row row : rows) {
+    for (OffsetTarget row : rows) {
       table.add(
           row.id().topic(),
           row.id().partition(),
@@ -164,12 +129,12 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
     out.line(execute ? "It is done." : "Nothing is changed yet. Do it with --execute.");
   }
 
-  private Map<String, @Nullable Object> json(List<Row> rows) {
+  private Map<String, @Nullable Object> json(List<OffsetTarget> rows) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("group", group);
     json.put("executed", execute);
     List<Map<String, @Nullable Object>> partitions = new ArrayList<>();
-    for (Row row : rows) {
+    for (OffsetTarget row : rows) {
       Map<String, @Nullable Object> one = new LinkedHashMap<>();
       one.put("topic", row.id().topic());
       one.put("partition", row.id().partition());

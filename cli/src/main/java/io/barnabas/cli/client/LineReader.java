@@ -45,18 +45,22 @@ final class LineReader {
     while (true) {
       for (int i = scanned; i < end; i++) {
         if (buffer[i] == '\n') {
+          checkLength(i - start);
           return take(i, i + 1);
         }
       }
       int scannedBytes = end - start;
-      if (scannedBytes > maxLineBytes) {
-        throw new CliException(
-            "Line %s is longer than %s bytes.".formatted(lines + 1, maxLineBytes));
-      }
+      checkLength(scannedBytes);
       if (!fill()) {
         return start == end ? null : take(end, end);
       }
       scanned = start + scannedBytes;
+    }
+  }
+
+  private void checkLength(int bytes) {
+    if (bytes > maxLineBytes) {
+      throw new CliException("Line %s is longer than %s bytes.".formatted(lines + 1, maxLineBytes));
     }
   }
 
@@ -75,7 +79,7 @@ final class LineReader {
       start = 0;
     }
     if (end == buffer.length) {
-      buffer = Arrays.copyOf(buffer, buffer.length * 2);
+      buffer = Arrays.copyOf(buffer, (int) Math.min(2L * buffer.length, maxLineBytes + 1L));
     }
     int read = in.read(buffer, end, buffer.length - end);
     end += Math.max(read, 0);

@@ -30,7 +30,7 @@ enum Port {
   /** The port expects TLS, but the clients are not set to use it. */
   TLS("this port wants TLS: name a file with security.protocol=SSL or SASL_SSL in --client-config"),
   /** A web server. */
-  HTTP("a web server answers there"),
+  HTTP("a web server answers there, such as a node's http.listener; see listeners"),
   /** The connection ends at once. */
   CLOSED("the server there closes the connection of a Kafka client"),
   /** Anything else. */
@@ -39,7 +39,9 @@ enum Port {
   /** A running node answers sooner. A starting node may stay silent for long. */
   private static final int ANSWER_LIMIT_MS = 300;
 
-  private static final int CORRELATION_ID = 0x6b61666b;
+  /** An empty line in ASCII. A web server waits for one before it responds. */
+  private static final int CORRELATION_ID = 0x0d0a0d0a;
+
   private static final int HEAD_BYTES = 8;
   private static final int MAX_ANSWER_BYTES = 1 << 16;
   private static final int TLS_ALERT = 21;

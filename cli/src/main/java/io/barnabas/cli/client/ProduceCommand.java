@@ -2,6 +2,8 @@ package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
 import io.barnabas.cli.Sentences;
+import io.barnabas.cli.WrongUsageException;
+import io.barnabas.cli.text.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Progress;
 import java.io.FileInputStream;
@@ -15,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
@@ -29,10 +32,17 @@ import picocli.CommandLine.Parameters;
     name = "produce",
     description = {
       "Write lines to a topic, one record for each.",
-      "The bytes of a line become the record's value unchanged, without the line feed."
+      "The bytes of a line become the record's value unchanged, without the line feed.",
+      "With --format json, each line is a record as 'consume --json' prints it."
     })
 public final class ProduceCommand extends ClusterCommand {
   private static final int MAX_RECORD_BYTES = 32 << 20;
+
+  /** What a line holds; named as on the command line. */
+  enum Format {
+    text,
+    json
+  }
 
   /** How a producer may compress; named as on the command line. */
   enum Compression {
@@ -67,6 +77,20 @@ public final class ProduceCommand extends ClusterCommand {
       paramLabel = "FILE",
       description = "The file with the lines. Default: standard input.")
   private @Nullable Path file;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description = {
+        "What each line holds: text, or json for a record with its key, value, headers, partition"
+            + " and timestamp. Default: text."
+      })
+  private Format format = Format.text;
+
+  @Option(
+      names = "--ignore-partitions",
+      description = "With --format json: choose partitions by key, not as the lines say.")
+  private boolean ignoresPartitions;
 
   @Option(
       names = {"-k", "--key-separator"},
@@ -115,6 +139,9 @@ public final class ProduceCommand extends ClusterCommand {
 
   @Override
   void run(Cluster cluster, Output out) {
+    if (format == Format.json && keySeparator != null) {
+      throw new WrongUsageException("With --format json the lines name their keys: leave out -k.");
+    }
     Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
     WritableTopic target = new WritableTopic(cluster, topic);
     Progress progress;
@@ -123,8 +150,10 @@ public final class ProduceCommand extends ClusterCommand {
       Producer<byte[], byte[]> producer = cluster.producer(settings());
       progress = Progress.onTerminal();
       ProducerEnd end = new ProducerEnd(producer, progress, done);
-      found = write(producer, new LineReader(in, MAX_RECORD_BYTES), target, progress, done);
+      Input input = input(in);
+      found = write(producer, input, () -> check(target, producer, out), progress, done);
       end.now();
+      input.format().warnings().forEach(warning -> Warning.print(out, warning));
     } catch (IOException e) {
       throw new CliException(unreadable(e), e);
     }
@@ -180,17 +209,31 @@ public final class ProduceCommand extends ClusterCommand {
     return "The input cannot be read: " + failure.getMessage() + ".";
   }
 
+  /**
+   * What a command reads.
+   *
+   * @param format turns its lines into records
+   */
+  private record Input(LineReader lines, LineFormat format) {}
+
+  private Input input(InputStream in) {
+    if (format == Format.json) {
+      return new Input(new LineReader(in, JsonLines.MAX_LINE_BYTES), new JsonLines(topic));
+    }
+    String separator = keySeparator == null ? null : keySeparator.replace("\\t", "\t");
+    return new Input(new LineReader(in, MAX_RECORD_BYTES), new PlainLines(topic, separator));
+  }
+
   /** Writes the lines. Returns the reason if a line or the topic cannot be used. */
   private Optional<CliException> write(
       Producer<byte[], byte[]> producer,
-      LineReader lines,
-      WritableTopic target,
+      Input input,
+      IntSupplier partitions,
       Progress progress,
       Acknowledgements done) {
     Optional<CliException> problem = Optional.empty();
     try {
-      target.check(producer, partition, keySeparator != null);
-      send(producer, lines, progress, done);
+      send(producer, input, partitions.getAsInt(), progress, done);
     } catch (IOException e) {
       problem = Optional.of(new CliException(unreadable(e), e));
     } catch (RuntimeException e) {
@@ -202,31 +245,63 @@ public final class ProduceCommand extends ClusterCommand {
     return problem;
   }
 
+  /** Returns the number of the topic's partitions, once it takes records. */
+  private int check(WritableTopic target, Producer<byte[], byte[]> producer, Output out) {
+    int partitions =
+        target.check(producer, partition, keySeparator != null || format == Format.json);
+    if (target.isNew()) {
+      Warning.print(
+          out,
+          "Created the topic %s with %s, because it did not exist."
+              .formatted(topic, Amounts.count(partitions, "partition")));
+    }
+    return partitions;
+  }
+
   /** Returns when all lines are on their way, or one of them has failed. */
   @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the outcome of the record.
   private void send(
-      Producer<byte[], byte[]> producer, LineReader lines, Progress progress, Acknowledgements done)
+      Producer<byte[], byte[]> producer,
+      Input input,
+      int partitions,
+      Progress progress,
+      Acknowledgements done)
       throws IOException {
-    List<Header> sent = new ArrayList<>();
-    headers.forEach((name, value) -> sent.add(new RecordHeader(name, utf8(value))));
-    byte @Nullable [] separator =
-        keySeparator == null ? null : utf8(keySeparator.replace("\\t", "\t"));
-    byte[] line = lines.next();
+    List<Header> common = new ArrayList<>();
+    headers.forEach((name, value) -> common.add(new RecordHeader(name, utf8(value))));
+    byte[] line = input.lines().next();
     while (line != null && done.failure().isEmpty()) {
-      KeyedLine record = KeyedLine.split(line, separator, lines.lineNumber());
-      long number = lines.lineNumber();
-      producer.send(
-          new ProducerRecord<>(topic, partition, record.key(), record.value(), sent),
-          (metadata, failure) -> {
-            if (failure == null) {
-              done.acknowledged(number, metadata.partition(), metadata.offset());
-            } else {
-              done.failed(number, metadata.partition(), failure);
-            }
-          });
-      progress.add(line.length);
-      line = lines.next();
+      long number = input.lines().lineNumber();
+      Optional<ProducerRecord<byte[], byte[]>> read = input.format().record(line, number);
+      if (read.isPresent()) {
+        ProducerRecord<byte[], byte[]> record = placed(read.get(), number, partitions);
+        common.forEach(record.headers()::add);
+        producer.send(
+            record,
+            (metadata, failure) -> {
+              if (failure == null) {
+                done.acknowledged(number, metadata.partition(), metadata.offset());
+              } else {
+                done.failed(number, metadata.partition(), failure);
+              }
+            });
+        progress.add(line.length);
+      }
+      line = input.lines().next();
     }
+  }
+
+  /** The record in the partition that the options or its line ask for. */
+  private ProducerRecord<byte[], byte[]> placed(
+      ProducerRecord<byte[], byte[]> record, long number, int partitions) {
+    Integer wanted = partition != null || ignoresPartitions ? partition : record.partition();
+    if (wanted != null && wanted >= partitions) {
+      throw new CliException(
+          "Line %s is for partition %s, but %s has %s: add partitions, or use --ignore-partitions."
+              .formatted(number, wanted, topic, Amounts.count(partitions, "partition")));
+    }
+    return new ProducerRecord<>(
+        topic, wanted, record.timestamp(), record.key(), record.value(), record.headers());
   }
 
   private static byte[] utf8(String text) {

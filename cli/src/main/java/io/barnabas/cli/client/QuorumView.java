@@ -1,6 +1,7 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
+import io.barnabas.metadata.IntendedVoters;
 import io.barnabas.metadata.UpgradeProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param sentence why there is no active controller, in the node's own words; may be empty
  * @param epoch -1 if there is none
+ * @param intended the voters that the nodes' files ask for
  * @param upgrade the progress of an upgrade, if the node reports it
  */
 record QuorumView(
@@ -30,7 +32,8 @@ record QuorumView(
     int epoch,
     List<Controller> voters,
     List<Controller> observers,
-    Optional<UpgradeProgress> upgrade) {
+    Optional<UpgradeProgress> upgrade,
+    IntendedVoters intended) {
   /** A voter counts as silent if the active controller has not heard from it for this long. */
   private static final long SILENT_MS = 10_000;
 
@@ -62,7 +65,14 @@ record QuorumView(
   /** A view without facts, for the states UNKNOWN and UNTOLD. */
   static QuorumView without(State reason) {
     return new QuorumView(
-        reason, "", OptionalInt.empty(), -1, List.of(), List.of(), Optional.empty());
+        reason,
+        "",
+        OptionalInt.empty(),
+        -1,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        IntendedVoters.UNKNOWN);
   }
 
   /** Copies the lists. */
@@ -103,7 +113,8 @@ record QuorumView(
         partition.leaderEpoch(),
         controllers(partition.currentVoters(), addresses, isLed),
         controllers(partition.observers(), addresses, isLed),
-        UpgradeProgress.in(answer));
+        UpgradeProgress.in(answer),
+        IntendedVoters.in(answer));
   }
 
   private static State state(Errors error, PartitionData partition) {
@@ -130,10 +141,8 @@ record QuorumView(
               replica.logEndOffset() < 0
                   ? OptionalLong.empty()
                   : OptionalLong.of(replica.logEndOffset()),
-              isLed
-                  ? replica.lastFetchTimestamp() >= 0
-                      && newestMs - replica.lastFetchTimestamp() > SILENT_MS
-                  : replica.lastFetchTimestamp() < 0));
+              replica.lastFetchTimestamp() < 0
+                  || (isLed && newestMs - replica.lastFetchTimestamp() > SILENT_MS)));
     }
     return controllers;
   }
@@ -151,6 +160,21 @@ record QuorumView(
   /** Whether this is a voter that the asked node cannot reach. */
   boolean isSilent(int id) {
     return silent().stream().anyMatch(voter -> voter.id() == id);
+  }
+
+  /** The nodes with the controller role that are no voters. */
+  List<Integer> withoutVote() {
+    return intended.controllers().stream().filter(id -> !isVoter(id)).toList();
+  }
+
+  /** Whether the quorum is smaller than the active controller's file says. */
+  boolean lacksVoters() {
+    return voters.size() < intended.named().size();
+  }
+
+  /** Whether the quorum has the voters that the nodes' files ask for, and hears them all. */
+  boolean isComplete() {
+    return withoutVote().isEmpty() && !lacksVoters() && silent().isEmpty();
   }
 
   boolean isVoter(int id) {

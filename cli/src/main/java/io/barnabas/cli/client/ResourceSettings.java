@@ -2,6 +2,7 @@ package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
 import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Sizes;
 import io.barnabas.cli.text.Table;
 import io.barnabas.cli.text.Times;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -48,16 +50,38 @@ record ResourceSettings(ConfigResource resource, String owner) {
 
   /**
    * Converts settings to the form that nodes take. People may write 7d where nodes want
-   * milliseconds.
+   * milliseconds, and 10MiB where they want bytes.
    */
   static Map<String, String> asWanted(Map<String, String> written) {
     Map<String, String> settings = new LinkedHashMap<>(written);
-    settings.replaceAll(
-        (name, value) ->
-            name.endsWith(".ms")
-                ? Times.duration(value).map(time -> "" + time.toMillis()).orElse(value)
-                : value);
+    settings.replaceAll(ResourceSettings::asWanted);
     return settings;
+  }
+
+  private static String asWanted(String name, String value) {
+    if (name.endsWith(".ms")) {
+      return Times.duration(value).map(time -> "" + time.toMillis()).orElse(value);
+    }
+    OptionalLong bytes =
+        name.matches(".*[.](bytes([.].*)?|size|rate)") ? Sizes.parse(value) : OptionalLong.empty();
+    return bytes.isPresent() ? Long.toString(bytes.getAsLong()) : value;
+  }
+
+  /** Remarks on a retention of less than ten seconds that was written without a unit. */
+  static void remarkOnRetention(Map<String, String> written, Output out) {
+    for (String name : List.of("retention.ms", "log.retention.ms")) {
+      String value = written.getOrDefault(name, "");
+      if (value.matches("[1-9][0-9]{0,3}")) {
+        String remark =
+            "Records are deleted once they are %s milliseconds old. For days, write %s=%sd."
+                .formatted(value, name, value);
+        if (out.isJson()) {
+          Warning.print(out, remark);
+        } else {
+          out.line(remark);
+        }
+      }
+    }
   }
 
   /** All settings, by name. */
@@ -112,6 +136,7 @@ record ResourceSettings(ConfigResource resource, String owner) {
   void set(Admin admin, Map<String, String> values, Output out) {
     alter(admin, values, List.of());
     confirm(out, "set", "Set %s for %s.", values.keySet());
+    remarkOnRetention(values, out);
   }
 
   /** Removes values, and prints their names. */

@@ -1,6 +1,7 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.cli.WrongUsageException;
+import io.barnabas.cli.text.Sizes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -8,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
@@ -17,9 +16,6 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Limits how fast moving partitions are copied, by the settings that Kafka's tools use too. */
 final class Throttle {
-  private static final Pattern RATE = Pattern.compile("([0-9]{1,12})(B|KiB|MiB|GiB|)");
-  private static final Map<String, Long> UNITS =
-      Map.of("", 1L, "B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30);
   private static final List<String> RATES =
       List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
   private static final String SENDERS = "leader.replication.throttled.replicas";
@@ -42,12 +38,9 @@ final class Throttle {
 
   /** Bytes in a second, from a number with or without a unit. */
   static long parse(String text) {
-    Matcher matcher = RATE.matcher(text);
-    if (matcher.matches()) {
-      long rate = Long.parseLong(matcher.group(1)) * UNITS.getOrDefault(matcher.group(2), 1L);
-      if (rate > 0) {
-        return rate;
-      }
+    long rate = Sizes.parse(text).orElse(0);
+    if (rate > 0) {
+      return rate;
     }
     throw new WrongUsageException(
         "The rate '%s' is not like 1000000, 500KiB or 20MiB.".formatted(text));

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
       TopicsCreate.class,
       TopicsAddPartitions.class,
       TopicsReplicas.class,
+      TopicsTrim.class,
       TopicsDelete.class,
       TopicsConfig.class
     })

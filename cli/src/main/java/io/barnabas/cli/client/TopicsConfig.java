@@ -60,13 +60,14 @@ final class TopicsConfig extends Group {
         index = "1..*",
         arity = "1..*",
         paramLabel = "NAME=VALUE",
-        description = "The settings, such as retention.ms=7d.")
+        description = "The settings, such as retention.ms=7d or retention.bytes=10GiB.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Override
     void run(Admin admin, Output out) {
       ResourceSettings.ofTopic(topic).alter(admin, settings, List.of());
       printOwn(admin, topic, out);
+      ResourceSettings.remarkOnRetention(settings, out);
     }
   }
 

@@ -59,6 +59,7 @@ final class TopicsCreate extends ClusterCommand.WithAdmin {
         name -> {
           try {
             print(out, created, name);
+            ResourceSettings.remarkOnRetention(settings, out);
           } catch (TopicExistsException e) {
             if (!ifNotExists) {
               throw new CliException("The topic " + name + " exists already.", e);

@@ -20,8 +20,16 @@ final class TopicsDelete extends ClusterCommand.WithAdmin {
   @Option(names = "--if-exists", description = "Say nothing about topics that do not exist.")
   private boolean ifExists;
 
+  @Option(
+      names = "--force",
+      description = "Also delete internal topics, such as __consumer_offsets.")
+  private boolean force;
+
   @Override
   void run(Admin admin, Output out) {
+    if (!force) {
+      InternalTopics.refuse(names);
+    }
     Map<String, KafkaFuture<Void>> deleted = admin.deleteTopics(names).topicNameValues();
     PerName.run(
         names,

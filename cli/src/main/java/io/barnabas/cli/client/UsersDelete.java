@@ -12,6 +12,7 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code barnabas users delete}. */
@@ -26,9 +27,20 @@ final class UsersDelete extends ClusterCommand {
   @Parameters(paramLabel = "USER", arity = "1..*", description = "The users' names.")
   private List<String> users = List.of();
 
+  @Option(
+      names = "--force",
+      description = "Also delete the nodes' own user, the last super user, or your own user.")
+  private boolean force;
+
   @Override
   void run(Cluster cluster, Output out) {
     try (Admin admin = cluster.admin(ExpireDelegationToken.OPERATOR_CLIENT_ID)) {
+      if (!force) {
+        try (NodeClient client = cluster.nodeClient(ExpireDelegationToken.OPERATOR_CLIENT_ID)) {
+          NeededUsers.read(client, Cluster.await(admin.describeCluster().nodes()))
+              .checkDeletion(users);
+        }
+      }
       PerName.run(users, user -> delete(admin, user, out));
     }
   }

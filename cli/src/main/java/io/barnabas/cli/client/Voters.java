@@ -1,6 +1,7 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
+import io.barnabas.cli.text.Amounts;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ final class Voters {
   private static final long SILENT_MS = 3_000;
   private static final int MOST_TRIES = 5;
   private static final long PAUSE_MS = 1_000;
+  private static final long POLL_MS = 200;
 
   private Voters() {}
 
@@ -80,6 +82,37 @@ final class Voters {
   static boolean has(Admin admin, int id) {
     return withId(Cluster.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id)
         .isPresent();
+  }
+
+  /** How many voters the quorum has. */
+  static int count(Admin admin) {
+    return Cluster.await(admin.describeMetadataQuorum().quorumInfo()).voters().size();
+  }
+
+  /** Says how many voters there are, and how many of them may fail. */
+  static String tolerance(int voters) {
+    int mayFail = (voters - 1) / 2;
+    return "The quorum has %s, and %s may fail."
+        .formatted(Amounts.count(voters, "voter"), mayFail == 0 ? "none" : mayFail);
+  }
+
+  /**
+   * Whether a node runs as an observer. A node that has just stopped was heard a moment ago, too,
+   * so this waits until the active controller hears it again.
+   */
+  static boolean observes(Admin admin, int id) {
+    QuorumInfo quorum = Cluster.await(admin.describeMetadataQuorum().quorumInfo());
+    long beganMs = quorum.voters().stream().mapToLong(Voters::heardMs).max().orElseThrow();
+    for (long waitedMs = 0; waitedMs < SILENT_MS; waitedMs += POLL_MS) {
+      Watch.sleep(POLL_MS);
+      quorum = Cluster.await(admin.describeMetadataQuorum().quorumInfo());
+      if (withId(quorum.observers(), id)
+          .filter(each -> heardMs(each) > beganMs + POLL_MS)
+          .isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Without a majority of the remaining voters, the cluster could not change anything any more. */

@@ -2,6 +2,7 @@ package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
 import io.barnabas.cli.text.Amounts;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,9 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Says why a topic takes no records. A producer would only report a time-out. Not thread-safe. */
@@ -24,9 +28,11 @@ final class WritableTopic {
   private static final long LEADER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long PAUSE_MS = 200;
+  private static final int METADATA_LIMIT_MS = 3_000;
 
   private final Cluster cluster;
   private final String topic;
+  private boolean isNew;
 
   WritableTopic(Cluster cluster, String topic) {
     this.cluster = cluster;
@@ -34,14 +40,17 @@ final class WritableTopic {
   }
 
   /**
-   * Returns when the topic is there and its partitions have leaders.
+   * Returns when the topic is there and its partitions have leaders. The cluster may create it.
    *
    * @param partition where all records go; null for any
    * @param isKeyed whether a record may have to go to a certain partition
+   * @return the number of partitions
    * @throws CliException if records cannot be written
    */
-  void check(Producer<byte[], byte[]> producer, @Nullable Integer partition, boolean isKeyed) {
+  int check(Producer<byte[], byte[]> producer, @Nullable Integer partition, boolean isKeyed) {
+    boolean wasMissing = isMissing();
     List<PartitionInfo> all = partitions(producer);
+    isNew = wasMissing;
     if (partition != null && (partition < 0 || partition >= all.size())) {
       throw new CliException(
           "%s has %s, %s."
@@ -60,6 +69,25 @@ final class WritableTopic {
     if (!leaderless.isEmpty()
         && (partition != null || isKeyed || leaderless.size() == all.size())) {
       awaitLeader(leaderless.getFirst());
+    }
+    return all.size();
+  }
+
+  /** Whether the topic was created for {@link #check}. */
+  boolean isNew() {
+    return isNew;
+  }
+
+  /** Asks without creating the topic, which a producer cannot do. */
+  private boolean isMissing() {
+    try (NodeClient client = cluster.nodeClient()) {
+      MetadataRequest.Builder request = new MetadataRequest.Builder(List.of(topic), false);
+      MetadataResponse response =
+          (MetadataResponse) client.ask(cluster.anyBroker(), request, METADATA_LIMIT_MS);
+      return response.errors().get(topic) == Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    } catch (IOException e) {
+      // The producer tries other brokers, and reports if none responds.
+      return false;
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.cli.client.ClusterView.Member;
 import io.barnabas.cli.client.QuorumView.Controller;
 import io.barnabas.cli.client.QuorumView.State;
+import io.barnabas.metadata.IntendedVoters;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -16,6 +17,9 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.junit.jupiter.api.Test;
@@ -34,7 +38,8 @@ class ClusterAdviceTest {
                         id, Optional.empty(), OptionalLong.empty(), List.of(silent).contains(id)))
             .toList();
     OptionalInt leader = state == State.LED ? OptionalInt.of(1) : OptionalInt.empty();
-    return new QuorumView(state, "", leader, 1, voters, List.of(), Optional.empty());
+    return new QuorumView(
+        state, "", leader, 1, voters, List.of(), Optional.empty(), IntendedVoters.UNKNOWN);
   }
 
   private static Member member(int id, Member.State state) {
@@ -104,8 +109,69 @@ class ClusterAdviceTest {
     assertThat(ClusterAdvice.of(view(quorum(State.LED), topic("t", 2), member)))
         .containsExactly(
             "Replace the failed disk of /failed on node 1, and restart the node.",
-            "Make room on the full disk of /full on node 1: lower the retention,"
-                + " or delete topics.");
+            "Free space on the full disk of /full on node 1: 'barnabas cluster disks --topics'"
+                + " shows the largest topics, and 'barnabas topics trim' deletes records at once.");
+  }
+
+  @Test
+  void aFullOrFailedDiskIsNotHealthy() {
+    assertThat(withDisks(new Disks(0, List.of(), List.of())).isHealthy()).isTrue();
+    assertThat(withDisks(new Disks(0, List.of("/failed"), List.of())).isHealthy()).isFalse();
+    assertThat(withDisks(new Disks(0, List.of(), List.of("/full"))).isHealthy()).isFalse();
+  }
+
+  private static ClusterView withDisks(Disks disks) {
+    return viewOf(QuorumView.without(State.UNTOLD), disks);
+  }
+
+  private static ClusterView viewOf(QuorumView quorum, Disks disks) {
+    Member member = member(1, Member.State.OK, Optional.of(disks));
+    return new ClusterView(
+        "id", List.of(), OptionalInt.of(0), quorum, OptionalInt.of(1), List.of(member));
+  }
+
+  @Test
+  void aVoterThatTheActiveControllerHasNeverHeardIsNotHealthy() {
+    PartitionData partition =
+        new PartitionData()
+            .setLeaderId(1)
+            .setCurrentVoters(List.of(heard(1, 50_000), heard(2, 49_900), heard(3, -1)));
+    QuorumView quorum =
+        QuorumView.of(
+            new DescribeQuorumResponseData()
+                .setTopics(List.of(new TopicData().setPartitions(List.of(partition)))));
+    ClusterView view = viewOf(quorum, new Disks(0, List.of(), List.of()));
+    assertThat(view.isHealthy()).isFalse();
+    assertThat(ClusterAdvice.of(view))
+        .singleElement()
+        .asString()
+        .startsWith("The active controller hears nothing from node 3.");
+  }
+
+  private static ReplicaState heard(int id, long atMs) {
+    return new ReplicaState().setReplicaId(id).setLastFetchTimestamp(atMs);
+  }
+
+  @Test
+  void fewerVotersThanTheFilesNameAreNotHealthy() {
+    Disks disks = new Disks(0, List.of(), List.of());
+    assertThat(viewOf(naming(1, 2, 9), disks).isHealthy()).isTrue();
+    ClusterView view = viewOf(naming(1, 2, 3, 4, 5), disks);
+    assertThat(view.isHealthy()).isFalse();
+    assertThat(ClusterAdvice.of(view))
+        .singleElement()
+        .asString()
+        .startsWith(
+            "The quorum has 3 voters, and 1 may fail. But controller.quorum.voters names 5. Start"
+                + " nodes 4 and 5 and run");
+  }
+
+  /** The voters 1 to 3, whose files name these. */
+  private static QuorumView naming(Integer... named) {
+    List<Controller> voters = quorum(State.LED).voters();
+    IntendedVoters intended = new IntendedVoters(List.of(1, 2, 3), List.of(named));
+    return new QuorumView(
+        State.LED, "", OptionalInt.of(1), 1, voters, List.of(), Optional.empty(), intended);
   }
 
   private static DescribeLogDirsResult disk(String path, long usableBytes, long totalBytes) {
@@ -119,7 +185,9 @@ class ClusterAdviceTest {
   void nodesThatAreAwayAreNamedOnce() {
     Member[] members = {member(1, Member.State.OK), member(2, Member.State.FENCED)};
     assertThat(ClusterAdvice.of(view(quorum(State.LED), topic("t", 2), members)))
-        .containsExactly("Start node 2 again, or see its log output if it runs.");
+        .containsExactly(
+            "Start node 2 again, or see its log output if it runs. If a node is lost for good, run"
+                + " 'barnabas cluster remove-broker NODE'.");
     assertThat(ClusterAdvice.of(view(quorum(State.LEADERLESS, 2, 3), topic("t", 2), members)))
         .hasSize(2)
         .first()

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What answers at a port, with servers that answer as others do. */
 class PortTest {
   /** Of the connection's answer: the size, the id that was sent, no error, and one API. */
-  private static final String VERSIONS = "00000010 6b61666b 0000 00000001 ";
+  private static final String VERSIONS = "00000010 0d0a0d0a 0000 00000001 ";
 
   @ParameterizedTest
   @CsvSource({
@@ -26,7 +26,7 @@ class PortTest {
     "CONTROLLER, " + VERSIONS + "0034 0000 0002",
     "QUORUM, 000012 04 00 00000000 000300000000",
     "TLS, 15 03 03 0002 02 50 00",
-    "FOREIGN, ffffffff 6b61666b 0000",
+    "FOREIGN, ffffffff 0d0a0d0a 0000",
     "CLOSED, ''"
   })
   void whatAnswersIsKnownByItsFirstBytes(Port port, String bytes) throws Exception {
@@ -37,6 +37,24 @@ class PortTest {
   void aWebServerIsNamed() throws Exception {
     assertThat(at("HTTP/1.1 400 Bad Request\r\n".getBytes(StandardCharsets.US_ASCII)))
         .isEqualTo(Port.HTTP);
+  }
+
+  @Test
+  void theRequestHasTheEmptyLineThatAWebServerWaitsFor() throws Exception {
+    try (ServerSocket server = server()) {
+      CompletableFuture<String> request = CompletableFuture.supplyAsync(() -> request(server));
+      Port.at(address(server), 60_000, false);
+      assertThat(request.join()).contains("\r\n\r\n");
+    }
+  }
+
+  private static String request(ServerSocket server) {
+    try (Socket client = server.accept()) {
+      int size = client.getInputStream().readNBytes(4)[3];
+      return new String(client.getInputStream().readNBytes(size), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.cli.client.ClusterView.Member;
 import io.barnabas.cli.client.QuorumView.Controller;
 import io.barnabas.cli.client.QuorumView.State;
+import io.barnabas.metadata.IntendedVoters;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +45,15 @@ class StopCheckTest {
             .map(each -> new Controller(each.id(), Optional.empty(), OptionalLong.of(1), false))
             .toList();
     QuorumView quorum =
-        new QuorumView(State.LED, "", OptionalInt.of(1), 1, voters, List.of(), Optional.empty());
+        new QuorumView(
+            State.LED,
+            "",
+            OptionalInt.of(1),
+            1,
+            voters,
+            List.of(),
+            Optional.empty(),
+            IntendedVoters.UNKNOWN);
     ClusterView.Topic topic =
         new ClusterView.Topic(
             "t", false, List.of(new TopicPartitionInfo(0, isr.getFirst(), replicas, isr)));

@@ -15,6 +15,7 @@ final class NamedVoters {
   private final List<Integer> named;
 
   private List<Integer> told = List.of();
+  private boolean hasToldOfNoVote;
 
   NamedVoters(RatisOptions options) {
     named =
@@ -40,5 +41,17 @@ final class NamedVoters {
           named);
     }
     told = real;
+    hasToldOfNoVote = false;
+  }
+
+  /** Warns that this controller is no voter, once until it is one. */
+  void lacksVote(int self) {
+    if (!hasToldOfNoVote) {
+      LOG.warn(
+          "This node has the controller role but is no voter, so it cannot stand in for one: run"
+              + " 'barnabas cluster add-controller {}'",
+          self);
+    }
+    hasToldOfNoVote = true;
   }
 }

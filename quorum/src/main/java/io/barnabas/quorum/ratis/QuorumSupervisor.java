@@ -363,6 +363,8 @@ final class QuorumSupervisor {
           PeerNames.members(members.getCurrentPeers()).stream().map(QuorumMember::nodeId).toList();
       acceptVotes(led && kept.node().hasCurrentVote() ? voters : List.of());
       named.compare(voters, invited());
+    } else if (settled && options.roles().isController()) {
+      named.lacksVote(self.nodeId());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.IntendedVoters;
 import io.barnabas.net.Call;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
@@ -52,6 +53,8 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     }
     DescribeQuorumResponseData answer = answer(status, call.version());
     context.controller().upgrade().progress().addTo(answer);
+    List<Integer> named = context.atStart().cluster().voters().stream().map(Voter::nodeId).toList();
+    IntendedVoters.of(context.image(), named).addTo(answer);
     call.answer(answer);
   }
 

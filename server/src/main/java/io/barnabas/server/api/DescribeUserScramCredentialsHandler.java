@@ -1,7 +1,10 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ExpireDelegationToken;
+import io.barnabas.metadata.UserRole;
 import io.barnabas.net.Call;
+import io.barnabas.server.settings.NodeSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -16,6 +19,8 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.CredentialInfo;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
  * Lists the users that have credentials, with their mechanisms. Never shows the credentials.
@@ -62,10 +67,30 @@ final class DescribeUserScramCredentialsHandler
             .setErrorMessage("Attempt to describe a user credential that does not exist: " + user);
       } else {
         result.setCredentialInfos(credentials);
+        if (ExpireDelegationToken.OPERATOR_CLIENT_ID.equals(call.clientId())) {
+          addRoles(result, user, call);
+        }
       }
       results.add(result);
     }
     call.answer(new DescribeUserScramCredentialsResponseData().setResults(results));
+  }
+
+  private void addRoles(Message result, String user, Call call) {
+    NodeSettings settings = context.atStart();
+    String principal = "User:" + user;
+    if (settings
+        .nodesUser()
+        .filter(own -> own.name().equals(user) && ScramMechanism.isScram(own.mechanism()))
+        .isPresent()) {
+      UserRole.NODE.addTo(result);
+    }
+    if (settings.authorizer().superUsers().contains(principal)) {
+      UserRole.SUPER_USER.addTo(result);
+    }
+    if (call.client().principal().toString().equals(principal)) {
+      UserRole.CALLER.addTo(result);
+    }
   }
 
   private static Map<String, List<CredentialInfo>> known(ClusterImage image) {

@@ -1,0 +1,100 @@
+package io.barnabas.cli.client;
+
+import io.barnabas.cli.CliException;
+import io.barnabas.cli.PropertiesFile;
+import io.barnabas.metadata.SimilarName;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+
+/**
+ * The file of {@code --client-config}. It may have settings of other programs, too.
+ *
+ * @param settings by the names of Kafka's Java clients
+ * @param warnings about settings that probably do not do what their author meant
+ */
+record ClientFile(Map<String, String> settings, List<String> warnings) {
+  /** For a command without a file. */
+  static final ClientFile NONE = new ClientFile(Map.of(), List.of());
+
+  static final String PROTOCOL = "security.protocol";
+
+  /** Without one of these, a client would be less protected than the file asks. */
+  private static final Set<String> PROTECTING =
+      Set.of(
+          PROTOCOL,
+          "ssl.truststore.location",
+          "ssl.truststore.certificates",
+          "ssl.ca.location",
+          "ssl.ca.pem");
+
+  private static final int MAX_EDITS = 2;
+
+  /** Copies the collections. */
+  ClientFile {
+    settings = Map.copyOf(settings);
+    warnings = List.copyOf(warnings);
+  }
+
+  /**
+   * Reads a file for Kafka's Java clients or for librdkafka.
+   *
+   * @throws CliException if the file asks for a protection that the clients would not give
+   */
+  static ClientFile read(Path file) {
+    Map<String, String> given = new HashMap<>();
+    PropertiesFile.entries(file).forEach(entry -> given.put(entry.name(), entry.value().strip()));
+    given.computeIfPresent(PROTOCOL, (_, protocol) -> protocol.toUpperCase(Locale.ROOT));
+    List<String> warnings = typos(file, given.keySet());
+    if (!given.containsKey(PROTOCOL)
+        && given.keySet().stream().anyMatch(name -> name.matches("(ssl|sasl)\\..*"))) {
+      warnings.add(
+          "%s has no security.protocol, so its ssl.* and sasl.* settings have no effect."
+              .formatted(file));
+    }
+    return new ClientFile(LibrdkafkaSettings.translate(given), warnings);
+  }
+
+  private static List<String> typos(Path file, Set<String> names) {
+    Set<String> known = new HashSet<>(LibrdkafkaSettings.NAMES);
+    known.addAll(AdminClientConfig.configNames());
+    Set<String> unknown = new TreeSet<>(names);
+    unknown.removeAll(known);
+    if (!unknown.isEmpty()) {
+      // Loading these takes time, which most files do not need.
+      known.addAll(ProducerConfig.configNames());
+      known.addAll(ConsumerConfig.configNames());
+      unknown.removeAll(known);
+    }
+    List<String> warnings = new ArrayList<>();
+    for (String name : unknown) {
+      Optional<String> meant =
+          SimilarName.of(name.toLowerCase(Locale.ROOT), known, MAX_EDITS)
+              .filter(similar -> !names.contains(similar));
+      if (meant.isPresent()) {
+        String sentence =
+            "%s: there is no setting named %s. Did you mean %s?".formatted(file, name, meant.get());
+        if (PROTECTING.contains(meant.get())) {
+          throw new CliException(sentence);
+        }
+        warnings.add(sentence);
+      }
+    }
+    return warnings;
+  }
+
+  /** The security protocol, in capital letters. */
+  String protocol() {
+    return settings.getOrDefault(PROTOCOL, "PLAINTEXT");
+  }
+}
