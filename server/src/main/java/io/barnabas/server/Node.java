@@ -22,6 +22,7 @@ import io.barnabas.quorum.Quorum;
 import io.barnabas.replica.ReplicaLinks;
 import io.barnabas.replica.Replicas;
 import io.barnabas.server.StartProgress.Stage;
+import io.barnabas.server.api.AuditLog;
 import io.barnabas.server.api.AuditTopic;
 import io.barnabas.server.api.ControlContext;
 import io.barnabas.server.api.GroupCoordination;
@@ -162,7 +163,8 @@ public final class Node implements AutoCloseable {
         () -> replicas.reconciled(DiskHealth.HUNG_NANOS),
         admission,
         forwarder,
-        quotas);
+        quotas,
+        new AuditLog(world.clock(), admission.audit()));
   }
 
   private QuorumFactory.Opened openQuorum(World world, DataDirectories data, QuorumFactory quorums)
@@ -323,8 +325,7 @@ public final class Node implements AutoCloseable {
                 groups,
                 transactions,
                 coordinators,
-                watch.clientMetrics(),
-                admission.audit()));
+                watch.clientMetrics()));
     stopping.add(
         "The look for hanging transactions",
         TransactionUpkeep.start(context, handlers, groups, coordinators));

@@ -59,7 +59,8 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
         error -> answer(forbidden, AlteredConfigs.answers(asked, error)));
   }
 
-  private static AlteredConfigs asked(AlterConfigsResource resource) {
+  /** The settings that a request gives one resource. */
+  static AlteredConfigs asked(AlterConfigsResource resource) {
     List<Op> ops =
         resource.configs().stream()
             .map(c -> new Op(c.name(), OpType.SET, Optional.ofNullable(c.value())))

@@ -1,6 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.net.Client;
+import io.barnabas.server.audit.AuditBudget;
 import io.barnabas.server.audit.AuditRecord;
 import io.barnabas.server.audit.AuditShare;
 import io.barnabas.server.audit.AuditTrail;
@@ -10,8 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -23,33 +22,34 @@ import org.slf4j.LoggerFactory;
  * Log lines about the changes that clients make to the cluster. The lines in a minute and their
  * length are bounded. Thread-safe.
  */
-final class AuditLog {
+public final class AuditLog {
   static final int MAX_LINES = 1_000;
   static final int MAX_LINES_OF_TOKENS = 100;
   static final int MAX_LINES_OF_STREAMS = 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
-  private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_LENGTH = 1_000;
 
   /** Further changes of a request are only counted. */
   private static final int MAX_NAMED = 50;
 
   private final AuditTrail trail;
-  private final Budget ofTokens;
-  private final Budget ofStreams;
-  private final Budget ofOthers;
+  private final AuditBudget ofTokens;
+  private final AuditBudget ofStreams;
+  private final AuditBudget ofOthers;
+  private final AuditBudget ofUnknown;
 
   /**
    * Has logged nothing yet.
    *
    * @param trail gets the same changes, and those that were refused
    */
-  AuditLog(Clock clock, AuditTrail trail) {
+  public AuditLog(Clock clock, AuditTrail trail) {
     this.trail = trail;
-    ofTokens = new Budget(clock, MAX_LINES_OF_TOKENS);
-    ofStreams = new Budget(clock, MAX_LINES_OF_STREAMS);
-    ofOthers = new Budget(clock, MAX_LINES);
+    ofTokens = new AuditBudget(clock, MAX_LINES_OF_TOKENS);
+    ofStreams = new AuditBudget(clock, MAX_LINES_OF_STREAMS);
+    ofOthers = new AuditBudget(clock, MAX_LINES);
+    ofUnknown = new AuditBudget(clock, MAX_LINES);
   }
 
   /** Logs the outcome of a client's request, unless all of its changes were refused. */
@@ -77,8 +77,10 @@ final class AuditLog {
             done ? AuditRecord.DONE : change.error().name(),
             // The detail begins with what joins it to the line.
             change.detail().replaceFirst("^:? *", "").strip());
-    if (!change.isRefused()) {
+    if (done) {
       trail.changed(record);
+    } else if (change.isUnknown()) {
+      trail.mayHaveChanged(record);
     } else if (!(change.error().exception() instanceof AuthorizationException)) {
       // The access rules have recorded their own refusals.
       trail.refused(record);
@@ -90,7 +92,7 @@ final class AuditLog {
     if (changes.stream().allMatch(Change::isRefused)) {
       return Optional.empty();
     }
-    OptionalLong before = budget(api, changes).take();
+    OptionalLong before = budget(api, changes).take(client);
     if (before.isEmpty()) {
       return Optional.empty();
     }
@@ -104,13 +106,15 @@ final class AuditLog {
   }
 
   /** A request cannot hide a change among those of a smaller share. */
-  private Budget budget(ApiKeys api, List<Change> changes) {
+  private AuditBudget budget(ApiKeys api, List<Change> changes) {
     List<AuditShare> shares =
         changes.stream().map(change -> AuditShare.of(api, change.what())).distinct().toList();
     return switch (shares.size() == 1 ? shares.getFirst() : AuditShare.OTHERS) {
       case TOKENS -> ofTokens;
       case STREAMS -> ofStreams;
-      case OTHERS -> ofOthers;
+      // A client without any right can cause an unknown outcome, but no change.
+      case OTHERS ->
+          changes.stream().anyMatch(each -> each.error() == Errors.NONE) ? ofOthers : ofUnknown;
     };
   }
 
@@ -125,43 +129,5 @@ final class AuditLog {
     return changes.size() > MAX_NAMED
         ? "%s, and %s more".formatted(named, changes.size() - MAX_NAMED)
         : named;
-  }
-
-  /** The lines of a minute for one kind of requests. */
-  private static final class Budget {
-    private final Clock clock;
-    private final int maxLines;
-    private final ReentrantLock lock = new ReentrantLock();
-    private long beganNanos;
-    private int lines;
-    private long unsaid;
-
-    Budget(Clock clock, int maxLines) {
-      this.clock = clock;
-      this.maxLines = maxLines;
-      beganNanos = clock.nanoTime();
-    }
-
-    /** The number of lines left out since the last one. Empty if this line must be left out too. */
-    OptionalLong take() {
-      lock.lock();
-      try {
-        long now = clock.nanoTime();
-        if (now - beganNanos >= PERIOD_NANOS) {
-          beganNanos = now;
-          lines = 0;
-        }
-        if (lines == maxLines) {
-          unsaid++;
-          return OptionalLong.empty();
-        }
-        lines++;
-        long before = unsaid;
-        unsaid = 0;
-        return OptionalLong.of(before);
-      } finally {
-        lock.unlock();
-      }
-    }
   }
 }

@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Has another handler carry out a client's request, and logs the changes. Runs on the node that has
  * the client's connection, and so knows the client's address.
  */
-record AuditedHandler<Q extends ApiMessage>(ApiHandler<Q> handler, AuditLog log)
+record AuditedHandler<Q extends ApiMessage>(ApiHandler<Q> handler, ControlContext context)
     implements ApiHandler<Q> {
   @Override
   public ApiKeys api() {
@@ -28,12 +28,17 @@ record AuditedHandler<Q extends ApiMessage>(ApiHandler<Q> handler, AuditLog log)
 
   @Override
   public void handle(Q request, Call call) {
+    if (DataChanges.isOfCoordinator(request, call)) {
+      handler.handle(request, call);
+      return;
+    }
+    SettingChanges settings = new SettingChanges(context);
     handler.handle(
         request,
         new AnsweringCall(
             call,
             answer -> {
-              log.answered(call.client(), api(), Changes.of(request, answer));
+              context.audit().answered(call.client(), api(), Changes.of(request, answer, settings));
               call.answer(answer);
             }));
   }

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.world.Printable;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -44,6 +45,10 @@ record Change(Deed deed, String what, String detail, Errors error) {
     RENEW("renew the", "renewed the"),
     /** Ends a delegation token, at once or later. */
     EXPIRE("set the end of the", "set the end of the"),
+    /** Aborts an open transaction. */
+    ABORT("abort the transaction of the", "aborted the transaction of the"),
+    /** Commits an open transaction in one partition, past its coordinator. */
+    COMMIT("commit the transaction of the", "committed the transaction of the"),
     /** Adds a voter. */
     ADD("add the", "added the"),
     /** Removes a voter or a broker. */
@@ -69,7 +74,7 @@ record Change(Deed deed, String what, String detail, Errors error) {
   }
 
   /** Whether the answer came before the outcome. The change may still be made. */
-  private boolean isUnknown() {
+  boolean isUnknown() {
     return switch (error) {
       case REQUEST_TIMED_OUT,
           UNKNOWN_SERVER_ERROR,
@@ -89,7 +94,7 @@ record Change(Deed deed, String what, String detail, Errors error) {
 
   /** Cuts a client's text that is copied for each partition. No topic has a longer name. */
   static String shortened(String text) {
-    return text.length() <= MAX_NAME_LENGTH ? text : text.substring(0, MAX_NAME_LENGTH) + "...";
+    return Printable.shortened(text, MAX_NAME_LENGTH);
   }
 
   /** The change and its outcome, in words that follow the client's name. */

@@ -3,17 +3,13 @@ package io.barnabas.server.api;
 import io.barnabas.server.api.Change.Deed;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
-import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
@@ -25,7 +21,6 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
@@ -36,14 +31,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lists the changes that a request asked for, with the outcomes from its answer. Leaves out the
- * values of settings, which may be secret.
- */
+/** Lists the changes that a request asked for, with the outcomes from its answer. */
 final class Changes {
-  /** Further settings of a resource are not named. */
-  private static final int MAX_SETTINGS = 20;
-
   /** Further brokers of a move are not named. */
   private static final int MAX_BROKERS = 20;
 
@@ -56,12 +45,12 @@ final class Changes {
    * The changes of a request; none if the request only validates. Refused changes have a limit of
    * their own, so that they cannot crowd out a completed change.
    */
-  static List<Change> of(ApiMessage request, ApiMessage answer) {
+  static List<Change> of(ApiMessage request, ApiMessage answer, SettingChanges settings) {
     if (isTrial(request)) {
       return List.of();
     }
     AtomicInteger refused = new AtomicInteger();
-    return ofTopics(request, answer)
+    return Stream.concat(settings.of(request, answer), ofTopics(request, answer))
         .filter(change -> !change.isRefused() || refused.incrementAndGet() <= MAX_REFUSED)
         .limit(MAX_CHANGES)
         .toList();
@@ -96,7 +85,7 @@ final class Changes {
       case AlterPartitionReassignmentsResponseData it ->
           moved((AlterPartitionReassignmentsRequestData) request, it);
       case ElectLeadersResponseData it -> elected((ElectLeadersRequestData) request, it);
-      default -> ofSettings(request, answer);
+      default -> ofNodes(request, answer);
     };
   }
 
@@ -167,65 +156,6 @@ final class Changes {
                                 Change.partition(topic.topic(), each.partitionId()),
                                 way,
                                 Errors.forCode(each.errorCode()))));
-  }
-
-  private static Stream<Change> ofSettings(ApiMessage request, ApiMessage answer) {
-    return switch (answer) {
-      case AlterConfigsResponseData it -> {
-        Map<String, String> settings = new HashMap<>();
-        ((AlterConfigsRequestData) request)
-            .resources()
-            .forEach(
-                each ->
-                    settings.put(
-                        resource(each.resourceType(), each.resourceName()),
-                        named(each.configs().stream().map(setting -> setting.name()))));
-        yield it.responses().stream()
-            .map(
-                each ->
-                    configured(
-                        resource(each.resourceType(), each.resourceName()),
-                        settings,
-                        each.errorCode()));
-      }
-      case IncrementalAlterConfigsResponseData it -> {
-        Map<String, String> settings = new HashMap<>();
-        ((IncrementalAlterConfigsRequestData) request)
-            .resources()
-            .forEach(
-                each ->
-                    settings.put(
-                        resource(each.resourceType(), each.resourceName()),
-                        named(each.configs().stream().map(setting -> setting.name()))));
-        yield it.responses().stream()
-            .map(
-                each ->
-                    configured(
-                        resource(each.resourceType(), each.resourceName()),
-                        settings,
-                        each.errorCode()));
-      }
-      default -> ofNodes(request, answer);
-    };
-  }
-
-  private static Change configured(String resource, Map<String, String> settings, short errorCode) {
-    return new Change(
-        Deed.CONFIGURE, resource, settings.getOrDefault(resource, ""), Errors.forCode(errorCode));
-  }
-
-  /** The settings of all brokers have no name. */
-  private static String resource(byte type, String name) {
-    String kind = ConfigResource.Type.forId(type).name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    return "%s %s".formatted(kind, name.isEmpty() ? "(all)" : name);
-  }
-
-  private static String named(Stream<String> settings) {
-    List<String> names = settings.limit(MAX_SETTINGS + 1L).collect(Collectors.toList());
-    if (names.size() > MAX_SETTINGS) {
-      names.set(MAX_SETTINGS, "and more");
-    }
-    return names.isEmpty() ? "" : ": " + String.join(", ", names);
   }
 
   private static Stream<Change> ofNodes(ApiMessage request, ApiMessage answer) {

@@ -11,9 +11,11 @@ import io.barnabas.metadata.Fact;
 import io.barnabas.net.Access;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import io.barnabas.net.EnclosedRequest;
 import io.barnabas.replica.Replicas;
+import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.server.forwarding.Forwarder;
 import io.barnabas.server.quotas.Quotas;
 import io.barnabas.server.settings.LiveSettings;
@@ -28,8 +30,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
 import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * The parts of a node that the handlers of the control plane use.
@@ -38,6 +42,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param admission the rights of clients
  * @param forwarder takes requests to the active controller; empty on a lone node
  * @param quotas the quotas of clients, and their use
+ * @param audit gets the changes that clients make
  */
 public record ControlContext(
     World world,
@@ -48,7 +53,8 @@ public record ControlContext(
     Supplier<CompletableFuture<Void>> carriedOut,
     Admission admission,
     Optional<Forwarder> forwarder,
-    Quotas quotas) {
+    Quotas quotas,
+    AuditLog audit) {
 
   private static final long NOT_REGISTERED = -1;
 
@@ -73,7 +79,8 @@ public record ControlContext(
         carriedOut,
         Admission.UNLIMITED,
         Optional.empty(),
-        new Quotas(world.clock(), controller::image));
+        new Quotas(world.clock(), controller::image),
+        new AuditLog(world.clock(), new AuditTrail(world, settings.atStart().nodeId(), false)));
   }
 
   ClusterImage image() {
@@ -151,13 +158,44 @@ public record ControlContext(
         .orElseGet(() -> askHere(handler, version, request));
   }
 
-  /** As {@link #ask}, but in a client's name. A lone node asks in its own name. */
+  /** As {@link #ask}, for a change of topics. The audit names this node as its principal. */
+  <Q extends ApiMessage> CompletableFuture<ApiMessage> askAudited(
+      ApiHandler<Q> handler, Q request) {
+    Client self =
+        new Client(-1, "", NO_CONNECTION, NO_CONNECTION, new KafkaPrincipal("Node", "" + nodeId()));
+    return audited(self, request, ask(handler, request));
+  }
+
+  /** Sends a request for the client of a call: with its rights, under its quotas, and audited. */
   <Q extends ApiMessage> CompletableFuture<ApiMessage> askFor(
-      Client client, ApiHandler<Q> handler, Q request) {
-    short version = handler.newestVersion();
-    return forwarder
-        .map(present -> present.forward(handler, enclose(handler, version, request), client))
-        .orElseGet(() -> askHere(handler, version, request));
+      Call call, ApiHandler<Q> handler, Q request) {
+    Client client = call.client();
+    EnclosedRequest enclosed =
+        new EnclosedRequest(handler.api(), handler.newestVersion(), 0, call.clientId(), request);
+    return audited(
+        client,
+        request,
+        forwarder
+            .map(present -> present.forward(handler, enclosed, client))
+            .orElseGet(
+                () ->
+                    Forwarder.here(
+                        handler, enclosed, client, admission.access(client, handler.api()))));
+  }
+
+  /** Leaves out refusals: clients ask again all the time, and several nodes may ask at once. */
+  private CompletableFuture<ApiMessage> audited(
+      Client client, ApiMessage request, CompletableFuture<ApiMessage> answer) {
+    SettingChanges settings = new SettingChanges(this);
+    return answer.thenApply(
+        message -> {
+          List<Change> changes =
+              Changes.of(request, message, settings).stream()
+                  .filter(change -> !change.isRefused())
+                  .toList();
+          audit.answered(client, ApiKeys.forId(request.apiKey()), changes);
+          return message;
+        });
   }
 
   /** Gives this node's own request to one of its handlers. Fails only by a defect. */

@@ -1,9 +1,11 @@
 package io.barnabas.server.api;
 
+import io.barnabas.net.Call;
 import io.barnabas.server.api.Change.Deed;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
@@ -13,12 +15,18 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
 
-/** Lists the {@link Changes} of records, groups, committed offsets and the places of replicas. */
+/**
+ * Lists the {@link Changes} of records, groups, committed offsets, transactions and the places of
+ * replicas.
+ */
 final class DataChanges {
   /** The APIs with such changes. The node that gets a request carries it out. */
   static final Set<ApiKeys> APIS =
@@ -26,11 +34,22 @@ final class DataChanges {
           ApiKeys.DELETE_RECORDS,
           ApiKeys.DELETE_GROUPS,
           ApiKeys.OFFSET_DELETE,
-          ApiKeys.ALTER_REPLICA_LOG_DIRS);
+          ApiKeys.ALTER_REPLICA_LOG_DIRS,
+          ApiKeys.WRITE_TXN_MARKERS);
 
   private static final String ELSEWHERE = " to another directory";
 
+  /** The beginning of the client id with which coordinators send their markers. */
+  static final String MARKERS_CLIENT_ID = "barnabas-markers-";
+
   private DataChanges() {}
+
+  /** Whether a coordinator ends its transactions. Only other clients' markers are changes. */
+  static boolean isOfCoordinator(ApiMessage request, Call call) {
+    return request instanceof WriteTxnMarkersRequestData
+        && call.clientId().startsWith(MARKERS_CLIENT_ID)
+        && call.access().mayBeNode();
+  }
 
   static Stream<Change> of(ApiMessage request, ApiMessage answer) {
     return switch (answer) {
@@ -41,8 +60,37 @@ final class DataChanges {
       case OffsetDeleteResponseData it -> offsets((OffsetDeleteRequestData) request, it);
       case AlterReplicaLogDirsResponseData it ->
           moves((AlterReplicaLogDirsRequestData) request, it);
+      case WriteTxnMarkersResponseData it -> markers((WriteTxnMarkersRequestData) request, it);
       default -> Stream.empty();
     };
+  }
+
+  private static Stream<Change> markers(
+      WriteTxnMarkersRequestData request, WriteTxnMarkersResponseData answer) {
+    Set<Long> committed =
+        request.markers().stream()
+            .filter(marker -> marker.transactionResult())
+            .map(marker -> marker.producerId())
+            .collect(Collectors.toSet());
+    return answer.markers().stream()
+        .flatMap(
+            marker ->
+                markers(
+                    committed.contains(marker.producerId()) ? Deed.COMMIT : Deed.ABORT, marker));
+  }
+
+  private static Stream<Change> markers(Deed deed, WritableTxnMarkerResult marker) {
+    return marker.topics().stream()
+        .flatMap(
+            topic ->
+                topic.partitions().stream()
+                    .map(
+                        each ->
+                            new Change(
+                                deed,
+                                "producer " + marker.producerId(),
+                                " in the " + Change.partition(topic.name(), each.partitionIndex()),
+                                Errors.forCode(each.errorCode()))));
   }
 
   private static Stream<Change> records(

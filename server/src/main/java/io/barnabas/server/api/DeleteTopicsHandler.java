@@ -32,7 +32,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   /** What the client's rights make of a topic that it has named. */
   private enum Verdict {
     ALLOWED,
-    /** It does not exist, and the client is not known to have the right if it comes. */
+    /** It is invalid or does not exist, and the client is not known to have the right. */
     UNKNOWN,
     FORBIDDEN,
     /** The answer reveals neither the name behind an id nor whether a name exists. */
@@ -80,7 +80,13 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
         results ->
             with(forbidden, answer(concat(results, notFound)))
                 .setThrottleTimeMs(quota.throttleTimeMs()),
-        error -> with(forbidden, refusal(concat(allowed, unknown), error)));
+        error ->
+            // A time-out would say that a topic may be deleted, although nothing tried that.
+            error == Errors.NOT_CONTROLLER
+                ? with(forbidden, refusal(concat(allowed, unknown), error))
+                : with(
+                    concat(forbidden, notFound.stream().map(DeleteTopicsHandler::result).toList()),
+                    refusal(allowed, error)));
   }
 
   private static <T> List<T> concat(List<T> first, List<T> second) {
@@ -95,10 +101,12 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
 
   private static Verdict verdict(Named topic, ClusterImage image, Access access) {
     boolean byId = topic.name().isEmpty();
-    // The controller refuses a topic that has both a name and an id.
-    if ((!byId && !topic.id().equals(Uuid.ZERO_UUID))
-        || access.shows(AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+    if (access.shows(AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
       return Verdict.ALLOWED;
+    }
+    // The command refuses a topic that has both a name and an id.
+    if (!byId && !topic.id().equals(Uuid.ZERO_UUID)) {
+      return Verdict.UNKNOWN;
     }
     Optional<String> name = name(topic, image);
     if (name.isEmpty()) {

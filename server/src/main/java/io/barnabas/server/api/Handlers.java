@@ -6,7 +6,6 @@ import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.peers.Peers;
-import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.server.forwarding.EnvelopeHandler;
 import io.barnabas.server.forwarding.ForwardingHandler;
 import io.barnabas.server.settings.DelegationTokenSettings;
@@ -48,15 +47,13 @@ public record Handlers(
    * @param coordinators the connections to other nodes that coordinate transactions; empty on a
    *     lone node
    * @param clientMetrics takes the metrics of clients; if it is empty, clients are not asked
-   * @param audit records the changes that clients make
    */
   public record Parts(
       Optional<MembershipRequests> members,
       Coordinator<GroupsState, GroupCommand> groups,
       TransactionCoordination transactions,
       Optional<Peers> coordinators,
-      Optional<ClientMetricsReceiver> clientMetrics,
-      AuditTrail audit) {}
+      Optional<ClientMetricsReceiver> clientMetrics) {}
 
   /** Builds the handlers of a node. */
   public static Handlers of(ControlContext context, Parts parts) {
@@ -102,13 +99,12 @@ public record Handlers(
     parts.clientMetrics().ifPresent(each -> handlers.addAll(telemetry(context, each)));
     List<ApiHandler<?>> decided =
         new ArrayList<>(ControllerApis.ofClients(context, parts.members()));
-    AuditLog audit = new AuditLog(context.world().clock(), parts.audit());
     handlers.replaceAll(
-        each -> DataChanges.APIS.contains(each.api()) ? new AuditedHandler<>(each, audit) : each);
+        each -> DataChanges.APIS.contains(each.api()) ? new AuditedHandler<>(each, context) : each);
     for (ApiHandler<?> handler : decided) {
-      handlers.add(new AuditedHandler<>(forwarding(context, handler), audit));
+      handlers.add(new AuditedHandler<>(forwarding(context, handler), context));
     }
-    addDelegationTokens(context, audit, handlers, decided);
+    addDelegationTokens(context, handlers, decided);
     // The levels of loggers are each node's own.
     IncrementalAlterConfigsHandler configs = new IncrementalAlterConfigsHandler(context);
     decided.add(configs);
@@ -116,7 +112,7 @@ public record Handlers(
         new AuditedHandler<>(
             new LoggerLevelsHandler(
                 alwaysForwarding(context, configs), context.nodeId(), LoggerLevels.ofProgram()),
-            audit));
+            context));
     List<ApiHandler<?>> all = new ArrayList<>(handlers);
     all.addAll(ofNodes(context, parts.members(), decided));
     return new Handlers(byApi(context, handlers), byApi(context, all));
@@ -128,29 +124,27 @@ public record Handlers(
    * @param decided gets those that the active controller runs for other nodes
    */
   private static void addDelegationTokens(
-      ControlContext context,
-      AuditLog audit,
-      List<ApiHandler<?>> handlers,
-      List<ApiHandler<?>> decided) {
+      ControlContext context, List<ApiHandler<?>> handlers, List<ApiHandler<?>> decided) {
     // A reference to the constructor would load its class also on a node without the key.
     Optional<DelegationTokenSettings> settings = context.atStart().delegationTokens();
     Optional<DelegationTokens> tokens =
         settings.isPresent() ? Optional.of(new DelegationTokens(settings.get())) : Optional.empty();
     DescribeDelegationTokenHandler describe = new DescribeDelegationTokenHandler(context, tokens);
-    handlers.add(new DelegationTokenGate<>(context, describe, describe, audit));
+    handlers.add(new DelegationTokenGate<>(context, describe, describe, context.audit()));
     for (DelegationTokenHandler<?> handler :
         List.<DelegationTokenHandler<?>>of(
             new CreateDelegationTokenHandler(context, tokens),
             new RenewDelegationTokenHandler(context, tokens),
             new ExpireDelegationTokenHandler(context, tokens))) {
       decided.add(handler);
-      handlers.add(gate(context, handler, audit));
+      handlers.add(gate(context, handler));
     }
   }
 
   private static <Q extends ApiMessage> ApiHandler<Q> gate(
-      ControlContext context, DelegationTokenHandler<Q> handler, AuditLog audit) {
-    return new DelegationTokenGate<>(context, handler, alwaysForwarding(context, handler), audit);
+      ControlContext context, DelegationTokenHandler<Q> handler) {
+    return new DelegationTokenGate<>(
+        context, handler, alwaysForwarding(context, handler), context.audit());
   }
 
   private static List<ApiHandler<?>> telemetry(

@@ -3,7 +3,6 @@ package io.barnabas.server.api;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
-import io.barnabas.net.Client;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -119,9 +118,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
         request.allowAutoTopicCreation() && context.atStart().createsTopicsWhenAsked();
     for (Object key : keys(asked)) {
       answer.mustAdd(
-          key instanceof Uuid id
-              ? byId(id, shown)
-              : byName((String) key, shown, creates, call.client()));
+          key instanceof Uuid id ? byId(id, shown) : byName((String) key, shown, creates, call));
     }
   }
 
@@ -160,7 +157,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
         .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
   }
 
-  private MetadataResponseTopic byName(String name, Shown shown, boolean creates, Client client) {
+  private MetadataResponseTopic byName(String name, Shown shown, boolean creates, Call call) {
     if (!shown.mayDescribe(name)) {
       return forbidden(name);
     }
@@ -173,7 +170,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
       return forbidden(name).setIsInternal(Topic.isInternal(name));
     }
     if (valid && creates) {
-      creator.begin(name, client);
+      creator.begin(name, call);
     }
     return new MetadataResponseTopic()
         .setName(name)

@@ -94,7 +94,7 @@ final class StreamsTopics {
       topics.forEach(topic -> request.topics().add(creatable(topic)));
       var _ =
           context
-              .askFor(call.client(), new CreateTopicsHandler(context), request)
+              .askFor(call, new CreateTopicsHandler(context), request)
               .thenApply(StreamsTopics::failureIn)
               .exceptionally(_ -> Optional.of("The controller has not answered"))
               .thenAccept(failure -> ended(group, failure));

@@ -6,7 +6,7 @@ import io.barnabas.metadata.CreateTopics;
 import io.barnabas.metadata.PartitionQuota;
 import io.barnabas.metadata.TopicDefaults;
 import io.barnabas.metadata.TransactionTopic;
-import io.barnabas.net.Client;
+import io.barnabas.net.Call;
 import io.barnabas.server.settings.GroupCoordinatorSettings;
 import io.barnabas.server.settings.TransactionSettings;
 import io.barnabas.world.RareLog;
@@ -70,8 +70,8 @@ final class TopicCreator {
   }
 
   /** Begins to create a topic because a client asked for it; the client will ask again. */
-  void begin(String name, Client client) {
-    begin(name, Optional.of(client));
+  void begin(String name, Call call) {
+    begin(name, Optional.of(call));
   }
 
   /** Begins to create a topic that this node itself needs. */
@@ -89,7 +89,7 @@ final class TopicCreator {
     return underWay.getOrDefault(name, CompletableFuture.completedFuture(null));
   }
 
-  private void begin(String name, Optional<Client> client) {
+  private void begin(String name, Optional<Call> call) {
     if (underWay.size() >= MAX_UNDER_WAY
         || underWay.putIfAbsent(name, new CompletableFuture<>()) != null) {
       return;
@@ -103,9 +103,8 @@ final class TopicCreator {
     request.topics().add(topic(name));
     CreateTopicsHandler handler = new CreateTopicsHandler(context);
     CompletableFuture<ApiMessage> _ =
-        client
-            .map(asker -> context.askFor(asker, handler, request))
-            .orElseGet(() -> context.ask(handler, request))
+        call.map(asker -> context.askFor(asker, handler, request))
+            .orElseGet(() -> context.askAudited(handler, request))
             .whenComplete(
                 (answer, failure) -> ended(name, (CreateTopicsResponseData) answer, failure));
   }
@@ -123,7 +122,7 @@ final class TopicCreator {
             .setTopics(List.of(new DeleteTopicState().setName(null).setTopicId(topic)));
     CompletableFuture<ApiMessage> _ =
         context
-            .ask(new DeleteTopicsHandler(context), request)
+            .askAudited(new DeleteTopicsHandler(context), request)
             .whenComplete((answer, failure) -> end(TransactionTopic.NAME));
   }
 

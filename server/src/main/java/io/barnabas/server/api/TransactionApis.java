@@ -9,7 +9,10 @@ final class TransactionApis {
 
   static List<ApiHandler<?>> handlers(ControlContext context, Transactions transactions) {
     return List.of(
-        new InitProducerIdHandler(transactions.producerIds(), transactions::initialise),
+        new AuditedAborts(
+            new InitProducerIdHandler(transactions.producerIds(), transactions::initialise),
+            transactions,
+            context.audit()),
         new AddPartitionsToTxnHandler(context, transactions),
         new AddOffsetsToTxnHandler(context, transactions),
         new EndTxnHandler(transactions),

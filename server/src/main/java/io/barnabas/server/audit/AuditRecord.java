@@ -23,6 +23,11 @@ public record AuditRecord(
   /** Names and reasons may be as long as a request. */
   private static final int MAX_LENGTH = 500;
 
+  /** The principal and its address, because all failed logins have the same principal. */
+  String source() {
+    return Printable.shortened(client.principal().toString(), MAX_LENGTH) + " " + client.host();
+  }
+
   /** The fields as JSON, without the braces around them. */
   String fields() {
     StringBuilder out = new StringBuilder(200);

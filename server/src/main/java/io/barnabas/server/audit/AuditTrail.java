@@ -26,8 +26,11 @@ public final class AuditTrail {
 
   private static final int MAX_WAITING_CHARACTERS = 4 << 20;
 
-  /** Records of tokens and of Streams are omitted while so much waits. The rest is for others. */
+  /** Records of tokens, Streams and unknown outcomes are omitted while so much waits. */
   private static final int SMALL_SHARE_CHARACTERS = MAX_WAITING_CHARACTERS / 8;
+
+  /** Refusals are omitted while so much waits. The rest is for changes that were made. */
+  private static final int MAX_REFUSAL_CHARACTERS = MAX_WAITING_CHARACTERS / 2;
 
   private static final int MAX_BATCH_CHARACTERS = 256 << 10;
   private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -38,6 +41,7 @@ public final class AuditTrail {
   private final Budget ofTokens;
   private final Budget ofStreams;
   private final Budget ofOthers;
+  private final Budget ofUnknown;
   private final Monitor monitor;
 
   // Under the monitor.
@@ -50,19 +54,13 @@ public final class AuditTrail {
   /** A record as the topic gets it. */
   public record Line(long timeMs, String json) {}
 
-  /** The limits for one kind of requests. The trail's monitor guards the count. */
-  private static final class Budget {
-    final RareLog refusals;
-    final int maxPerMinute;
-    final int maxWaitingCharacters;
-    long periodNanos;
-    int inPeriod;
-
+  /** The limits for one kind of requests. */
+  private record Budget(RareLog refusals, AuditBudget records, int maxWaitingCharacters) {
     Budget(Clock clock, int maxPerMinute, int maxWaitingCharacters) {
-      this.maxPerMinute = maxPerMinute;
-      this.maxWaitingCharacters = maxWaitingCharacters;
-      refusals = new RareLog(clock, PERIOD_NANOS, MAX_KINDS);
-      periodNanos = clock.nanoTime();
+      this(
+          new RareLog(clock, PERIOD_NANOS, MAX_KINDS),
+          new AuditBudget(clock, maxPerMinute),
+          maxWaitingCharacters);
     }
   }
 
@@ -78,6 +76,7 @@ public final class AuditTrail {
     ofTokens = new Budget(world.clock(), MAX_OF_TOKENS_PER_MINUTE, SMALL_SHARE_CHARACTERS);
     ofStreams = new Budget(world.clock(), MAX_OF_STREAMS_PER_MINUTE, SMALL_SHARE_CHARACTERS);
     ofOthers = new Budget(world.clock(), MAX_PER_MINUTE, MAX_WAITING_CHARACTERS);
+    ofUnknown = new Budget(world.clock(), MAX_PER_MINUTE, SMALL_SHARE_CHARACTERS);
     monitor = world.threads().newMonitor();
     countedNanos = world.clock().nanoTime();
   }
@@ -90,7 +89,19 @@ public final class AuditTrail {
   /** Records a change that a client has made. */
   public void changed(AuditRecord record) {
     if (isOn) {
-      add(budget(record), record.fields());
+      add(budget(record), record, record.fields(), MAX_WAITING_CHARACTERS);
+    }
+  }
+
+  /** Records a change with an unknown outcome. A client without any right can cause one. */
+  public void mayHaveChanged(AuditRecord record) {
+    if (isOn) {
+      boolean hasOwnShare = AuditShare.of(record.api(), record.resource()) != AuditShare.OTHERS;
+      add(
+          hasOwnShare ? budget(record) : ofUnknown,
+          record,
+          record.fields(),
+          MAX_WAITING_CHARACTERS);
     }
   }
 
@@ -99,8 +110,8 @@ public final class AuditTrail {
     if (isOn) {
       String fields = record.fields();
       Budget budget = budget(record);
-      if (budget.refusals.isDue(fields)) {
-        add(budget, fields);
+      if (budget.refusals().take(record.source(), fields).isPresent()) {
+        add(budget, record, fields, MAX_REFUSAL_CHARACTERS);
       } else {
         omit(1);
       }
@@ -115,20 +126,15 @@ public final class AuditTrail {
     };
   }
 
-  private void add(Budget budget, String fields) {
+  private void add(Budget budget, AuditRecord record, String fields, int maxWaitingCharacters) {
+    int maxWaiting = Math.min(maxWaitingCharacters, budget.maxWaitingCharacters());
     monitor.lock();
     try {
-      long now = world.clock().nanoTime();
-      if (now - budget.periodNanos >= PERIOD_NANOS) {
-        budget.periodNanos = now;
-        budget.inPeriod = 0;
-      }
       if (closed
-          || budget.inPeriod == budget.maxPerMinute
-          || waitingCharacters + fields.length() > budget.maxWaitingCharacters) {
+          || waitingCharacters + fields.length() > maxWaiting
+          || budget.records().take(record.client()).isEmpty()) {
         omit(1);
       } else {
-        budget.inPeriod++;
         put(fields);
       }
     } finally {

@@ -13,9 +13,15 @@ final class Timeouts {
   /** For requests without a time limit of their own. Kafka's clients wait this long by default. */
   private static final int DEFAULT_MS = 30_000;
 
+  /**
+   * A request without time to wait still gets the controller's response, which has its refusals.
+   * Otherwise the outcome would be unknown even for a client without any right.
+   */
+  private static final int LEAST_MS = 1_000;
+
   private Timeouts() {}
 
-  /** The time limit in milliseconds, 0 or more. */
+  /** The time limit in milliseconds. */
   static int of(ApiMessage request) {
     int said =
         switch (request) {
@@ -27,6 +33,6 @@ final class Timeouts {
           case UpdateFeaturesRequestData update -> update.timeoutMs();
           default -> DEFAULT_MS;
         };
-    return Math.max(0, said);
+    return Math.max(LEAST_MS, said);
   }
 }

@@ -5,8 +5,11 @@ import static org.apache.kafka.common.protocol.ApiKeys.DELETE_RECORDS;
 import static org.apache.kafka.common.protocol.ApiKeys.RENEW_DELEGATION_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Client;
 import io.barnabas.server.audit.AuditTrail;
+import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.server.settings.SettingsException;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -15,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -47,7 +51,6 @@ import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionR
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
@@ -59,6 +62,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Log lines that say which client has changed what. */
 class AuditLogTest {
@@ -72,8 +77,18 @@ class AuditLogTest {
 
   private static final short REFUSED = Errors.INVALID_REQUEST.code();
 
+  private static List<Change> changes(ApiMessage request, ApiMessage answer) {
+    ClusterImage image = ClusterImage.empty("cluster");
+    try {
+      NodeSettings node = NodeSettings.parse(Map.of());
+      return Changes.of(request, answer, new SettingChanges(image, () -> image, node));
+    } catch (SettingsException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   private static List<String> told(ApiMessage request, ApiMessage answer) {
-    return Changes.of(request, answer).stream().map(Change::toString).toList();
+    return changes(request, answer).stream().map(Change::toString).toList();
   }
 
   @Test
@@ -208,28 +223,35 @@ class AuditLogTest {
         .containsExactly("set a password of the user alice", "deleted a password of the user bob");
   }
 
-  @Test
-  void settingsAreNamedWithoutTheirValues() {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "TOPIC | retention.ms | NONE | retention.ms from (default) to 7",
+        "TOPIC | retention.ms | INVALID_CONFIG | retention.ms (INVALID_CONFIG)",
+        "BROKER | log.retention.ms | NONE | log.retention.ms from (default) to 7",
+        "BROKER | ssl.key.password | NONE | ssl.key.password",
+        "BROKER | listener.name.a.plain.sasl.jaas.config | NONE |"
+            + " listener.name.a.plain.sasl.jaas.config",
+        "BROKER_LOGGER | root | NONE | root to 7"
+      })
+  void settingsHaveTheirValuesUnlessTheyMayBeSecret(
+      ConfigResource.Type type, String name, Errors error, String words) {
+    AlterConfigsResource resource =
+        new AlterConfigsResource().setResourceType(type.id()).setResourceName("1");
+    resource.configs().add(new AlterableConfig().setName(name).setValue("7"));
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-    request
-        .resources()
-        .add(
-            new AlterConfigsResource()
-                .setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName("a")
-                .setConfigs(
-                    new AlterableConfigCollection(
-                        List.of(new AlterableConfig().setName("retention.ms").setValue("7"))
-                            .iterator())));
+    request.resources().add(resource);
     IncrementalAlterConfigsResponseData answer = new IncrementalAlterConfigsResponseData();
     answer
         .responses()
         .add(
             new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
-                .setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName("a"));
-    assertThat(told(request, answer))
-        .containsExactly("changed settings of the topic a: retention.ms");
+                .setResourceType(type.id())
+                .setResourceName("1")
+                .setErrorCode(error.code()));
+
+    assertThat(told(request, answer)).singleElement().asString().endsWith(" 1: " + words);
   }
 
   @Test
@@ -304,6 +326,30 @@ class AuditLogTest {
         });
   }
 
+  @Test
+  void neitherUnknownOutcomesNorAnotherPrincipalHideAChange() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    Client bob =
+        new Client(
+            2,
+            "CLIENTS",
+            ALICE.localAddress(),
+            ALICE.remoteAddress(),
+            new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "bob"));
+    world.run(
+        () -> {
+          AuditLog log = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
+          for (Errors outcome : List.of(Errors.REQUEST_TIMED_OUT, Errors.NONE)) {
+            for (int i = 0; i <= AuditLog.MAX_LINES; i++) {
+              assertThat(log.line(bob, CREATE_TOPICS, created("x", outcome)).isPresent())
+                  .isEqualTo(i < AuditLog.MAX_LINES);
+            }
+          }
+
+          assertThat(log.line(ALICE, CREATE_TOPICS, created("x", Errors.NONE))).isPresent();
+        });
+  }
+
   private static List<Change> deletedRecords(Errors error, String... topics) {
     DeleteRecordsRequestData request = new DeleteRecordsRequestData();
     DeleteRecordsResponseData answer = new DeleteRecordsResponseData();
@@ -314,7 +360,7 @@ class AuditLogTest {
       result.partitions().add(new DeleteRecordsPartitionResult().setErrorCode(error.code()));
       answer.topics().add(result);
     }
-    return Changes.of(request, answer);
+    return changes(request, answer);
   }
 
   /** The leader has deleted the records, also if too few replicas are in sync. */

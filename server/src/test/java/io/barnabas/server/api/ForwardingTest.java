@@ -136,7 +136,8 @@ class ForwardingTest {
                       id,
                       LISTENER,
                       Admission.UNLIMITED)),
-              new Quotas(machine.clock(), controller::image));
+              new Quotas(machine.clock(), controller::image),
+              new AuditLog(machine.clock(), new AuditTrail(machine, id, false)));
       Coordinator<GroupsState, GroupCommand> groups =
           GroupCoordination.of(machine, settings.atStart(), replicas);
       ClientServer.start(
@@ -150,8 +151,7 @@ class ForwardingTest {
                       groups,
                       TransactionCoordination.start(context, groups, machine),
                       Optional.empty(),
-                      Optional.empty(),
-                      new AuditTrail(machine, id, false)))
+                      Optional.empty()))
               .forNodes());
     }
 
