@@ -1,6 +1,8 @@
 package io.barnabas.net.tls;
 
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.spec.InvalidKeySpecException;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
@@ -11,6 +13,10 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
  * each connection. Thread-safe.
  */
 public final class TlsEngines {
+  private static final String CONVERT =
+      ". A PEM key must be in PKCS#8. If it begins with BEGIN RSA PRIVATE KEY or BEGIN EC PRIVATE"
+          + " KEY, convert it: openssl pkcs8 -topk8 -nocrypt -in old.key -out new.key";
+
   private final DefaultSslEngineFactory factory;
   private final TlsSettings settings;
   private final SslPrincipalMapper names;
@@ -30,7 +36,11 @@ public final class TlsEngines {
     DefaultSslEngineFactory factory = new DefaultSslEngineFactory();
     try {
       factory.configure(settings.configs());
-    } catch (KafkaException | IllegalArgumentException e) {
+      KeyStore keys = factory.keystore();
+      if (keys != null) {
+        KeyPairs.check(keys, settings.keyPassword());
+      }
+    } catch (KafkaException | IllegalArgumentException | GeneralSecurityException e) {
       throw new TlsException(
           "The key and trust stores of the listener %s cannot be used: %s"
               .formatted(settings.listener(), reason(e)),
@@ -52,12 +62,14 @@ public final class TlsEngines {
   /** The error's message, with that of its innermost cause, which names the actual problem. */
   private static String reason(Throwable e) {
     Throwable innermost = e;
+    String advice = "";
     while (innermost.getCause() != null) {
       innermost = innermost.getCause();
+      advice = innermost instanceof InvalidKeySpecException ? CONVERT : advice;
     }
     String outer = String.valueOf(e.getMessage());
     String inner = String.valueOf(innermost.getMessage());
-    return outer.contains(inner) ? outer : "%s: %s".formatted(outer, inner);
+    return (outer.contains(inner) ? outer : "%s: %s".formatted(outer, inner)) + advice;
   }
 
   /** An engine for a client that connects to this node. */

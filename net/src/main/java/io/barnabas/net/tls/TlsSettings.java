@@ -1,6 +1,8 @@
 package io.barnabas.net.tls;
 
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.types.Password;
 
 /**
  * The TLS settings of one listener: its own keys and the certificates that it trusts.
@@ -23,6 +25,16 @@ public record TlsSettings(String listener, Map<String, Object> configs) {
   /** How a user's name is made from the name in a certificate. */
   public String nameRules() {
     return String.valueOf(configs.getOrDefault("ssl.principal.mapping.rules", "DEFAULT"));
+  }
+
+  /** The password of the private key; empty if there is none. */
+  public char[] keyPassword() {
+    for (String name : List.of("ssl.key.password", "ssl.keystore.password")) {
+      if (configs.get(name) instanceof Password password) {
+        return password.value().toCharArray();
+      }
+    }
+    return new char[0];
   }
 
   @Override
