@@ -6,6 +6,8 @@ COPY image/kafka-tools.xml /tmp/pom.xml
 RUN mvn --batch-mode --file /tmp/pom.xml dependency:copy-dependencies -DoutputDirectory=/libs
 
 FROM debian:12-slim
+# The health checks of many compose files call `nc -z`.
+RUN apt-get update && apt-get install --yes --no-install-recommends netcat-openbsd && rm -rf /var/lib/apt/lists/*
 COPY . /opt/barnabas
 COPY --from=kafka-tools /libs /opt/kafka/libs
 RUN /opt/barnabas/image/install

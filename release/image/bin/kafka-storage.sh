@@ -50,6 +50,9 @@ format() {
       -t | --cluster-id) id=$2 && shift 2 ;;
       -c | --config) file=$2 && shift 2 ;;
       -g | --ignore-formatted) ignores=true && shift ;;
+      # The controllers in the node's settings become the voters.
+      -s | --standalone | -N | --no-initial-controllers) shift ;;
+      -I | --initial-controllers) shift 2 ;;
       -S | --add-scram)
         users=$users$(scram_user "$2")
         shift 2

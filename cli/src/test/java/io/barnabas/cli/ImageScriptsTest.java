@@ -2,6 +2,7 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.server.settings.GivenSetting;
 import io.barnabas.server.settings.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ import org.apache.kafka.common.config.types.Password;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The scripts of the container image that make a node's settings, in a folder instead of {@code /}.
@@ -163,11 +166,12 @@ class ImageScriptsTest {
                 "KAFKA_PROCESS_ROLES", "controller",
                 "KAFKA_LISTENERS", "CONTROLLER://c:1",
                 "KAFKA_INTER_BROKER_LISTENER_NAME", "CONTROLLER",
-                "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "CONTROLLER:SSL"));
+                "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "CONTROLLER:PLAINTEXT"));
     assertThat(controller)
         .containsEntry("listeners", "CONTROLLER://c:1,PLAINTEXT://:9092")
         .containsEntry("inter.broker.listener.name", "PLAINTEXT")
-        .containsEntry("listener.security.protocol.map", "CONTROLLER:SSL,PLAINTEXT:PLAINTEXT");
+        .containsEntry(
+            "listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
     assertThat(controller.getProperty("advertised.listeners"))
         .matches("CONTROLLER://c:1,PLAINTEXT://[^:]+:9092");
     Properties broker =
@@ -175,6 +179,88 @@ class ImageScriptsTest {
     assertThat(broker.getProperty("listeners")).isEqualTo("A://:1,CONTROLLER://:9194");
     assertThat(broker.getProperty("advertised.listeners"))
         .matches("A://a:1,CONTROLLER://[^:]+:9194");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "controller, CONTROLLER://:1, 'CONTROLLER:SSL,INTERNAL:SSL', ''",
+    "controller, controller://:1, 'internal:ssl, controller:sasl_plaintext', ''",
+    "controller, CONTROLLER://:1, 'CONTROLLER:PLAINTEXT,INTERNAL:SSL', a.StandardAuthorizer",
+    "broker,     INTERNAL://:1,   'CONTROLLER:SASL_SSL,INTERNAL:SSL', ''",
+  })
+  void aProtectedNodeGetsNoOtherPort(
+      String role, String listeners, String protocols, String authorizer) throws Exception {
+    assertThat(
+            configure(
+                Map.of(
+                    "KAFKA_PROCESS_ROLES", role,
+                    "KAFKA_LISTENERS", listeners,
+                    "KAFKA_INTER_BROKER_LISTENER_NAME", "INTERNAL",
+                    "KAFKA_AUTHORIZER_CLASS_NAME", authorizer,
+                    "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", protocols)))
+        .containsEntry("listeners", listeners)
+        .containsEntry("inter.broker.listener.name", "INTERNAL")
+        .containsEntry("listener.security.protocol.map", protocols);
+  }
+
+  @Test
+  void variablesThatAreKnownToBeNoSettingsAreLeftOut() throws Exception {
+    assertThat(
+            configure(
+                Map.of(
+                    "KAFKA_KRAFT_MODE", "true",
+                    "KAFKA_MAX_REQUEST_SIZE", "1",
+                    "KAFKA_ENABLE_KRAFT", "yes",
+                    "KAFKA_CLIENT_USERS", "unused",
+                    "KAFKA_CLIENT_PASSWORDS", "without-sasl")))
+        .containsOnlyKeys("log.dirs", "http.listener", "listeners", "advertised.listeners");
+  }
+
+  @Test
+  void bitnamisVariablesGiveUsersAndAnId() throws Exception {
+    Map<String, String> variables =
+        new TreeMap<>(
+            Map.of(
+                "KAFKA_CFG_LISTENERS", "OUT://:1,IN://:2,CONTROLLER://:3",
+                "KAFKA_CFG_ADVERTISED_LISTENERS", "OUT://h:1,IN://h:2",
+                "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP",
+                    "OUT:SASL_PLAINTEXT,IN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "KAFKA_CFG_INTER_BROKER_LISTENER_NAME", "IN",
+                "KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL", "SCRAM-SHA-512",
+                "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS", "1@h:3"));
+    variables.putAll(
+        Map.of(
+            "KAFKA_CLIENT_USERS", "alice,bob@example.org",
+            "KAFKA_CLIENT_PASSWORDS", "a\"\\$b,c",
+            "KAFKA_INTER_BROKER_USER", "node",
+            "KAFKA_INTER_BROKER_PASSWORD", "n n",
+            "KAFKA_KRAFT_CLUSTER_ID", "abcdefghijklmnopqrstuv",
+            "KAFKA_TLS_CLIENT_AUTH", "requested",
+            "KAFKA_TLS_IN_CLIENT_AUTH", "required"));
+    Properties file = configure(variables);
+    assertThat(file)
+        .containsEntry("cluster.id", "abcdefghijklmnopqrstuv")
+        .containsEntry("ssl.client.auth", "requested")
+        .containsEntry("listener.name.in.ssl.client.auth", "required");
+    NodeSettings settings = NodeSettings.parse(asMap(file));
+    assertThat(settings.given()).allMatch(one -> one.use() == GivenSetting.Use.IN_USE);
+    assertThat(settings.sasl("OUT").orElseThrow().mechanisms().getFirst().users())
+        .containsOnly(
+            Map.entry("alice", new Password("a\"\\$b")),
+            Map.entry("bob@example.org", new Password("c")));
+    assertThat(settings.firstUsers()).containsOnlyKeys("alice", "bob@example.org", "node");
+    assertThat(settings.nodesUser().orElseThrow().password()).isEqualTo(new Password("n n"));
+  }
+
+  @Test
+  void newDataGoesToTheVolumeThatIsMeantForIt() throws Exception {
+    write("tools/mountpoint", "#!/bin/sh\n[ \"${2#*/bitnami}\" = /kafka ]\n");
+    assertThat(root.resolve("tools/mountpoint").toFile().setExecutable(true)).isTrue();
+    Map<String, String> mounted = Map.of("PATH", root.resolve("tools") + ":/usr/bin:/bin");
+    assertThat(configure(mounted)).containsEntry("log.dirs", "/bitnami/kafka/data");
+    assertThat(configure(Map.of("KAFKA_LOG_DIR", "/own"))).containsEntry("log.dirs", "/own");
+    write(DATA.substring(1) + "/meta.properties", "");
+    assertThat(configure(mounted)).containsEntry("log.dirs", DATA);
   }
 
   @Test
@@ -275,6 +361,8 @@ class ImageScriptsTest {
                 root.resolve("opt/kafka/bin/kafka-storage.sh").toString(),
                 "format",
                 "--cluster-id=x",
+                "--standalone",
+                "--initial-controllers=1@h:1:a",
                 "--config=" + root.resolve("settings")));
     for (String user : users) {
       command.addAll(List.of("--add-scram", user));
@@ -283,9 +371,12 @@ class ImageScriptsTest {
   }
 
   private Map<String, String> settings() {
+    return asMap(PropertiesFile.read(root.resolve("settings")));
+  }
+
+  private static Map<String, String> asMap(Properties file) {
     Map<String, String> settings = new TreeMap<>();
-    PropertiesFile.read(root.resolve("settings"))
-        .forEach((name, value) -> settings.put(String.valueOf(name), String.valueOf(value)));
+    file.forEach((name, value) -> settings.put(String.valueOf(name), String.valueOf(value)));
     return settings;
   }
 }
