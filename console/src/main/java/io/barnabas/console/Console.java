@@ -63,7 +63,10 @@ public final class Console implements AutoCloseable {
         bound.map(
             listener ->
                 new HttpServer(
-                    world, listener, (path, reply) -> answer(path, reply, health, metrics))));
+                    world,
+                    listener,
+                    wanted.orElseThrow().host(),
+                    (path, reply) -> answer(path, reply, health, metrics))));
   }
 
   private static Optional<Listener> bind(World world, ListenerAddress wanted, boolean isNeeded)

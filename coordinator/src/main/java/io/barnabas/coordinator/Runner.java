@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
@@ -68,6 +69,7 @@ final class Runner<S, C, T> {
   private final LedPartition partition;
   private final Timers<T> timers = new Timers<>();
   private final RareLog defects;
+  private final LongSupplier stateBytes;
 
   /** The clients that have no answer yet, by the numbers of their commands. */
   private final Map<Long, CompletableFuture<Object>> waiting = new HashMap<>();
@@ -96,6 +98,8 @@ final class Runner<S, C, T> {
     loadedEnd = loaded.endOffset();
     state = loaded.state();
     unreplicated = new UnreplicatedStates<>(state, tasks::accept);
+    stateBytes = () -> machine.bytes(state);
+    options.memory().add(stateBytes);
   }
 
   /** The state that no other leader can take back. For any thread. */
@@ -241,12 +245,16 @@ final class Runner<S, C, T> {
     return attempt;
   }
 
-  /** Empty if a defect has kept the command from being decided. Its client is told then. */
+  /** Empty after a defect, or if the heap has no room for the result. The client is told then. */
   private Optional<ShardDecision<S, T>> decide(Asked<C> asked, Attempt after) {
     try {
       ShardDecision<S, T> decision =
           machine.decide(after.state, asked.command(), asked.waiter(), asked.image(), nowMs());
       after.check(decision);
+      if (!options.memory().take(machine.growth(asked.command(), after.state, decision.state()))) {
+        refuse(asked, new CoordinatorNotAvailableException("The coordinator's heap is full"));
+        return Optional.empty();
+      }
       return Optional.of(decision);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       // A client may repeat the command without end.
@@ -416,6 +424,7 @@ final class Runner<S, C, T> {
 
   /** Tells all clients that wait that there will be no answer from here. */
   void end(ApiException reason) {
+    options.memory().remove(stateBytes);
     tasks.end();
     unreplicated.end(reason);
     waiting.values().forEach(client -> client.completeExceptionally(reason));

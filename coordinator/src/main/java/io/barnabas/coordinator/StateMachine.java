@@ -61,4 +61,10 @@ public interface StateMachine<S, C, T> {
 
   /** Decides on a timer that has run out. The timer is gone unless it is set again. */
   ShardDecision<S, T> expired(S state, T timer, long nowMs);
+
+  /** An upper estimate of the heap that a state takes. */
+  long bytes(S state);
+
+  /** The change of {@link #bytes} by a command. Must cost no more than the command's decision. */
+  Growth growth(C command, S before, S after);
 }

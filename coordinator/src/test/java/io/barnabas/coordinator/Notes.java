@@ -191,4 +191,14 @@ final class Notes implements StateMachine<Notes.State, Notes.Command, String> {
     }
     return write(state, name, ALARM, List.of());
   }
+
+  @Override
+  public long bytes(State state) {
+    return 0;
+  }
+
+  @Override
+  public Growth growth(Command command, State before, State after) {
+    return Growth.NONE;
+  }
 }

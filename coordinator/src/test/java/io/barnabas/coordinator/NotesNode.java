@@ -71,7 +71,13 @@ final class NotesNode implements AutoCloseable {
             replicas,
             SELF,
             new CoordinatorLogic<>(new Notes(), post),
-            new CoordinatorOptions("notes", 60_000, 1_000, QUEUE, 15_000));
+            new CoordinatorOptions(
+                "notes",
+                60_000,
+                1_000,
+                QUEUE,
+                15_000,
+                new StateMemory(world.clock(), "notes", 1 << 20)));
   }
 
   NotesNode leading(int epoch) {

@@ -45,7 +45,7 @@ class CompatibilityDocTest {
         () -> {
           // As the command does, which has a page for clients' metrics.
           NodeWatch watch = new NodeWatch();
-          watch.receiveClientMetrics((client, metrics, forNanos) -> {});
+          watch.receiveClientMetrics((client, metrics, isWanted, forNanos) -> {});
           try (Node node = Node.start(world, settings, watch);
               TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
             ApiVersionsRequestData request =

@@ -9,8 +9,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +26,11 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
-  /** The most connections at a time. Further ones are closed at once. */
+  /** The most connections at a time. A further one replaces the oldest without a request. */
   static final int MAX_CONNECTIONS = 32;
+
+  /** The most long pages at a time. Each has a thread, and a row for each replica in the heap. */
+  static final int MAX_LONG_PAGES = 4;
 
   /** The time limit for a request and its answer together. */
   static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -34,8 +40,14 @@ public final class HttpServer implements AutoCloseable {
 
   private final World world;
   private final Listener listener;
+  private final Hosts hosts;
   private final Pages pages;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+  private final Semaphore longPages = new Semaphore(MAX_LONG_PAGES);
+
+  /** The connections that have not sent a whole request, oldest first. */
+  private final Queue<Connection> silent = new ConcurrentLinkedQueue<>();
+
   private final WorldThread accepting;
 
   /** Finds the answer for the path of a request. */
@@ -45,8 +57,13 @@ public final class HttpServer implements AutoCloseable {
     void answer(String path, Reply reply) throws IOException;
   }
 
-  /** Begins to accept connections. */
-  public HttpServer(World world, Listener listener, Pages pages) {
+  /**
+   * Begins to accept connections.
+   *
+   * @param host the listener's host, as the settings have it
+   */
+  public HttpServer(World world, Listener listener, String host, Pages pages) {
+    hosts = new Hosts(listener.localAddress(), host);
     this.world = world;
     this.listener = listener;
     this.pages = pages;
@@ -62,10 +79,11 @@ public final class HttpServer implements AutoCloseable {
     while (true) {
       try {
         Connection connection = listener.accept();
-        if (connections.size() >= MAX_CONNECTIONS) {
+        if (connections.size() >= MAX_CONNECTIONS && !closeOldestSilent()) {
           connection.close();
         } else {
           connections.add(connection);
+          silent.add(connection);
           world.threads().startVirtual("barnabas-http-request", () -> serve(connection));
         }
       } catch (ClosedChannelException e) {
@@ -77,12 +95,22 @@ public final class HttpServer implements AutoCloseable {
     }
   }
 
+  private boolean closeOldestSilent() {
+    Connection oldest = silent.poll();
+    if (oldest != null) {
+      connections.remove(oldest);
+      oldest.close();
+    }
+    return oldest != null;
+  }
+
   private void serve(Connection connection) {
     Clock.Timer limit = world.clock().schedule(LIMIT_NANOS, connection::close);
     try {
       Optional<RequestHead> head = RequestHead.read(connection);
+      silent.remove(connection);
       if (head.isPresent()) {
-        answer(head.get(), new Reply(world, connection, head.get()));
+        answer(head.get(), new Reply(world, connection, head.get(), longPages));
       }
     } catch (IOException e) {
       LOG.debug("The HTTP connection of {} broke", connection.remoteAddress(), e);
@@ -91,6 +119,7 @@ public final class HttpServer implements AutoCloseable {
     } finally {
       limit.cancel();
       connection.close();
+      silent.remove(connection);
       connections.remove(connection);
     }
   }
@@ -100,6 +129,10 @@ public final class HttpServer implements AutoCloseable {
       reply.text(Reply.BAD_REQUEST, "This is not an HTTP request.\n");
     } else if (!head.isReading()) {
       reply.text(Reply.METHOD_NOT_ALLOWED, "Only GET and HEAD are served here.\n");
+    } else if (!hosts.allows(head.host())) {
+      reply.text(
+          Reply.MISDIRECTED,
+          "This listener is on a loopback address. Use localhost or the address as the host.\n");
     } else {
       pages.answer(head.path(), reply);
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 
 /** The answer to one request. One of the methods is called, once. */
 public final class Reply {
@@ -26,6 +27,7 @@ public final class Reply {
 
   static final String BAD_REQUEST = "400 Bad Request";
   static final String METHOD_NOT_ALLOWED = "405 Method Not Allowed";
+  static final String MISDIRECTED = "421 Misdirected Request";
 
   private static final String PLAIN = "text/plain; charset=utf-8";
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
@@ -34,11 +36,13 @@ public final class Reply {
   private final World world;
   private final Connection connection;
   private final RequestHead request;
+  private final Semaphore longPages;
 
-  Reply(World world, Connection connection, RequestHead request) {
+  Reply(World world, Connection connection, RequestHead request, Semaphore longPages) {
     this.world = world;
     this.connection = connection;
     this.request = request;
+    this.longPages = longPages;
   }
 
   /** Takes the parts of a page in their order. */
@@ -76,6 +80,18 @@ public final class Reply {
    * one of the few system threads that serve Kafka's clients.
    */
   public void onPlatformThread(Body metrics) throws IOException {
+    if (!longPages.tryAcquire()) {
+      text(UNAVAILABLE, "Too many scrapes are running. Try again.\n");
+      return;
+    }
+    try {
+      writeOnPlatformThread(metrics);
+    } finally {
+      longPages.release();
+    }
+  }
+
+  private void writeOnPlatformThread(Body metrics) throws IOException {
     CompletableFuture<Void> written = new CompletableFuture<>();
     world
         .threads()

@@ -9,15 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The first line of an HTTP request. Its headers are read and ignored.
+ * The first line of an HTTP request, and its Host header. Other headers are read and ignored.
  *
  * @param method such as GET; empty if this is not an HTTP request
  * @param path without the query
  * @param isModern whether the client speaks HTTP 1.1, and so takes answers in chunks
+ * @param host empty if the header is missing
  */
-record RequestHead(String method, String path, boolean isModern) {
+record RequestHead(String method, String path, boolean isModern, String host) {
+  private static final String HOST = "Host:";
   private static final int MAX_BYTES = 16 * 1024;
-  private static final RequestHead MALFORMED = new RequestHead("", "", false);
+  private static final RequestHead MALFORMED = new RequestHead("", "", false, "");
 
   /** Reads to the end of the head. Empty if the client goes away before that. */
   static Optional<RequestHead> read(Connection connection) throws IOException {
@@ -47,7 +49,13 @@ record RequestHead(String method, String path, boolean isModern) {
       return MALFORMED;
     }
     String path = parts.get(1).split("\\?", 2)[0];
-    return new RequestHead(parts.get(0), path, !parts.get(2).equals("HTTP/1.0"));
+    String host =
+        head.lines()
+            .filter(line -> line.regionMatches(true, 0, HOST, 0, HOST.length()))
+            .map(line -> line.substring(HOST.length()).strip())
+            .findFirst()
+            .orElse("");
+    return new RequestHead(parts.get(0), path, !parts.get(2).equals("HTTP/1.0"), host);
   }
 
   boolean isWellFormed() {

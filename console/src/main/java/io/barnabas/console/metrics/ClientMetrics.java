@@ -4,6 +4,7 @@ import io.barnabas.console.otlp.OtlpMetrics;
 import io.barnabas.server.telemetry.ClientMetricsReceiver;
 import io.barnabas.server.telemetry.PushingClient;
 import io.barnabas.world.Clock;
+import io.barnabas.world.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
 /** The metrics that clients have pushed to this node, until the clients are gone. Thread-safe. */
@@ -52,7 +54,7 @@ public final class ClientMetrics implements ClientMetricsReceiver {
 
   /** Has no metrics yet. */
   public ClientMetrics(Clock clock) {
-    this(clock, MAX_BYTES);
+    this(clock, (int) Math.min(MAX_BYTES, HeapShare.CLIENT_METRICS.bytes()));
   }
 
   /**
@@ -66,8 +68,9 @@ public final class ClientMetrics implements ClientMetricsReceiver {
   }
 
   @Override
-  public void receive(PushingClient client, ByteBuffer metrics, long forNanos) {
-    Reading reading = new Reading(client);
+  public void receive(
+      PushingClient client, ByteBuffer metrics, Predicate<String> isWanted, long forNanos) {
+    Reading reading = new Reading(client, isWanted);
     OtlpMetrics.read(metrics, reading::accept);
     long now = clock.nanoTime();
     lock.lock();
@@ -139,19 +142,24 @@ public final class ClientMetrics implements ClientMetricsReceiver {
   /** One push while it is read. Samples with the same labels share these. */
   private static final class Reading {
     private final Map<String, String> ofClient;
+    private final Predicate<String> isWanted;
     private final Map<Map<String, String>, Labels> labels = new HashMap<>();
     private final Set<Name> names = new HashSet<>();
     private final List<Sample> samples = new ArrayList<>();
     private int values;
     private int bytes = CLIENT_BYTES;
 
-    Reading(PushingClient client) {
+    Reading(PushingClient client, Predicate<String> isWanted) {
+      this.isWanted = isWanted;
       ofClient = ClientNames.labels(client);
     }
 
     /** Takes a sample unless it is there already, which Prometheus would refuse. */
     boolean accept(String metric, Map<String, String> attributes, double value, boolean onlyGrows) {
       values++;
+      if (!isWanted.test(metric)) {
+        return values < MAX_SAMPLES;
+      }
       Map<String, String> all = ClientNames.labels(ofClient, attributes);
       Name name = new Name(ClientNames.metric(metric), labels.computeIfAbsent(all, Labels::of));
       if (names.add(name)) {

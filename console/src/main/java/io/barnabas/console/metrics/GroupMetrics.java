@@ -1,5 +1,7 @@
 package io.barnabas.console.metrics;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.metadata.ClusterImage;
@@ -15,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicIdPartition;
@@ -24,17 +27,12 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 /**
  * The committed offsets and the lag of groups, under the names of kafka_exporter. Each group is
  * reported by the node that coordinates it. That node asks the leaders for the ends of partitions
- * of which it has no in-sync replica.
+ * of which it has no in-sync replica. Each metric is a pass over the groups, so a page keeps
+ * nothing for each group or offset.
  */
 final class GroupMetrics {
-  /** A committed offset in a partition. Another node knows that partition's end. */
-  private record Elsewhere(TopicIdPartition partition, Row row) {}
-
-  // The columns of an offset.
-  private static final int OFFSET = 0;
-  private static final int LAG = 1;
-
-  private static final long UNKNOWN = -1;
+  /** A group's id is in each of its samples, and may have 32 KiB. */
+  private static final int MAX_ID_CHARACTERS = 512;
 
   /** Kafka counts only groups of the classic protocol under this name. */
   private static final String CLASSIC_GROUPS =
@@ -45,74 +43,123 @@ final class GroupMetrics {
 
   private final NodeParts parts;
   private final ClusterImage image;
-  private final List<Row> groups = new ArrayList<>();
-  private final List<Row> offsets = new ArrayList<>();
-  private final List<Elsewhere> elsewhere = new ArrayList<>();
+  private final List<GroupsState> states;
+
+  /** The high watermarks of the partitions with committed offsets. */
+  private final Map<TopicIdPartition, Long> ends = new HashMap<>();
+
+  /** The partitions whose high watermark only another node knows. */
+  private final Set<TopicIdPartition> elsewhere = new HashSet<>();
+
   private final Map<String, Integer> classicByState = new HashMap<>();
   private int classicGroups;
 
   private GroupMetrics(NodeParts parts) {
     this.parts = parts;
     image = parts.controller().image();
+    states = states(parts);
   }
 
   static void write(NodeParts parts, MetricText text) throws IOException {
     GroupMetrics metrics = new GroupMetrics(parts);
-    metrics.read();
-    if (!metrics.elsewhere.isEmpty()) {
-      metrics.askLeaders();
-    }
-    metrics.write(text);
+    metrics.writeMembers(text);
+    metrics.writeOffsets(text);
+    metrics.askLeaders();
+    metrics.writeLags(text);
     metrics.writeStates(text);
   }
 
-  private void read() {
-    List<GroupsState> states;
+  private static List<GroupsState> states(NodeParts parts) {
     try {
-      states = parts.groups().readAll(state -> state);
+      return parts.groups().readAll(state -> state);
     } catch (ApiException e) {
       // While a partition of the offsets is loaded, its groups have no samples.
-      return;
+      return List.of();
     }
+  }
+
+  private static List<ListedGroup> groups(GroupsState state) {
+    return GroupReads.list(state, List.of(), List.of());
+  }
+
+  /** A long id is truncated, and gets a hash, because two samples must not have the same labels. */
+  private static Labels labels(String id) {
+    if (id.length() <= MAX_ID_CHARACTERS) {
+      return Labels.of("consumergroup", id);
+    }
+    UUID hash = UUID.nameUUIDFromBytes(id.getBytes(UTF_8));
+    return Labels.of("consumergroup", id.substring(0, MAX_ID_CHARACTERS) + "..." + hash);
+  }
+
+  private void writeMembers(MetricText text) throws IOException {
+    text.begin("kafka_consumergroup_members", MetricType.GAUGE, "Members of a group.");
     for (GroupsState state : states) {
-      for (ListedGroup group : GroupReads.list(state, List.of(), List.of())) {
-        read(state, group);
+      for (ListedGroup group : groups(state)) {
+        if (GroupType.parse(group.groupType()) == GroupType.CLASSIC) {
+          classicByState.merge(group.groupState(), 1, Integer::sum);
+          classicGroups++;
+        }
+        text.sample(labels(group.groupId()), GroupReads.memberCount(state, group.groupId()));
       }
     }
   }
 
-  private void read(GroupsState state, ListedGroup group) {
-    String id = group.groupId();
-    if (GroupType.parse(group.groupType()) == GroupType.CLASSIC) {
-      classicByState.put(
-          group.groupState(), classicByState.getOrDefault(group.groupState(), 0) + 1);
-      classicGroups++;
-    }
-    Labels labels = Labels.of("consumergroup", id);
-    groups.add(new Row(labels, GroupReads.memberCount(state, id)));
-    GroupReads.readOffsets(state, id, image, (partition, offset) -> add(labels, partition, offset));
+  private void writeOffsets(MetricText text) throws IOException {
+    text.begin(
+        "kafka_consumergroup_current_offset",
+        MetricType.GAUGE,
+        "Offset that a group has committed for a partition.");
+    forEachOffset(
+        (labels, partition, offset) -> {
+          text.sample(labels, offset);
+          noteEnd(partition);
+        });
   }
 
-  private void add(Labels group, TopicIdPartition partition, long offset) {
-    Labels labels = group.andTopic(partition.topic()).andPartition(partition.partition());
-    Row row = new Row(labels, offset, UNKNOWN);
-    offsets.add(row);
+  private void noteEnd(TopicIdPartition partition) {
     Optional<Replica> here = parts.replicas().get(partition);
     if (here.isPresent() && here.get().isReadable()) {
-      setEnd(row, here.get().highWatermark());
+      ends.put(partition, here.get().highWatermark());
     } else {
-      elsewhere.add(new Elsewhere(partition, row));
+      elsewhere.add(partition);
     }
   }
 
-  private static void setEnd(Row row, long end) {
-    row.values[LAG] = Math.max(0, end - row.values[OFFSET]);
+  private void writeLags(MetricText text) throws IOException {
+    text.begin(
+        "kafka_consumergroup_lag",
+        MetricType.GAUGE,
+        "Records between a group's committed offset and the end of the partition.");
+    forEachOffset(
+        (labels, partition, offset) -> {
+          Long end = ends.get(partition);
+          if (end != null) {
+            text.sample(labels, Math.max(0, end - offset));
+          }
+        });
+  }
+
+  private interface OffsetWriter {
+    void write(Labels labels, TopicIdPartition partition, long offset) throws IOException;
+  }
+
+  private void forEachOffset(OffsetWriter writer) throws IOException {
+    for (GroupsState state : states) {
+      for (ListedGroup group : groups(state)) {
+        Labels labels = labels(group.groupId());
+        GroupReads.readOffsets(
+            state,
+            group.groupId(),
+            image,
+            (id, offset) ->
+                writer.write(labels.andTopic(id.topic()).andPartition(id.partition()), id, offset));
+      }
+    }
   }
 
   private void askLeaders() {
     Map<Integer, Set<TopicIdPartition>> byLeader = new HashMap<>();
-    for (Elsewhere each : elsewhere) {
-      TopicIdPartition id = each.partition();
+    for (TopicIdPartition id : elsewhere) {
       image
           .partition(id.topicId(), id.partition())
           .map(PartitionImage::leader)
@@ -128,14 +175,7 @@ final class GroupMetrics {
                     .replicas()
                     .highWatermarks(leader, List.copyOf(ids))
                     .exceptionally(_ -> Map.of())));
-    Map<TopicIdPartition, Long> ends = new HashMap<>();
     answers.forEach(answer -> ends.putAll(answer.join()));
-    for (Elsewhere each : elsewhere) {
-      Long end = ends.get(each.partition());
-      if (end != null) {
-        setEnd(each.row(), end);
-      }
-    }
   }
 
   private void writeStates(MetricText text) throws IOException {
@@ -150,24 +190,6 @@ final class GroupMetrics {
           MetricType.GAUGE,
           "Groups of the classic protocol in the state " + state + ".",
           classicByState.getOrDefault(state, 0));
-    }
-  }
-
-  private void write(MetricText text) throws IOException {
-    text.gauge("kafka_consumergroup_members", "Members of a group.", groups, 0);
-    text.gauge(
-        "kafka_consumergroup_current_offset",
-        "Offset that a group has committed for a partition.",
-        offsets,
-        OFFSET);
-    text.begin(
-        "kafka_consumergroup_lag",
-        MetricType.GAUGE,
-        "Records between a group's committed offset and the end of the partition.");
-    for (Row each : offsets) {
-      if (each.values[LAG] != UNKNOWN) {
-        text.sample(each.labels, each.values[LAG]);
-      }
     }
   }
 }

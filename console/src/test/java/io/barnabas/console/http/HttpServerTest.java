@@ -1,5 +1,6 @@
 package io.barnabas.console.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.Connection;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Good and bad requests, and clients that do not go on. */
 class HttpServerTest {
@@ -34,7 +37,10 @@ class HttpServerTest {
                 () -> {
                   try (HttpServer _ =
                       new HttpServer(
-                          world, world.network().listen(ADDRESS), HttpServerTest::answer)) {
+                          world,
+                          world.network().listen(ADDRESS),
+                          "node.example.org",
+                          HttpServerTest::answer)) {
                     body.run(world);
                   }
                 }))
@@ -49,6 +55,13 @@ class HttpServerTest {
               target -> {
                 for (int i = 0; i < LONG_PAGE_PARTS; i++) {
                   target.write(ByteBuffer.wrap(new byte[] {'a', '\r', '\n'}));
+                }
+              });
+      case "/endless" ->
+          reply.onPlatformThread(
+              target -> {
+                while (true) {
+                  target.write(ByteBuffer.allocate(1 << 16));
                 }
               });
       default -> reply.text(Reply.OK, "It is " + path);
@@ -86,19 +99,67 @@ class HttpServerTest {
         });
   }
 
+  private static Connection connect(World world) throws IOException {
+    return world.network().connect(ADDRESS, TimeUnit.SECONDS.toNanos(1));
+  }
+
   @Test
-  void clientsThatDoNotGoOnAreLeftAfterATime() {
+  void silentConnectionsMakeRoomForRequests() {
     run(
         world -> {
           List<Connection> silent = new ArrayList<>();
           for (int i = 0; i < HttpServer.MAX_CONNECTIONS; i++) {
-            silent.add(world.network().connect(ADDRESS, TimeUnit.SECONDS.toNanos(1)));
+            silent.add(connect(world));
           }
           world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
-          assertThat(Page.exchange(world, ADDRESS, "")).isEmpty();
-          world.threads().sleep(HttpServer.LIMIT_NANOS);
-          assertThat(Page.get(world, ADDRESS, "/a").status()).isEqualTo(200);
-          silent.forEach(Connection::close);
+          assertThat(Page.exchange(world, ADDRESS, "GET /a HTTP/1.1\r\n\r\n")).endsWith("It is /a");
+
+          long before = world.clock().nanoTime();
+          for (Connection each : silent) {
+            assertThat(each.read(ByteBuffer.allocate(1))).isNegative();
+            each.close();
+          }
+          assertThat(world.clock().nanoTime() - before).isLessThan(HttpServer.LIMIT_NANOS);
         });
+  }
+
+  @Test
+  void scrapesThatAreNotReadKeepOnlyFurtherScrapesOutAndNotForEver() {
+    run(
+        world -> {
+          List<Connection> stuck = new ArrayList<>();
+          for (int i = 0; i < HttpServer.MAX_LONG_PAGES; i++) {
+            stuck.add(connect(world));
+            stuck.getLast().write(UTF_8.encode("GET /endless HTTP/1.1\r\n\r\n"));
+          }
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          assertThat(Page.get(world, ADDRESS, "/long").status()).isEqualTo(503);
+          assertThat(Page.get(world, ADDRESS, "/a").status()).isEqualTo(200);
+
+          world.threads().sleep(HttpServer.LIMIT_NANOS);
+          assertThat(Page.get(world, ADDRESS, "/long").status()).isEqualTo(200);
+          stuck.forEach(Connection::close);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "evil.example.org:9404, 421",
+    "localhost.example.org, 421",
+    "127.0.0.1.example.org., 421",
+    "node.example.org:9404, 200",
+    "LocalHost.:9404, 200",
+    "127.0.0.1:9404, 200",
+    "[::ffff:127.0.0.1]:9404, 200",
+    "host.docker.internal:9404, 200"
+  })
+  void aLoopbackListenerRefusesPublicNames(String host, int status) {
+    String request = "GET /a HTTP/1.1\r\nhost: " + host + "\r\n\r\n";
+    run(world -> assertThat(sent(world, request).status()).isEqualTo(status));
+  }
+
+  @Test
+  void otherListenersTakeAnyName() {
+    assertThat(new Hosts(new InetSocketAddress(9404), "").allows("broker.example.org")).isTrue();
   }
 }

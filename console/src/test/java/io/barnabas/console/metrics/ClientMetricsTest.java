@@ -51,7 +51,7 @@ class ClientMetricsTest {
   private final ClientMetrics metrics = new ClientMetrics(world.clock(), MAX_BYTES);
 
   private void push(Uuid id, long forNanos, Metric... all) {
-    metrics.receive(client(id), message(all), forNanos);
+    metrics.receive(client(id), message(all), _ -> true, forNanos);
   }
 
   private static ByteBuffer message(Metric... all) {
@@ -141,6 +141,13 @@ class ClientMetricsTest {
   }
 
   @Test
+  void metricsThatNoSubscriptionAsksForAreDropped() throws IOException {
+    metrics.receive(client(ID), message(gauge("a", 1), gauge("b", 2)), "b"::equals, LONG_NANOS);
+
+    assertThat(samples()).hasSize(4).last().asString().startsWith("client_b{");
+  }
+
+  @Test
   void onlyTheNewestValuesStayAndNotForEver() throws IOException {
     push(ID, LONG_NANOS, gauge("a", 1), gauge("b", 1));
     push(ID, 0, gauge("a", 2));
@@ -158,7 +165,7 @@ class ClientMetricsTest {
             .toArray(Metric[]::new);
     ByteBuffer message = message(many);
     for (int i = 0; i < CLIENTS; i++) {
-      metrics.receive(client(new Uuid(5, i)), message, LONG_NANOS);
+      metrics.receive(client(new Uuid(5, i)), message, _ -> true, LONG_NANOS);
     }
     List<String> page = samples();
     int shown = (page.size() - 3) / ClientMetrics.MAX_SAMPLES;
@@ -192,7 +199,7 @@ class ClientMetricsTest {
       strings = {"0a", "0a0500", "0b", "0affffffffffffffffff01", "0affffffffffffffffffffff"})
   void malformedMessagesAreRefused(String hex) {
     ByteBuffer message = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
-    assertThatThrownBy(() -> metrics.receive(client(ID), message, LONG_NANOS))
+    assertThatThrownBy(() -> metrics.receive(client(ID), message, _ -> true, LONG_NANOS))
         .isInstanceOf(InvalidRecordException.class);
   }
 }

@@ -116,11 +116,6 @@ record ClassicGroup(
     return is(State.EMPTY);
   }
 
-  @Override
-  public long memberBytes() {
-    return members.values().stream().mapToLong(ClassicMember::bytes).sum();
-  }
-
   boolean is(State asked) {
     return state == asked;
   }

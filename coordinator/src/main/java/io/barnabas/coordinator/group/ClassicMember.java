@@ -32,7 +32,7 @@ record ClassicMember(
   static final long NO_WAITER = -1;
 
   /** The memory that a small object of a member takes beside its text. */
-  static final int OBJECT_BYTES = 64;
+  private static final int OBJECT_BYTES = 64;
 
   /** A protocol that a member supports, with the member's metadata for it. */
   record Protocol(String name, Bytes metadata) {
@@ -46,11 +46,6 @@ record ClassicMember(
 
   ClassicMember {
     protocols = List.copyOf(protocols);
-  }
-
-  /** About how much memory the member takes. */
-  long bytes() {
-    return OBJECT_BYTES + Protocol.bytes(protocols) + assignment.size();
   }
 
   boolean isStatic() {

@@ -111,9 +111,10 @@ final class CommitChecks {
       return all(Errors.NONE);
     }
     // A classic member in its own generation need not lose all its partitions because it commits
-    // one that it gave up.
-    Errors refusal =
-        member.isClassic() && said == member.epoch() ? Errors.REBALANCE_IN_PROGRESS : wrong;
+    // one that it gave up. But in a transaction, REBALANCE_IN_PROGRESS is fatal for the producer.
+    boolean mayRejoin =
+        member.isClassic() && said == member.epoch() && command.transaction().isEmpty();
+    Errors refusal = mayRejoin ? Errors.REBALANCE_IN_PROGRESS : wrong;
     Set<String> topics = group.topics();
     return partition -> mayCommit(topics, member, said, partition) ? Errors.NONE : refusal;
   }

@@ -1,5 +1,7 @@
 package io.barnabas.coordinator.group;
 
+import static io.barnabas.world.HeapShare.bytesOf;
+
 import io.barnabas.coordinator.NamedTopic;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,13 +17,21 @@ import org.pcollections.PMap;
  * @param byGroup by group, topic and number of the partition; no map in it is empty
  * @param counts how many offsets each group has of a topic, by the topics that they were committed
  *     for
+ * @param bytes an upper estimate of the heap that they take
  */
 public record CommittedOffsets(
     PMap<String, PMap<String, PMap<Integer, CommittedOffset>>> byGroup,
-    PMap<NamedTopic, PMap<String, Integer>> counts) {
+    PMap<NamedTopic, PMap<String, Integer>> counts,
+    long bytes) {
+  /** An offset with its entry in a map, without its metadata. */
+  private static final int OFFSET_BYTES = 200;
+
+  /** The entries and maps for a group's offsets of one topic, without their keys. */
+  private static final int TOPIC_BYTES = 600;
+
   /** No offsets. */
   static final CommittedOffsets NONE =
-      new CommittedOffsets(HashTreePMap.empty(), HashTreePMap.empty());
+      new CommittedOffsets(HashTreePMap.empty(), HashTreePMap.empty(), 0);
 
   /** The groups that have committed offsets. */
   Set<String> groups() {
@@ -62,10 +72,12 @@ public record CommittedOffsets(
       counted = before == null ? counts : counted(counts, topic(partition, before), group, -1);
       counted = counted(counted, topic(partition, offset), group, 1);
     }
+    long moreBytes = ofOffset(offset) - (before == null ? 0 : ofOffset(before));
     return new CommittedOffsets(
         byGroup.plus(
             group, of(group).plus(partition.topic(), numbers.plus(partition.partition(), offset))),
-        counted);
+        counted,
+        bytes + moreBytes + (numbers.isEmpty() ? ofTopic(group, partition) : 0));
   }
 
   CommittedOffsets without(String group, TopicPartition partition) {
@@ -80,7 +92,17 @@ public record CommittedOffsets(
             : of(group).plus(partition.topic(), left);
     return new CommittedOffsets(
         topics.isEmpty() ? byGroup.minus(group) : byGroup.plus(group, topics),
-        counted(counts, topic(partition, before.get()), group, -1));
+        counted(counts, topic(partition, before.get()), group, -1),
+        bytes - ofOffset(before.get()) - (left.isEmpty() ? ofTopic(group, partition) : 0));
+  }
+
+  private static long ofOffset(CommittedOffset offset) {
+    return OFFSET_BYTES + bytesOf(offset.metadata());
+  }
+
+  /** Each of the two maps may have its own copy of both names. */
+  private static long ofTopic(String group, TopicPartition partition) {
+    return TOPIC_BYTES + 2 * (bytesOf(group) + bytesOf(partition.topic()));
   }
 
   private static NamedTopic topic(TopicPartition partition, CommittedOffset offset) {

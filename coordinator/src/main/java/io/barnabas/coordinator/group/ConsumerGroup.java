@@ -108,11 +108,6 @@ record ConsumerGroup(
     return members.isEmpty();
   }
 
-  @Override
-  public long memberBytes() {
-    return members.values().stream().mapToLong(member -> member.metadata().bytes()).sum();
-  }
-
   State state() {
     if (members.isEmpty()) {
       return State.EMPTY;

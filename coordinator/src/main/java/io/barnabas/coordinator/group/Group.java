@@ -16,7 +16,4 @@ sealed interface Group permits ClassicGroup, ConsumerGroup, StreamsGroup {
 
   /** Whether the group has no members. Then it may be deleted, or change its type. */
   boolean isVacant();
-
-  /** About how much memory the members' metadata takes. */
-  long memberBytes();
 }

@@ -2,6 +2,7 @@ package io.barnabas.coordinator.group;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;
+import io.barnabas.coordinator.Growth;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.ShardDecision;
@@ -279,5 +280,15 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   private static void ifConsumers(Step step, String id, BiConsumer<Step, ConsumerGroup> action) {
     step.state().consumers(id).ifPresent(group -> action.accept(step, group));
+  }
+
+  @Override
+  public long bytes(GroupsState state) {
+    return GroupBytes.of(state);
+  }
+
+  @Override
+  public Growth growth(GroupCommand command, GroupsState before, GroupsState after) {
+    return GroupBytes.growth(command, before, after);
   }
 }

@@ -3,6 +3,7 @@ package io.barnabas.coordinator.group;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.group.ClassicGroup.State;
 import io.barnabas.metadata.ClusterImage;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -63,22 +64,20 @@ public final class GroupReads {
   @FunctionalInterface
   public interface OffsetReader {
     /** Takes the offset of one partition. */
-    void read(TopicIdPartition partition, long offset);
+    void read(TopicIdPartition partition, long offset) throws IOException;
   }
 
   /** Reads the same offsets as {@link #offsets}, without copies of their maps. */
   public static void readOffsets(
-      GroupsState state, String group, ClusterImage image, OffsetReader reader) {
+      GroupsState state, String group, ClusterImage image, OffsetReader reader) throws IOException {
     for (var topic : state.offsets().of(group).entrySet()) {
       readOffsets(topic.getKey(), topic.getValue(), image, reader);
     }
   }
 
   private static void readOffsets(
-      String topic,
-      Map<Integer, CommittedOffset> numbers,
-      ClusterImage image,
-      OffsetReader reader) {
+      String topic, Map<Integer, CommittedOffset> numbers, ClusterImage image, OffsetReader reader)
+      throws IOException {
     Uuid id = image.topicIds().get(topic);
     if (id == null) {
       return;
@@ -104,11 +103,6 @@ public final class GroupReads {
   public static Errors mayFetch(
       GroupsState state, String group, Optional<String> memberId, int memberEpoch) {
     return CommitChecks.ofFetch(state, group, memberId, memberEpoch);
-  }
-
-  /** About how much memory the metadata of all groups' members takes. */
-  public static long memberBytes(GroupsState state) {
-    return state.groups().values().stream().mapToLong(Group::memberBytes).sum();
   }
 
   /** Whether a group of any type has this name. */

@@ -42,14 +42,6 @@ record MemberMetadata(
           Optional.empty(),
           Optional.empty());
 
-  /** About how much memory the metadata takes. */
-  long bytes() {
-    return ClassicMember.OBJECT_BYTES
-        + topics.stream().mapToLong(name -> ClassicMember.OBJECT_BYTES + name.length()).sum()
-        + regex.map(String::length).orElse(0)
-        + classic.map(said -> Protocol.bytes(said.protocols())).orElse(0L);
-  }
-
   /** The fields that only members of the classic protocol send. */
   record Classic(int sessionTimeoutMs, List<Protocol> protocols) {
     Classic {

@@ -1,5 +1,7 @@
 package io.barnabas.coordinator.group;
 
+import static io.barnabas.world.HeapShare.bytesOf;
+
 import io.barnabas.coordinator.NamedTopic;
 import java.util.HashSet;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
@@ -21,13 +24,18 @@ import org.pcollections.PSet;
  * @param byGroup by group, partition, and the producer of the transaction; no map in it is empty
  * @param byProducer the partitions of each producer; no set in it is empty
  * @param added how many offsets were added until now
+ * @param bytes an upper estimate of the heap that they take
  */
 record PendingOffsets(
     PMap<String, PMap<TopicPartition, PMap<Long, Pending>>> byGroup,
     PMap<Long, PSet<Place>> byProducer,
-    long added) {
+    long added,
+    long bytes) {
+  /** An offset with its entries in all maps, without its texts. */
+  private static final int OFFSET_BYTES = 700;
+
   static final PendingOffsets NONE =
-      new PendingOffsets(HashTreePMap.empty(), HashTreePMap.empty(), 0);
+      new PendingOffsets(HashTreePMap.empty(), HashTreePMap.empty(), 0, 0);
 
   /** A group and a partition, for which offsets are committed. */
   record Place(String group, TopicPartition partition) {}
@@ -115,22 +123,28 @@ record PendingOffsets(
 
   PendingOffsets with(long producerId, Place place, CommittedOffset offset) {
     PSet<Place> places = byProducer.getOrDefault(producerId, HashTreePSet.empty());
+    Pending pending = new Pending(added, Optional.of(offset));
     return new PendingOffsets(
-        put(place, at(place).plus(producerId, new Pending(added, Optional.of(offset)))),
+        put(place, at(place).plus(producerId, pending)),
         byProducer.plus(producerId, places.plus(place)),
-        added + 1);
+        added + 1,
+        bytes + ofOffset(place, pending) - ofOffset(place, at(place).get(producerId)));
   }
 
   /** Notes that a newer record replaces the pending offsets of this place with lower numbers. */
   PendingOffsets overwritten(Place place, long below) {
     PMap<Long, Pending> changed = at(place);
+    long freedBytes = 0;
     for (Map.Entry<Long, Pending> each : at(place).entrySet()) {
       if (each.getValue().number() < below) {
-        changed =
-            changed.plus(each.getKey(), new Pending(each.getValue().number(), Optional.empty()));
+        Pending replaced = new Pending(each.getValue().number(), Optional.empty());
+        changed = changed.plus(each.getKey(), replaced);
+        freedBytes += ofOffset(place, each.getValue()) - ofOffset(place, replaced);
       }
     }
-    return changed.isEmpty() ? this : new PendingOffsets(put(place, changed), byProducer, added);
+    return changed.isEmpty()
+        ? this
+        : new PendingOffsets(put(place, changed), byProducer, added, bytes - freedBytes);
   }
 
   /** A record says that there is no offset any more. */
@@ -147,7 +161,17 @@ record PendingOffsets(
     return new PendingOffsets(
         put(place, at(place).minus(producerId)),
         places.isEmpty() ? byProducer.minus(producerId) : byProducer.plus(producerId, places),
-        added);
+        added,
+        bytes - ofOffset(place, at(place).get(producerId)));
+  }
+
+  private static long ofOffset(Place place, @Nullable Pending pending) {
+    if (pending == null) {
+      return 0;
+    }
+    return OFFSET_BYTES
+        + 2 * (bytesOf(place.group()) + bytesOf(place.partition().topic()))
+        + pending.offset().map(offset -> bytesOf(offset.metadata())).orElse(0L);
   }
 
   private PMap<String, PMap<TopicPartition, PMap<Long, Pending>>> put(

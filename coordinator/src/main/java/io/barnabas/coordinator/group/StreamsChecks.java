@@ -30,8 +30,8 @@ public final class StreamsChecks {
 
   private StreamsChecks() {}
 
-  /** About how much memory the group needs for a heartbeat's topology and metadata. */
-  public static long bytes(StreamsGroupHeartbeatRequestData request) {
+  /** The size of a heartbeat that has a topology or metadata. */
+  private static long bytes(StreamsGroupHeartbeatRequestData request) {
     boolean tells =
         request.topology() != null
             || request.clientTags() != null

@@ -40,9 +40,6 @@ record StreamsGroup(
   /** Epoch 0 means that a member joins. So members that wait for the first targets have 1. */
   private static final int FIRST_EPOCH = 1;
 
-  /** About what a task takes in a target and in its member's assignment. */
-  private static final long TASK_BYTES = 120;
-
   /** The group's topology, and the size of its record. */
   record Application(Topology topology, int bytes) {}
 
@@ -131,13 +128,6 @@ record StreamsGroup(
   @Override
   public boolean isVacant() {
     return members.isEmpty();
-  }
-
-  @Override
-  public long memberBytes() {
-    return application.map(Application::bytes).orElse(0)
-        + members.values().stream().mapToLong(member -> member.metadata().bytes()).sum()
-        + targets.values().stream().mapToLong(tasks -> tasks.size() * TASK_BYTES).sum();
   }
 
   /** Whether all members have left, also if static ones may come back. */

@@ -38,17 +38,6 @@ record StreamsMember(String id, Metadata metadata, TaskAssignment current) {
     Metadata {
       tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
     }
-
-    /** About how much memory its texts take. */
-    long bytes() {
-      long bytes = client.id().length() + (long) process.length();
-      bytes += instanceId.map(String::length).orElse(0) + rackId.map(String::length).orElse(0);
-      bytes += endpoint.map(known -> known.host().length()).orElse(0);
-      return bytes
-          + tags.entrySet().stream()
-              .mapToLong(tag -> tag.getKey().length() + (long) tag.getValue().length())
-              .sum();
-    }
   }
 
   /** A member with nothing but an id. */

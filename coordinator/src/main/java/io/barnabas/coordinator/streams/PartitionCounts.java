@@ -34,6 +34,9 @@ final class PartitionCounts {
   private final Topology topology;
   private final Map<String, Integer> counts = new HashMap<>();
 
+  /** Kept apart, because a source topic may also be a changelog, and must then fit both. */
+  private final Map<String, Integer> changelogs = new HashMap<>();
+
   /** The topics that may still get another number. */
   private final Set<String> free = new HashSet<>();
 
@@ -60,7 +63,7 @@ final class PartitionCounts {
     copartitioned().forEach(this::align);
     for (Subtopology part : topology.subtopologies()) {
       int tasks = tasksOf(part);
-      part.changelogs().forEach(topic -> counts.putIfAbsent(topic.name(), tasks));
+      part.changelogs().forEach(topic -> changelogs.merge(topic.name(), tasks, Math::max));
     }
   }
 
@@ -121,8 +124,13 @@ final class PartitionCounts {
     }
   }
 
-  /** The number for an input topic or a changelog topic. */
-  int of(String topic) {
+  /** The number that a repartition topic or a changelog topic must have. */
+  int neededBy(String topic) {
+    return changelogs.containsKey(topic) ? changelogs.get(topic) : of(topic);
+  }
+
+  /** The number for an input topic. */
+  private int of(String topic) {
     return Objects.requireNonNull(counts.get(topic), topic);
   }
 

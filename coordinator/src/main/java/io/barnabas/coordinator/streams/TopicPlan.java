@@ -82,7 +82,7 @@ public sealed interface TopicPlan {
     SortedMap<String, InternalTopic> toCreate = new TreeMap<>();
     for (Subtopology part : topology.subtopologies()) {
       for (InternalTopic topic : part.internalTopics()) {
-        int needed = counts.of(topic.name());
+        int needed = counts.neededBy(topic.name());
         Optional<TopicImage> found = image.topicByName(topic.name());
         if (found.isEmpty()) {
           toCreate.put(

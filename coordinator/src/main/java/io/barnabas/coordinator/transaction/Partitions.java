@@ -1,5 +1,6 @@
 package io.barnabas.coordinator.transaction;
 
+import io.barnabas.world.HeapShare;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,6 +21,8 @@ public final class Partitions {
 
   private static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+
+  private static final int PARTITION_BYTES = 40;
 
   private final List<TopicPartition> sorted;
   private final int hash;
@@ -51,6 +54,18 @@ public final class Partitions {
   /** Whether there are none. */
   public boolean isEmpty() {
     return sorted.isEmpty();
+  }
+
+  /** An upper estimate of the heap that they take. */
+  @SuppressWarnings("ReferenceEquality") // Only partitions that came together share their name.
+  long bytes() {
+    long bytes = 0;
+    String last = "";
+    for (TopicPartition each : sorted) {
+      bytes += PARTITION_BYTES + (each.topic() == last ? 0 : HeapShare.bytesOf(each.topic()));
+      last = each.topic();
+    }
+    return bytes;
   }
 
   boolean contains(TopicPartition partition) {

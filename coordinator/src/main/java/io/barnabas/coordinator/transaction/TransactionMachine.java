@@ -1,12 +1,14 @@
 package io.barnabas.coordinator.transaction;
 
 import io.barnabas.coordinator.CoordinatorRecord;
+import io.barnabas.coordinator.Growth;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.StateMachine;
 import io.barnabas.coordinator.transaction.TransactionsState.Held;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.world.HeapShare;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,6 +17,9 @@ public final class TransactionMachine
     implements StateMachine<TransactionsState, TransactionCommand, TransactionTimer> {
   /** Few enough for a topic that takes small batches only. The others wait for the next turn. */
   private static final int MAX_EXPIRED = 200;
+
+  /** A transactional id with its entries in maps and its timer, without its name and partitions. */
+  private static final int ID_BYTES = 500;
 
   private final TransactionLimits limits;
   private final Producers producers;
@@ -132,5 +137,27 @@ public final class TransactionMachine
       }
     }
     step.timer(new TransactionTimer.Expiry(), limits.expiryIntervalMs());
+  }
+
+  @Override
+  public long bytes(TransactionsState state) {
+    return state.transactions().values().stream().mapToLong(TransactionMachine::bytesOf).sum();
+  }
+
+  /** A transaction may always end. */
+  @Override
+  public Growth growth(
+      TransactionCommand command, TransactionsState before, TransactionsState after) {
+    if (command instanceof TransactionCommand.End || command instanceof TransactionCommand.Marked) {
+      return Growth.NONE;
+    }
+    Optional<Long> old = before.find(command.id()).map(TransactionMachine::bytesOf);
+    long now = after.find(command.id()).map(TransactionMachine::bytesOf).orElse(0L);
+    return new Growth(now - old.orElse(0L), old.isEmpty());
+  }
+
+  /** The timer of an open transaction has its own copy of the id. */
+  private static long bytesOf(Transaction transaction) {
+    return ID_BYTES + 2 * HeapShare.bytesOf(transaction.id()) + transaction.partitions().bytes();
   }
 }

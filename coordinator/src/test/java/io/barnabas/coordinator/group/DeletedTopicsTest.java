@@ -7,6 +7,7 @@ import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -184,7 +185,7 @@ class DeletedTopicsTest {
   }
 
   @Test
-  void allOffsetsOfAGroupAreThoseOfTopicsThatExist() {
+  void allOffsetsOfAGroupAreThoseOfTopicsThatExist() throws IOException {
     assertThat(commit("g", OLD, 2, 5)).isEqualTo(Errors.NONE);
     ClusterImage before = Topics.NONE.apply(List.of(new Fact.TopicCreated("t", OLD)));
     ClusterImage after = Topics.NONE.apply(List.of(new Fact.TopicCreated("t", NEW)));
@@ -200,7 +201,7 @@ class DeletedTopicsTest {
     assertThat(partitionsWithOffsets(Topics.NONE)).isEmpty();
   }
 
-  private List<TopicIdPartition> partitionsWithOffsets(ClusterImage image) {
+  private List<TopicIdPartition> partitionsWithOffsets(ClusterImage image) throws IOException {
     List<TopicIdPartition> found = new ArrayList<>();
     GroupReads.readOffsets(driver.state(), "g", image, (partition, _) -> found.add(partition));
     return found;

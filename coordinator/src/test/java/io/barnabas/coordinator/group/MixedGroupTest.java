@@ -4,6 +4,8 @@ import static io.barnabas.coordinator.group.Commands.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.OpenTransaction;
+import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import java.nio.ByteBuffer;
@@ -186,9 +188,21 @@ class MixedGroupTest {
     turn(new SimulatedConsumer(driver, "o", null).reading("a"));
     assertThat(commit(old, old.generation, given)).isEqualTo(Errors.REBALANCE_IN_PROGRESS);
     assertThat(commit(old, old.generation - 1, given)).isEqualTo(Errors.ILLEGAL_GENERATION);
+    OpenTransaction open = new OpenTransaction(new Producer(5, (short) 0), Optional.empty());
+    assertThat(commit(old, old.generation, given, Optional.of(open)))
+        .as("in a transaction, whose producer can abort only after this error")
+        .isEqualTo(Errors.ILLEGAL_GENERATION);
   }
 
   private Errors commit(Cooperative member, int generation, PartitionId partition) {
+    return commit(member, generation, partition, Optional.empty());
+  }
+
+  private Errors commit(
+      Cooperative member,
+      int generation,
+      PartitionId partition,
+      Optional<OpenTransaction> transaction) {
     return CommitChecks.of(
             new Step(driver.state(), driver.nowMs()),
             new GroupCommand.Commit(
@@ -196,7 +210,8 @@ class MixedGroupTest {
                     .setGroupId(GROUP)
                     .setMemberId(member.id)
                     .setGenerationIdOrMemberEpoch(generation),
-                8))
+                8,
+                transaction))
         .apply(new TopicIdPartition(partition.topic(), partition.number(), "a"));
   }
 

@@ -98,6 +98,17 @@ class TopicPlanTest {
   }
 
   @Test
+  void aSourceTopicThatIsAChangelogNeedsAPartitionForEachTask() {
+    Subtopology optimised =
+        reading("0", "table", "table").setSourceTopics(List.of("table", "stream"));
+    TopicPlan narrow = plan(Map.of("table", 2, "stream", 8), optimised);
+    assertThat(notReady(Status.INCORRECTLY_PARTITIONED_TOPICS, narrow).detail())
+        .isEqualTo("The topic table has 2 partitions, and the application needs 8.");
+    assertThat(plan(Map.of("table", 8, "stream", 2), optimised))
+        .isEqualTo(new TopicPlan.Ready(List.of(new TopicPlan.Tasks("0", 8, true))));
+  }
+
+  @Test
   void topologiesThatCannotRunAreRefused() {
     List<List<Subtopology>> invalid =
         List.of(

@@ -31,12 +31,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * own ids, and may subscribe by a regular expression.
  */
 final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeatRequestData> {
-  /** The epoch of a member that joins. */
-  private static final int JOINS = 0;
 
   private final ControlContext context;
   private final Groups groups;
-  private final GroupMemory memory;
   private final RegexSearch search;
 
   /** The last heartbeat of each member, while it waits for the search of a regular expression. */
@@ -46,11 +43,10 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
 
   private record Submitted(CompletableFuture<ConsumerGroupHeartbeatResponseData> answer) {}
 
-  ConsumerGroupHeartbeatHandler(ControlContext context, Groups groups, GroupMemory memory) {
+  ConsumerGroupHeartbeatHandler(ControlContext context, Groups groups) {
     super(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1);
     this.context = context;
     this.groups = groups;
-    this.memory = memory;
     search = new RegexSearch(context.world(), context.atStart().groups().consumers().assignors());
   }
 
@@ -63,10 +59,6 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
     Errors forbidden = forbidden(request, call.access());
     if (forbidden != Errors.NONE) {
       call.answer(refusal(forbidden));
-      return;
-    }
-    if (!memory.take(bytes(request), request.memberEpoch() == JOINS)) {
-      call.answer(refusal(Errors.COORDINATOR_NOT_AVAILABLE));
       return;
     }
     ClusterImage image = context.image();
@@ -97,13 +89,6 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
         submitted.thenCompose(Submitted::answer),
         answer -> answer,
         ConsumerGroupHeartbeatHandler::refusal);
-  }
-
-  /** The size of the subscribed topic names. Most heartbeats have none. */
-  private static long bytes(ConsumerGroupHeartbeatRequestData request) {
-    return request.subscribedTopicNames() == null
-        ? 0
-        : request.subscribedTopicNames().stream().mapToLong(String::length).sum();
   }
 
   private static Errors forbidden(ConsumerGroupHeartbeatRequestData request, Access access) {

@@ -1,6 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.replica.Replica;
+import io.barnabas.world.HeapShare;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -19,6 +20,9 @@ final class FetchSession {
   /** All partitions are read this often, because a log's start can move without a callback. */
   private static final long ALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** A partition with its entries in the session and its listener, without its name. */
+  private static final int PARTITION_BYTES = 400;
+
   private final int id;
   private final boolean usesTopicIds;
   private final long createdMs;
@@ -27,6 +31,7 @@ final class FetchSession {
 
   // Under the lock.
   private final Map<FetchedPartition.Key, FetchedPartition> partitions = new LinkedHashMap<>();
+  private long bytes;
   private long allReadNanos;
   private boolean closed;
 
@@ -36,7 +41,7 @@ final class FetchSession {
   /** Guarded by the lock of {@link FetchSessions}, which evicts by these values. */
   private long lastUsedMs;
 
-  private int size;
+  private long size;
 
   /** All partitions are due for a read. */
   FetchSession(int id, boolean usesTopicIds, long nowMs, List<FetchedPartition> fetched) {
@@ -47,8 +52,15 @@ final class FetchSession {
     allReadNanos = TimeUnit.MILLISECONDS.toNanos(nowMs) - ALL_NANOS;
     for (FetchedPartition partition : fetched) {
       partitions.put(partition.key(), partition);
+      bytes += bytesOf(partition.key());
     }
-    size = partitions.size();
+    size = bytes;
+  }
+
+  /** An upper estimate of the heap that a session needs for a partition. */
+  static long bytesOf(FetchedPartition.Key key) {
+    // The map keeps the name of the first request, and the partition that of the last.
+    return PARTITION_BYTES + (key.byId() ? 0 : 2 * HeapShare.bytesOf(key.topic()));
   }
 
   int id() {
@@ -143,6 +155,10 @@ final class FetchSession {
 
   // --- under locked()
 
+  long bytes() {
+    return bytes;
+  }
+
   int epoch() {
     return epoch;
   }
@@ -153,6 +169,8 @@ final class FetchSession {
       FetchedPartition before = partitions.put(partition.key(), partition);
       if (before != null) {
         partition.follows(before);
+      } else {
+        bytes += bytesOf(partition.key());
       }
     }
     ready.add(asked.stream().map(FetchedPartition::key).toList());
@@ -160,6 +178,7 @@ final class FetchSession {
       FetchedPartition before = partitions.remove(key);
       if (before != null) {
         before.ignore();
+        bytes -= bytesOf(key);
       }
     }
     epoch = FetchMetadata.nextEpoch(epoch);
@@ -179,12 +198,12 @@ final class FetchSession {
     lastUsedMs = nowMs;
   }
 
-  /** The number of partitions at the last count. */
-  int size() {
+  /** The bytes at the last count. */
+  long size() {
     return size;
   }
 
-  void countedAs(int partitionCount) {
-    size = partitionCount;
+  void countedAs(long countedBytes) {
+    size = countedBytes;
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,9 +18,10 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetch sessions of all clients. Their number is limited. A new session replaces one that was
- * not used for two minutes. Failing that, it replaces the smallest session that is smaller than
- * itself and two minutes old. Failing that, the client goes on without a session. Thread-safe.
+ * The fetch sessions of all clients. Their number and their bytes are limited. A new session
+ * replaces one that was not used for two minutes. Failing that, it replaces the smallest session
+ * that is smaller than itself and two minutes old. Failing that, the client goes on without a
+ * session. Thread-safe.
  *
  * <p>Each broker's follower has one more session, which no other client can evict. A follower that
  * had to name thousands of partitions in each request would fall out of sync.
@@ -27,11 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class FetchSessions {
   private static final long EVICTION_MS = 120_000;
 
-  /** The limit for all sessions together, so that a few clients cannot fill the memory. */
-  private static final int MAX_PARTITIONS = 500_000;
-
   private final World world;
   private final int slots;
+  private final long maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** The least recently used one first. */
@@ -42,11 +42,16 @@ final class FetchSessions {
 
   private final LongAdder openSessions;
   private final LongAdder evictions;
-  private long partitionCount;
+  private long bytes;
 
   FetchSessions(World world, int slots) {
+    this(world, slots, HeapShare.FETCH_SESSIONS.bytes());
+  }
+
+  FetchSessions(World world, int slots, long maxBytes) {
     this.world = world;
     this.slots = slots;
+    this.maxBytes = maxBytes;
     openSessions = world.counters().count("open-fetch-sessions");
     evictions = world.counters().count("fetch-session-evictions");
   }
@@ -68,8 +73,8 @@ final class FetchSessions {
       return new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
     FetchContext context = session.locked(() -> incremental(session, asked));
-    if (context instanceof FetchContext.Incremental incremental) {
-      count(session, incremental.session().partitionCount());
+    if (context instanceof FetchContext.Incremental) {
+      count(session, session.locked(session::bytes));
     } else if (context instanceof FetchContext.Full) {
       remove(session.id());
     }
@@ -107,22 +112,32 @@ final class FetchSessions {
         }
         return Optional.of(session);
       }
-      if (fetched.isEmpty()
-          || partitionCount + fetched.size() > MAX_PARTITIONS
-          || !makeRoom(fetched.size(), nowMs)) {
+      long size = fetched.stream().mapToLong(each -> FetchSession.bytesOf(each.key())).sum();
+      if (fetched.isEmpty() || !makeRoom(size, nowMs)) {
         return Optional.empty();
       }
       FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
       sessions.put(session.id(), session);
       openSessions.increment();
-      partitionCount += session.size();
+      bytes += session.size();
       return Optional.of(session);
     } finally {
       lock.unlock();
     }
   }
 
-  private boolean makeRoom(int size, long nowMs) {
+  private boolean makeRoom(long size, long nowMs) {
+    if (size > maxBytes) {
+      return false;
+    }
+    while (bytes + size > maxBytes) {
+      FetchSession oldest = sessions.values().iterator().next();
+      if (nowMs - oldest.lastUsedMs() <= EVICTION_MS) {
+        return false;
+      }
+      forget(oldest);
+      evictions.increment();
+    }
     if (sessions.size() < slots) {
       return true;
     }
@@ -141,9 +156,9 @@ final class FetchSessions {
     return victim != null;
   }
 
-  private @Nullable FetchSession smallest(int below, long nowMs) {
+  private @Nullable FetchSession smallest(long below, long nowMs) {
     FetchSession smallest = null;
-    int size = below;
+    long size = below;
     for (FetchSession session : sessions.values()) {
       if (session.size() < size && nowMs - session.createdMs() > EVICTION_MS) {
         smallest = session;
@@ -181,13 +196,13 @@ final class FetchSessions {
   }
 
   /** A session that outgrows the bound is given up; its client then opens another, or none. */
-  private void count(FetchSession session, int size) {
+  private void count(FetchSession session, long size) {
     lock.lock();
     try {
       if (sessions.get(session.id()) == session && session.size() != size) {
-        partitionCount += size - session.size();
+        bytes += size - session.size();
         session.countedAs(size);
-        if (partitionCount > MAX_PARTITIONS) {
+        if (bytes > maxBytes) {
           forget(session);
           evictions.increment();
         }
@@ -216,7 +231,7 @@ final class FetchSessions {
 
   private void forget(FetchSession session) {
     sessions.remove(session.id());
-    partitionCount -= session.size();
+    bytes -= session.size();
     close(session);
   }
 

@@ -10,24 +10,23 @@ final class GroupApis {
 
   static List<ApiHandler<?>> handlers(
       ControlContext context, Groups groups, TransactionVerifier verifier) {
-    GroupMemory memory =
-        new GroupMemory(groups, context.world().clock(), Runtime.getRuntime().maxMemory() / 4);
+
     return List.of(
         new FindCoordinatorHandler(context),
         new OffsetCommitHandler(groups),
         new TxnOffsetCommitHandler(context.replicas(), groups, verifier),
         new OffsetFetchHandler(groups, new CoordinatorCheck(context)::confirm),
         new OffsetDeleteHandler(context, groups),
-        new JoinGroupHandler(context, groups, memory),
+        new JoinGroupHandler(context, groups),
         new SyncGroupHandler(context, groups),
         new HeartbeatHandler(groups),
         new LeaveGroupHandler(groups),
         new DescribeGroupsHandler(groups),
         new ListGroupsHandler(groups),
         new DeleteGroupsHandler(groups),
-        new ConsumerGroupHeartbeatHandler(context, groups, memory),
+        new ConsumerGroupHeartbeatHandler(context, groups),
         new ConsumerGroupDescribeHandler(context, groups),
-        new StreamsGroupHeartbeatHandler(context, groups, memory),
+        new StreamsGroupHeartbeatHandler(context, groups),
         new StreamsGroupDescribeHandler(context, groups),
         new WriteTxnMarkersHandler(context.world(), context.replicas(), groups));
   }

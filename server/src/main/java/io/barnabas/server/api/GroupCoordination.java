@@ -2,6 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.CoordinatorOptions;
+import io.barnabas.coordinator.StateMemory;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupLimits;
 import io.barnabas.coordinator.group.GroupMachine;
@@ -9,6 +10,7 @@ import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.replica.Replicas;
 import io.barnabas.server.settings.GroupCoordinatorSettings;
 import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
 import org.apache.kafka.common.internals.Topic;
 
@@ -25,6 +27,11 @@ public final class GroupCoordination {
   /** The coordinator has no groups until it gets an image. */
   public static Coordinator<GroupsState, GroupCommand> of(
       World world, NodeSettings settings, Replicas replicas) {
+    return of(world, settings, replicas, HeapShare.GROUPS.bytes());
+  }
+
+  static Coordinator<GroupsState, GroupCommand> of(
+      World world, NodeSettings settings, Replicas replicas, long maxStateBytes) {
     GroupCoordinatorSettings groups = settings.groups();
     GroupLimits limits =
         new GroupLimits(
@@ -45,6 +52,7 @@ public final class GroupCoordination {
             groups.commitTimeoutMs(),
             groups.loadBufferBytes(),
             MAX_QUEUED,
-            MAX_BATCH_BYTES));
+            MAX_BATCH_BYTES,
+            new StateMemory(world.clock(), "groups and offsets", maxStateBytes)));
   }
 }

@@ -34,21 +34,15 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
 
   private final ControlContext context;
   private final Groups groups;
-  private final GroupMemory memory;
 
-  JoinGroupHandler(ControlContext context, Groups groups, GroupMemory memory) {
+  JoinGroupHandler(ControlContext context, Groups groups) {
     super(ApiKeys.JOIN_GROUP, 0, 9);
     this.context = context;
     this.groups = groups;
-    this.memory = memory;
   }
 
   @Override
   public void handle(JoinGroupRequestData request, Call call) {
-    if (!memory.take(bytes(request), request.memberId().isEmpty())) {
-      call.answer(forVersion(refusal(request, Errors.COORDINATOR_NOT_AVAILABLE), call.version()));
-      return;
-    }
     Uuid drawn = NewIds.draw(context.world().randomness());
     GroupCommand.Client client = Groups.client(call);
     GroupCommand.Join join =
@@ -66,12 +60,6 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
         join,
         answer -> forVersion(answer, call.version()),
         error -> forVersion(refusal(request, error), call.version()));
-  }
-
-  private static long bytes(JoinGroupRequestData request) {
-    return request.protocols().stream()
-        .mapToLong(each -> each.name().length() + each.metadata().length)
-        .sum();
   }
 
   private static JoinGroupResponseData refusal(JoinGroupRequestData request, Errors error) {

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the metrics of a client.
+ * Takes the metrics of a client, as far as a subscription asks for them.
  *
  * <p>Version 0. If the metrics unpack to more than {@code telemetry.max.bytes}, Kafka 4.4.0 answers
  * INVALID_RECORD, after which a client never pushes again. Here the error is TELEMETRY_TOO_LARGE,
@@ -82,8 +82,15 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
     if (verdict.error() != Errors.NONE || packing.isEmpty() || !request.metrics().hasRemaining()) {
       return verdict.error();
     }
+    if (verdict.wanted().metrics().isEmpty()) {
+      return Errors.NONE;
+    }
     try {
-      receiver.receive(client, unpack(packing.get(), request.metrics()), verdict.keptNanos());
+      receiver.receive(
+          client,
+          unpack(packing.get(), request.metrics()),
+          verdict.wanted()::includes,
+          verdict.keptNanos());
       return Errors.NONE;
     } catch (TelemetryTooLargeException e) {
       return Errors.TELEMETRY_TOO_LARGE;

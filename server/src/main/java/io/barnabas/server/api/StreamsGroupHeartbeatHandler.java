@@ -26,14 +26,12 @@ import org.apache.kafka.common.protocol.Errors;
 final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRequestData> {
   private final ControlContext context;
   private final Groups groups;
-  private final GroupMemory memory;
   private final StreamsTopics topics;
 
-  StreamsGroupHeartbeatHandler(ControlContext context, Groups groups, GroupMemory memory) {
+  StreamsGroupHeartbeatHandler(ControlContext context, Groups groups) {
     super(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 1);
     this.context = context;
     this.groups = groups;
-    this.memory = memory;
     topics = new StreamsTopics(context);
   }
 
@@ -70,9 +68,6 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
       Rights.require(call.access(), AclOperation.DESCRIBE, topic);
     }
     StreamsChecks.check(request);
-    if (!memory.take(StreamsChecks.bytes(request), topology.isPresent())) {
-      throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
-    }
     return new GroupCommand.StreamsHeartbeat(request, topology, Groups.client(call));
   }
 }

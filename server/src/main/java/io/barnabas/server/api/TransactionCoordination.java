@@ -3,6 +3,7 @@ package io.barnabas.server.api;
 import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.CoordinatorLogic;
 import io.barnabas.coordinator.CoordinatorOptions;
+import io.barnabas.coordinator.StateMemory;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.coordinator.transaction.MarkerQueues;
@@ -15,6 +16,7 @@ import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.server.settings.TransactionSettings;
+import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +79,9 @@ public final class TransactionCoordination implements AutoCloseable {
                 APPEND_TIMEOUT_MS,
                 settings.loadBufferBytes(),
                 MAX_QUEUED,
-                MAX_BATCH_BYTES));
+                MAX_BATCH_BYTES,
+                new StateMemory(
+                    context.world().clock(), "transactional ids", HeapShare.TRANSACTIONS.bytes())));
     context.controller().onImage(coordinator::accept);
     context.controller().onImage(queues::accept);
     return new TransactionCoordination(peers, coordinator);

@@ -45,7 +45,13 @@ public final class ClientTelemetry {
    * @param id changes with the other two; the same at all nodes
    * @param metrics the prefixes of the names; {@code *} alone stands for all
    */
-  public record Wanted(int id, List<String> metrics, int intervalMs) {}
+  public record Wanted(int id, List<String> metrics, int intervalMs) {
+    /** Whether the subscriptions ask for the metric of this name. */
+    public boolean includes(String metric) {
+      return metrics.stream()
+          .anyMatch(each -> each.equals(Subscriptions.ALL) || metric.startsWith(each));
+    }
+  }
 
   /**
    * A push without its metrics.
@@ -82,7 +88,7 @@ public final class ClientTelemetry {
    *
    * @param keptNanos for how long the client counts as running
    */
-  public record Verdict(Errors error, long keptNanos) {}
+  public record Verdict(Errors error, Wanted wanted, long keptNanos) {}
 
   /** A client pushes. */
   public Verdict judge(PushingClient client, Push push) {
@@ -90,7 +96,7 @@ public final class ClientTelemetry {
     try {
       long now = clock.nanoTime();
       ClientInstance instance = instance(client, now);
-      return new Verdict(instance.pushes(push, now), instance.keptNanos());
+      return new Verdict(instance.pushes(push, now), instance.wanted(), instance.keptNanos());
     } finally {
       lock.unlock();
     }

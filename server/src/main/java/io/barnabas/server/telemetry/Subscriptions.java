@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** The cluster's subscriptions to the metrics of clients. Immutable. */
 final class Subscriptions {
-  private static final String ALL = "*";
+  static final String ALL = "*";
 
   private final Map<String, Map<String, String>> settings;
   private final List<Subscription> all;

@@ -12,6 +12,8 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -19,44 +21,120 @@ import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProt
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocolCollection;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** The memory for what members say, over all groups of a node. */
+/** The bound on the heap for all groups and offsets of a node. */
 class GroupMemoryTest {
   private static final int MEMBER_BYTES = 300_000;
+  private static final long MAX_BYTES = 1_250_000;
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final GroupCommand.Client CLIENT = new GroupCommand.Client("c", "/127.0.0.1");
 
-  @Test
-  void newcomersWaitUntilThereIsRoom() {
-    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    RunEnd end = world.run(() -> DataNode.with(world, 0, node -> fill(world, node)));
-    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  private interface Body {
+    void run(DataNode node, Groups groups) throws Exception;
   }
 
-  private static void fill(SimulatedWorld world, DataNode node) throws Exception {
+  private static void run(DataNode.Body body) {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    DataNode.Body withTopics =
+        node -> {
+          node.topic(Topic.GROUP_METADATA_TOPIC_NAME, 2, Map.of());
+          node.topic("t", 1_000, Map.of());
+          body.run(node);
+        };
+    assertThat(world.run(() -> DataNode.with(world, 0, withTopics))).isEqualTo(RunEnd.FINISHED);
+  }
+
+  private static void coordinate(DataNode node, long maxBytes, Body body) throws Exception {
     NodeSettings settings = NodeSettings.parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> coordinator =
-        GroupCoordination.of(world, settings, node.replicas)) {
-      node.topic(Topic.GROUP_METADATA_TOPIC_NAME, 2, Map.of());
+        GroupCoordination.of(node.world, settings, node.replicas, maxBytes)) {
       coordinator.accept(node.image());
       Groups groups = new Groups(coordinator);
       while (!isLoaded(groups)) {
-        world.threads().sleep(1_000_000);
+        node.world.threads().sleep(1_000_000);
       }
-      GroupMemory memory = new GroupMemory(groups, world.clock(), 1_000_000);
-      for (String group : List.of("a", "b", "c")) {
-        assertThat(memory.take(MEMBER_BYTES, true)).isTrue();
-        join(world, groups, node, group);
-      }
-      assertThat(memory.take(MEMBER_BYTES, true)).isFalse();
-      assertThat(memory.take(10_000, true)).as("of a small newcomer").isTrue();
-      assertThat(memory.take(MEMBER_BYTES, false)).as("of a member").isTrue();
-      assertThat(memory.take(0, false)).as("of a member that says nothing new").isTrue();
-      leave(groups, "b");
-      world.threads().sleep(SECOND_NANOS);
-      assertThat(memory.take(MEMBER_BYTES, true)).isTrue();
+      body.run(node, groups);
     }
+  }
+
+  @Test
+  void newGroupsWaitUntilThereIsRoom() {
+    run(node -> coordinate(node, MAX_BYTES, GroupMemoryTest::fillWithMembers));
+  }
+
+  private static void fillWithMembers(DataNode node, Groups groups) {
+    for (String group : List.of("a", "b", "c")) {
+      assertThat(join(node, groups, group, MEMBER_BYTES)).isEqualTo(Errors.NONE);
+    }
+    assertThat(join(node, groups, "d", MEMBER_BYTES)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+    assertThat(join(node, groups, "e", 10_000)).as("a small group").isEqualTo(Errors.NONE);
+
+    leave(groups, "b");
+    node.world.threads().sleep(SECOND_NANOS);
+    assertThat(join(node, groups, "d", MEMBER_BYTES)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void knownGroupsHaveAReserveAndCanAlwaysMoveTheirOffsets() {
+    run(node -> coordinate(node, MAX_BYTES, GroupMemoryTest::fillWithOffsets));
+  }
+
+  private static void fillWithOffsets(DataNode node, Groups groups) {
+    assertThat(commit(node, groups, "known", 0)).isEqualTo(Errors.NONE);
+    assertThat(taken(i -> commit(node, groups, i + "g".repeat(32_000), 0))).isBetween(5, 15);
+    assertThat(taken(i -> commit(node, groups, "known", i))).isBetween(100, 400);
+    assertThat(commit(node, groups, "known", 0)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void storedGroupsBeyondTheBoundAreLoadedAndGoOn() {
+    run(
+        node -> {
+          coordinate(node, MAX_BYTES, GroupMemoryTest::fillWithOffsets);
+          coordinate(
+              node,
+              MAX_BYTES / 10,
+              (_, groups) -> {
+                assertThat(groups.<Boolean>read("known", s -> GroupReads.exists(s, "known")))
+                    .isTrue();
+                assertThat(commit(node, groups, "new", 0))
+                    .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+                assertThat(taken(i -> commit(node, groups, "known", 500 + i))).isBetween(5, 20);
+              });
+        });
+  }
+
+  /** The number of attempts before the first refusal. */
+  private static int taken(IntFunction<Errors> attempt) {
+    return (int) IntStream.range(0, 500).takeWhile(i -> attempt.apply(i) == Errors.NONE).count();
+  }
+
+  private static Errors commit(DataNode node, Groups groups, String group, int partition) {
+    OffsetCommitRequestTopic topic =
+        new OffsetCommitRequestTopic()
+            .setName("t")
+            .setTopicId(node.image().topicByName("t").orElseThrow().id())
+            .setPartitions(
+                List.of(
+                    new OffsetCommitRequestPartition()
+                        .setPartitionIndex(partition)
+                        .setCommittedMetadata("m".repeat(700))));
+    OffsetCommitRequestData request =
+        new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
+    return outcome(groups, group, new GroupCommand.Commit(request, 9));
+  }
+
+  private static Errors outcome(Groups groups, String group, GroupCommand command) {
+    return groups
+        .coordinator()
+        .submit(group, command)
+        .handle((_, failure) -> failure == null ? Errors.NONE : Errors.forException(failure))
+        .join();
   }
 
   private static boolean isLoaded(Groups groups) {
@@ -67,24 +145,18 @@ class GroupMemoryTest {
     }
   }
 
-  private static void join(SimulatedWorld world, Groups groups, DataNode node, String group) {
+  private static Errors join(DataNode node, Groups groups, String group, int bytes) {
     JoinGroupRequestProtocolCollection protocols = new JoinGroupRequestProtocolCollection();
-    protocols.add(
-        new JoinGroupRequestProtocol().setName("range").setMetadata(new byte[MEMBER_BYTES]));
+    protocols.add(new JoinGroupRequestProtocol().setName("range").setMetadata(new byte[bytes]));
     JoinGroupRequestData request =
         new JoinGroupRequestData()
             .setGroupId(group)
             .setProtocolType("consumer")
-            .setSessionTimeoutMs(10_000)
-            .setRebalanceTimeoutMs(10_000)
+            .setSessionTimeoutMs(60_000)
+            .setRebalanceTimeoutMs(60_000)
             .setProtocols(protocols);
-    var _ =
-        groups
-            .coordinator()
-            .submit(group, new GroupCommand.Join(request, CLIENT, false, false, "1", node.image()));
-    while (groups.read(group, state -> GroupReads.memberCount(state, group)) == 0) {
-      world.threads().sleep(1_000_000);
-    }
+    return outcome(
+        groups, group, new GroupCommand.Join(request, CLIENT, false, false, "1", node.image()));
   }
 
   private static void leave(Groups groups, String group) {

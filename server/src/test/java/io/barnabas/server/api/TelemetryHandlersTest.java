@@ -57,12 +57,14 @@ class TelemetryHandlersTest {
               context.world().clock(),
               MAX_BYTES,
               telemetry,
-              (client, metrics, forNanos) -> {
+              (client, metrics, isWanted, forNanos) -> {
                 String text = UTF_8.decode(metrics).toString();
                 if (text.equals(MALFORMED)) {
                   throw new InvalidRecordException("not good");
                 }
-                received.add(client.clientId() + ": " + text);
+                if (isWanted.test(text)) {
+                  received.add(client.clientId() + ": " + text);
+                }
               });
     }
 
@@ -176,8 +178,26 @@ class TelemetryHandlersTest {
           assertThat(telemetry.push(push(told, "2").setCompressionType((byte) 9)))
               .isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
           assertThat(telemetry.ask(old.clientInstanceId()).errorCode()).isZero();
-          assertThat(telemetry.push(push(told, "3"))).isEqualTo(Errors.NONE);
-          assertThat(telemetry.received).containsExactly("test: 3");
+          assertThat(telemetry.push(push(told, "b3"))).isEqualTo(Errors.NONE);
+          assertThat(telemetry.received).containsExactly("test: b3");
+        });
+  }
+
+  @Test
+  void onlyMetricsOfTheClientsSubscriptionsAreKept() {
+    ControlHandlersTest.run(
+        context -> {
+          Telemetry telemetry = new Telemetry(context);
+          telemetry.subscribe("others", "client_id=other", "*");
+          assertThat(telemetry.push(push(telemetry.ask(Uuid.ZERO_UUID), "a.x")))
+              .isEqualTo(Errors.NONE);
+
+          telemetry.subscribe("all", "", "a.,b.");
+          for (String metric : List.of("b.x", "c.x")) {
+            assertThat(telemetry.push(push(telemetry.ask(Uuid.ZERO_UUID), metric)))
+                .isEqualTo(Errors.NONE);
+          }
+          assertThat(telemetry.received).containsExactly("test: b.x");
         });
   }
 

@@ -6,6 +6,7 @@ import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.CoordinatorLogic;
 import io.barnabas.coordinator.CoordinatorOptions;
 import io.barnabas.coordinator.RemoteTasks;
+import io.barnabas.coordinator.StateMemory;
 import io.barnabas.coordinator.transaction.Partitions;
 import io.barnabas.coordinator.transaction.PartitionsAnswer;
 import io.barnabas.coordinator.transaction.ProducerAnswer;
@@ -82,7 +83,13 @@ class TransactionRightsTest {
         new CoordinatorLogic<>(
             new TransactionMachine(new TransactionLimits(900_000, 900_000, 900_000)),
             RemoteTasks.none()),
-        new CoordinatorOptions(TransactionTopic.NAME, 10_000, 1 << 20, 100, 1 << 20));
+        new CoordinatorOptions(
+            TransactionTopic.NAME,
+            10_000,
+            1 << 20,
+            100,
+            1 << 20,
+            new StateMemory(node.world.clock(), "transactional ids", 1 << 20)));
   }
 
   private static void open(DataNode node, Transactions transactions) {

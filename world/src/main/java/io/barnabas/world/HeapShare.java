@@ -1,0 +1,44 @@
+package io.barnabas.world;
+
+/**
+ * The part of the heap that each kind of state may take, where clients choose its size. The shares
+ * are listed together, because their sum must leave room for the rest of the node. Owners count
+ * upper estimates of their objects against them.
+ */
+public enum HeapShare {
+  /** Groups with their members, and their committed and pending offsets. */
+  GROUPS(20),
+  /** Transactional ids, with the partitions of their transactions. */
+  TRANSACTIONS(8),
+  /** Topics and partitions in the metadata image, and the node's own replicas. */
+  PARTITIONS(25),
+  /** Configs, ACLs, SCRAM credentials and quotas in the metadata image. */
+  CONFIGS(5),
+  /** Delegation tokens. Users need no ACL to create them, so they must not displace ACLs. */
+  DELEGATION_TOKENS(2),
+  /** The fetch sessions of consumers. */
+  FETCH_SESSIONS(4),
+  /** The metrics that clients push. */
+  CLIENT_METRICS(2),
+  /** One parsed request. */
+  REQUEST(12);
+
+  /** A string's own fields and the header of its array. */
+  private static final int STRING_BYTES = 40;
+
+  private final int percent;
+
+  HeapShare(int percent) {
+    this.percent = percent;
+  }
+
+  /** The share of this process's maximum heap. */
+  public long bytes() {
+    return Runtime.getRuntime().maxMemory() / 100 * percent;
+  }
+
+  /** The most heap that a text takes. One character beyond Latin-1 doubles the size of all. */
+  public static long bytesOf(String text) {
+    return STRING_BYTES + 2L * text.length();
+  }
+}
