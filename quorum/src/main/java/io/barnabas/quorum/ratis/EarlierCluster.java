@@ -3,6 +3,7 @@ package io.barnabas.quorum.ratis;
 import io.barnabas.quorum.ratis.MembershipMessage.Question;
 import io.barnabas.world.Clock;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
@@ -11,7 +12,7 @@ import java.util.UUID;
  */
 final class EarlierCluster {
   /** A broker that waits for its controllers asks for them at least once a second. */
-  private static final long LISTEN_NANOS = 2_000_000_000L;
+  private static final long LISTEN_NANOS = 3_000_000_000L;
 
   /** After so long without a request, the broker has been stopped. */
   private static final long REMEMBER_NANOS = 10_000_000_000L;
@@ -19,23 +20,35 @@ final class EarlierCluster {
   private record Heard(int nodeId, UUID clusterId, long atNanos) {}
 
   private final Clock clock;
-  private final long listensUntilNanos;
+  private final RatisOptions options;
+
+  /** Empty until the port is open. */
+  private volatile OptionalLong listensSinceNanos = OptionalLong.empty();
+
   private volatile Optional<Heard> last = Optional.empty();
 
-  /** A controller that is a broker, too, does not wait: its own partitions show such a cluster. */
-  EarlierCluster(Clock clock, RatisOptions.Roles roles) {
+  EarlierCluster(Clock clock, RatisOptions options) {
     this.clock = clock;
-    listensUntilNanos = clock.nanoTime() + (roles.isBroker() ? 0 : LISTEN_NANOS);
+    this.options = options;
   }
 
+  /** Notes that the port is open. */
+  void listens() {
+    listensSinceNanos = OptionalLong.of(clock.nanoTime());
+  }
+
+  /** A voter is left out: its own response says whether it has a cluster. */
   void heard(Question question) {
+    if (options.voters().stream().anyMatch(voter -> voter.nodeId() == question.member().nodeId())) {
+      return;
+    }
     question
         .clusterId()
         .map(id -> new Heard(question.member().nodeId(), id, clock.nanoTime()))
         .ifPresent(heard -> last = Optional.of(heard));
   }
 
-  /** Why this node must not bootstrap a cluster now; empty if it may. */
+  /** Why no cluster must be bootstrapped now; empty if one may. */
   Optional<String> objection() {
     long nowNanos = clock.nanoTime();
     return last.filter(heard -> nowNanos - heard.atNanos() < REMEMBER_NANOS)
@@ -47,8 +60,15 @@ final class EarlierCluster {
                     .formatted(heard.nodeId(), ClusterIds.text(heard.clusterId()), heard.nodeId()))
         .or(
             () ->
-                nowNanos - listensUntilNanos < 0
-                    ? Optional.of("this node listens for brokers of an earlier cluster")
-                    : Optional.empty());
+                Optional.of(
+                        "node %s listens for brokers of an earlier cluster"
+                            .formatted(options.nodeId()))
+                    .filter(_ -> isListening(nowNanos)));
+  }
+
+  /** A controller that is a broker, too, does not wait: its own partitions show such a cluster. */
+  private boolean isListening(long nowNanos) {
+    return !options.roles().isBroker()
+        && nowNanos - listensSinceNanos.orElse(nowNanos) < LISTEN_NANOS;
   }
 }

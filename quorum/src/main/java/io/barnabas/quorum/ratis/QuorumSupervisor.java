@@ -83,7 +83,7 @@ final class QuorumSupervisor {
     returning = new Returning(options, self, rpc, founding);
     tasks = new MembershipTasks(world, options, self, rpc, founding);
     watch = new LeaderWatch(self, rpc, world.clock(), options.tuning().electionTimeoutMinMs());
-    earlier = new EarlierCluster(world.clock(), options.roles());
+    earlier = new EarlierCluster(world.clock(), options);
     obstacles = new Obstacles(world.clock());
     named = new NamedVoters(options);
     silence = new LeaderSilence(world.clock());
@@ -162,6 +162,7 @@ final class QuorumSupervisor {
   }
 
   private void run() {
+    earlier.listens();
     findCluster();
     RatisGroup kept = awaitGroup();
     if (kept == null) {
@@ -481,15 +482,13 @@ final class QuorumSupervisor {
         running == null ? returning.end() : LogEnd.of(running.node().division()),
         rpc.addresses().of(voters),
         listeners,
-        known == null && refusal.isEmpty() ? founding.objection() : refusal,
-        Optional.ofNullable(known).map(file -> standing(file, settled)));
+        known == null && refusal.isEmpty() ? objection(asksWithCluster) : refusal,
+        Optional.ofNullable(known)
+            .map(file -> Standing.of(file, settled, remembered.orElse(file).invited())));
   }
 
-  private Standing standing(ClusterFile known, boolean settled) {
-    return new Standing(
-        known.generation(),
-        settled,
-        !settled && known.restored(),
-        remembered.orElse(known).invited());
+  /** A node that has a cluster is not about to bootstrap another one. */
+  private String objection(boolean asksWithCluster) {
+    return earlier.objection().filter(_ -> !asksWithCluster).orElseGet(founding::objection);
   }
 }

@@ -18,6 +18,10 @@ record Standing(Generation generation, boolean settled, boolean restored, List<I
     invited = List.copyOf(invited);
   }
 
+  static Standing of(ClusterFile known, boolean settled, List<Integer> invited) {
+    return new Standing(known.generation(), settled, !settled && known.restored(), invited);
+  }
+
   /** That of a node which does not say. */
   static Standing usual(UUID clusterId) {
     return new Standing(Generation.first(clusterId), true, false, List.of());

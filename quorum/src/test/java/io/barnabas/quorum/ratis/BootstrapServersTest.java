@@ -89,7 +89,8 @@ class BootstrapServersTest {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 1, 1)) {
       RatisOptions options = nodes.options(1).with(new Roles(false, true, false));
       ManualClock clock = new ManualClock();
-      EarlierCluster earlier = new EarlierCluster(clock, options.roles());
+      EarlierCluster earlier = new EarlierCluster(clock, options);
+      earlier.listens();
       try (MembershipRpc rpc = new MembershipRpc(options)) {
         Founding founding = new Founding(options, options.self(), rpc);
         assertThat(founding.ask(earlier::objection).obstacle()).contains("listens for brokers");

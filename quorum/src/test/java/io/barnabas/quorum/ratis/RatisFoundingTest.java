@@ -86,6 +86,22 @@ class RatisFoundingTest {
 
   /** The other voter's partitions show that the cluster has grown since this copy was made. */
   @Test
+  void nothingIsFoundedWhileABrokerAsksForAnEarlierCluster() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 1)) {
+      RatisOptions first = nodes.options(1);
+      try (RatisQuorum _ = nodes.open(2);
+          MembershipRpc rpc = new MembershipRpc(first)) {
+        Question ofBroker =
+            new Question(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(3).self(), false);
+        rpc.ask(TestNodes.HOST, nodes.options(2).port(), ofBroker, 60_000).join();
+        Founding.Round round = new Founding(first, first.self(), rpc).ask();
+        assertThat(round.cluster()).isEmpty();
+        assertThat(round.obstacle()).contains("node 3 belongs to the cluster");
+      }
+    }
+  }
+
+  @Test
   void aCopyOfANodeAloneDoesNotGrowWithAVoterThatHasPartitions() throws IOException {
     UUID clusterId = new UUID(7, 7);
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
