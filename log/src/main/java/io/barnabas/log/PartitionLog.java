@@ -250,6 +250,16 @@ public final class PartitionLog {
   }
 
   /**
+   * As {@link #read}, with the batches' {@link LogSlice#abortedTransactions}. The slice ends early
+   * if there are very many of them.
+   */
+  public LogSlice readCommitted(
+      long fromOffset, long upToOffsetExclusive, int maxBytes, boolean atLeastOneBatch)
+      throws IOException {
+    return parts.reads().readCommitted(fromOffset, upToOffsetExclusive, maxBytes, atLeastOneBatch);
+  }
+
+  /**
    * Removes all records from an offset on, durably. An offset at or above the end changes nothing.
    * Runs the actions that wait for removed records.
    *

@@ -36,7 +36,7 @@ final class CommittedReader {
     List<Long> offsets = new ArrayList<>();
     long next = from;
     while (next < stableOffset) {
-      try (LogSlice slice = log.read(next, stableOffset, mostBytes, true)) {
+      try (LogSlice slice = log.readCommitted(next, stableOffset, mostBytes, true)) {
         if (slice.sizeBytes() == 0 && nextBatch(next) >= stableOffset) {
           // Compaction has removed the records.
           return offsets;

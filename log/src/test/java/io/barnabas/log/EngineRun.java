@@ -37,8 +37,8 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 /**
  * A run of one seed: the log engine of a node with two data directories, over some starts. Each
  * start ends with a clean stop, a kill, or a power loss at a random operation of the disk. Disks
- * may also fail or be full, and a bit of the journal may flip between two starts. After each start
- * and before each clean stop the log is compared with the model.
+ * may also fail or be full, and between two starts a bit of the journal may flip and index files
+ * may be lost. After each start and before each clean stop the log is compared with the model.
  */
 final class EngineRun {
   /** Lines of the script that tell how far the run came. */
@@ -128,6 +128,9 @@ final class EngineRun {
       if (random.nextInt(3) == 0 && !partition.hasDamagedJournal()) {
         flipBitOfJournal();
       }
+      if (world.randomness().nextInt(3) == 0) {
+        loseIndexFiles(world.randomness());
+      }
     }
   }
 
@@ -143,6 +146,20 @@ final class EngineRun {
         script.add("in %s, with %s newer ones", round, age);
         round.flip(disk, random.nextInt(round.bytes() * Byte.SIZE));
         partition.journalDamaged(age == 0);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void loseIndexFiles(Randomness which) {
+    Path folder = path(home).resolve(partition.id().topicPartition().toString());
+    try {
+      for (Path name : disk.exists(folder) ? disk.list(folder) : List.<Path>of()) {
+        if (name.toString().matches(".*index(-checkpoint)?") && which.nextInt(2) == 0) {
+          script.add("%s is lost", name);
+          disk.delete(folder.resolve(name));
+        }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

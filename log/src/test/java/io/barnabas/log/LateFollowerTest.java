@@ -4,13 +4,18 @@ import static io.barnabas.log.Compacted.batch;
 import static io.barnabas.log.Compacted.compact;
 import static io.barnabas.log.Compacted.keyed;
 import static io.barnabas.log.Samples.CLIENT;
+import static io.barnabas.log.Samples.FOLDER;
 import static io.barnabas.log.Samples.ID;
 import static io.barnabas.log.Samples.config;
 import static io.barnabas.log.Samples.flushed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.batch.Origin;
+import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.inspect.Damage;
+import io.barnabas.log.inspect.Inspection;
 import io.barnabas.log.partition.AppendContext;
+import io.barnabas.log.segment.Segment;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.CrashMode;
@@ -20,6 +25,8 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.compress.Compression;
@@ -69,6 +76,30 @@ class LateFollowerTest {
               assertThat(committed(log)).contains(committed).doesNotContain(1L);
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  /** Earlier releases could keep the entry of an emptied marker, and wrote no checkpoint. */
+  @Test
+  void aRestartRemovesTheEntryOfAnEmptiedMarker() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk(1L << 30);
+    long[] committed = new long[1];
+    run(
+        disk,
+        (world, log) -> {
+          emptyTheMarker(world, log);
+          committed[0] = commit(log);
+        });
+    Path index = FOLDER.resolve(Segment.name(3, ".txnindex"));
+    assertThat(disk.exists(Samples.log(3))).isTrue();
+    ByteBuffer entry = ByteBuffer.allocate(34).putShort((short) 0).putLong(PRODUCER);
+    Checkpoints.replace(disk, index, entry.putLong(1).putLong(3).putLong(4).flip());
+    disk.delete(FOLDER.resolve("transaction-index-checkpoint"));
+    List<Damage> found = new ArrayList<>();
+    new Inspection(disk, found::add).folder(FOLDER);
+    assertThat(run(disk, (world, log) -> assertThat(committed(log)).contains(committed[0])))
+        .isEqualTo(RunEnd.FINISHED);
+    assertThat(found).extracting(Damage::file).containsExactly(index);
+    assertThat(disk.exists(index)).isFalse();
   }
 
   @Test

@@ -176,7 +176,7 @@ class TransactionPowerLossTest {
     long stable = first(open, end);
     committed.removeIf(offset -> offset >= stable);
     assertThat(log.lastStableOffset(end)).as(where).isEqualTo(stable);
-    try (LogSlice all = log.read(0, end, 1 << 20, true)) {
+    try (LogSlice all = log.readCommitted(0, end, 1 << 20, true)) {
       assertThat(all.abortedTransactions()).as(where).isEqualTo(aborted);
     }
     assertThat(new CommittedReader(log, 300).offsets(0, stable)).as(where).isEqualTo(committed);

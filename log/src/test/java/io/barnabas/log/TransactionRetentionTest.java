@@ -92,7 +92,7 @@ class TransactionRetentionTest {
 
   private static void isAborted(PartitionLog log) throws IOException {
     assertThat(log.lastStableOffset(RECORDS + 1)).isEqualTo(RECORDS + 1);
-    try (LogSlice slice = log.read(start(log), RECORDS + 1, 1 << 20, true)) {
+    try (LogSlice slice = log.readCommitted(start(log), RECORDS + 1, 1 << 20, true)) {
       List<AbortedTransaction> aborted = slice.abortedTransactions();
       assertThat(aborted).extracting(AbortedTransaction::producerId).containsExactly(PRODUCER);
       assertThat(aborted.getFirst().firstOffset()).isLessThanOrEqualTo(start(log));

@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.batch.Origin;
-import io.barnabas.log.disk.Checkpoints;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.ActiveProducer;
@@ -22,7 +21,6 @@ import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.AbortedTransaction;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.segment.Segment;
-import io.barnabas.log.segment.TransactionIndex;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.FileRegion;
@@ -104,7 +102,7 @@ class TransactionsTest {
 
   private static List<AbortedTransaction> aborted(PartitionLog log, long from, long upTo)
       throws IOException {
-    try (LogSlice slice = log.read(from, upTo, 1 << 20, true)) {
+    try (LogSlice slice = log.readCommitted(from, upTo, 1 << 20, true)) {
       return slice.abortedTransactions();
     }
   }
@@ -169,7 +167,7 @@ class TransactionsTest {
   }
 
   @Test
-  void damagedIndexIsBuiltAnewFromTheMarkers() {
+  void noBitOfAnIndexFlipsUnseen() throws IOException {
     withLog(
         log -> {
           write(log, 5, 0, 0);
@@ -179,36 +177,14 @@ class TransactionsTest {
           }
         });
     Path file = FOLDER.resolve(Segment.name(0, ".txnindex"));
-    assertThat(disk.exists(file)).isTrue();
-    withLog(log -> disk.corrupt(file, 25, 1));
-    withLog(
-        log -> assertThat(aborted(log, 0, 10)).containsExactly(new AbortedTransaction(5, 0, 1, 2)));
-  }
-
-  @Test
-  void noBitOfAnIndexFlipsUnseen() {
-    withLog(
-        log -> {
-          TransactionIndex index = new TransactionIndex();
-          index.add(new AbortedTransaction(5, 100, 110, 105));
-          index.add(new AbortedTransaction(6, 105, 120, 121));
-          Path file = FOLDER.resolve("file");
-          index.save(disk, file);
-          ByteBuffer content = Checkpoints.read(disk, file);
-          TransactionIndex read = new TransactionIndex();
-          assertThat(read.load(content.duplicate(), 100)).isTrue();
-          assertThat(read.all()).isEqualTo(index.all());
-          ByteBuffer ofKafka = content.slice(0, content.limit() - Integer.BYTES);
-          assertThat(read.load(ofKafka, 100)).isTrue();
-          assertThat(read.all()).isEqualTo(index.all());
-          for (int bit = 0; bit < 8 * content.limit(); bit++) {
-            int mask = 1 << (bit % 8);
-            content.put(bit / 8, (byte) (content.get(bit / 8) ^ mask));
-            assertThat(read.load(content.duplicate(), 100)).as("bit %s", bit).isFalse();
-            assertThat(read.all()).isEmpty();
-            content.put(bit / 8, (byte) (content.get(bit / 8) ^ mask));
-          }
-        });
+    byte[] content = disk.content(file);
+    for (int bit = 0; bit < 8 * content.length; bit++) {
+      disk.corrupt(file, bit / 8, 1 << (bit % 8));
+      withLog(
+          log ->
+              assertThat(aborted(log, 0, 10)).containsExactly(new AbortedTransaction(5, 0, 1, 2)));
+      assertThat(disk.content(file)).as("bit %s", bit).isEqualTo(content);
+    }
   }
 
   @Test
@@ -432,7 +408,7 @@ class TransactionsTest {
                 abort(leader, 5);
                 write(leader, 5, 0, 1);
                 PartitionLog follower = logs.openOrCreate(copy, CONFIG);
-                try (LogSlice slice = leader.read(0, 4, 1 << 20, true)) {
+                try (LogSlice slice = leader.readCommitted(0, 4, 1 << 20, true)) {
                   for (FileRegion region : slice.regions()) {
                     ByteBuffer bytes = ByteBuffer.allocate(region.length());
                     region.file().read(bytes, region.position());

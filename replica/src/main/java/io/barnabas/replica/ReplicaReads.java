@@ -49,7 +49,10 @@ final class ReplicaReads {
   private static LogSlice slice(PartitionLog log, FetchSpec spec, long upTo) throws IOException {
     LogSlice slice;
     try {
-      slice = log.read(spec.fetchOffset(), upTo, spec.maxBytes(), spec.atLeastOneBatch());
+      slice =
+          spec.upTo() == ReadLimit.LAST_STABLE_OFFSET
+              ? log.readCommitted(spec.fetchOffset(), upTo, spec.maxBytes(), spec.atLeastOneBatch())
+              : log.read(spec.fetchOffset(), upTo, spec.maxBytes(), spec.atLeastOneBatch());
     } catch (IOException e) {
       log.verify(spec.fetchOffset(), 1);
       throw e;

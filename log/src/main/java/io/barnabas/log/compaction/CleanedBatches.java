@@ -1,6 +1,7 @@
 package io.barnabas.log.compaction;
 
 import io.barnabas.log.producer.ProducerStates;
+import io.barnabas.log.segment.Segment;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -67,10 +68,12 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   }
 
   /**
-   * Sets the end of each producer's records. The last batch of a producer stays, even without
-   * records.
+   * Begins a segment.
+   *
+   * @param last the end of each producer's records. Its last batch stays, even without records
    */
-  void knowing(Map<Long, ProducerStates.Last> last) {
+  void begin(Segment segment, Map<Long, ProducerStates.Last> last) {
+    transactions.begin(segment);
     lastOfProducers = last;
   }
 

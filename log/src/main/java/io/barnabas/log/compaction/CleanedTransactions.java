@@ -1,10 +1,10 @@
 package io.barnabas.log.compaction;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.barnabas.log.segment.Segment;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.Record;
@@ -12,44 +12,46 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Tells which batches of a log belong to aborted transactions, and which markers have no records
- * left. The batches come in order. For one thread.
+ * left. It must see all batches of a segment, in order. For one thread.
  */
 final class CleanedTransactions {
-  private final Deque<Transactions.Aborted> ahead;
+  private final Transactions outcomes;
 
-  /** Producers in aborted transactions. */
-  private final Set<Long> aborting = new HashSet<>();
+  /** The numbers of the open transactions with batches in this segment, by their producers. */
+  private final Map<Long, Integer> numbers = new HashMap<>();
 
   /** Producers whose open transaction has a batch. */
   private final Set<Long> seen = new HashSet<>();
 
-  /** In the order of their first offsets. */
-  CleanedTransactions(List<Transactions.Aborted> aborted) {
-    ahead = new ArrayDeque<>(aborted);
+  private long baseOffset;
+  private int nextNumber;
+
+  CleanedTransactions(Transactions outcomes) {
+    this.outcomes = outcomes;
   }
 
-  private void advanceTo(long offset) {
-    for (Transactions.Aborted next = ahead.peek();
-        next != null && next.firstOffset() <= offset;
-        next = ahead.peek()) {
-      aborting.add(next.producerId());
-      ahead.remove();
-    }
+  /** Before the first batch of each segment. */
+  void begin(Segment segment) {
+    baseOffset = segment.baseOffset;
+    numbers.clear();
+    nextNumber = 0;
   }
 
   /** Whether a batch with records belongs to an aborted transaction. */
   boolean isAborted(RecordBatch batch) {
-    advanceTo(batch.lastOffset());
     if (!batch.isTransactional()) {
       return false;
     }
     seen.add(batch.producerId());
-    return aborting.contains(batch.producerId());
+    int number = numbers.computeIfAbsent(batch.producerId(), id -> nextNumber++);
+    return outcomes.isAborted(baseOffset, number);
   }
 
   /** Whether the transaction that a control batch ends has no batches left. */
   boolean endsNothing(RecordBatch control) {
-    advanceTo(control.lastOffset());
+    if (control.isTransactional()) {
+      numbers.remove(control.producerId());
+    }
     Iterator<Record> records = control.iterator();
     if (!records.hasNext()) {
       // An earlier compaction has emptied the batch.
@@ -59,7 +61,6 @@ final class CleanedTransactions {
     if (type != ControlRecordType.ABORT && type != ControlRecordType.COMMIT) {
       return false;
     }
-    aborting.remove(control.producerId());
     return !seen.remove(control.producerId());
   }
 }

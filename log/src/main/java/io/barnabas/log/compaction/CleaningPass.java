@@ -67,7 +67,8 @@ public final class CleaningPass {
     LogState state = log.core().state();
     // A crash or a new leader can still remove later markers.
     long kept = Math.min(durable, compaction.replicatedEnd());
-    Transactions transactions = Transactions.read(reader, state.segments(), kept);
+    Transactions transactions =
+        Transactions.read(reader, state.segments(), cleanable.firstDirty(), kept);
     long limit = Math.min(Math.min(cleanable.upTo(), kept), transactions.firstUndecided());
     long upTo = Cleanable.segmentAt(state, limit);
     // Retention may have removed segments meanwhile.
@@ -92,10 +93,11 @@ public final class CleaningPass {
       throws IOException, CleaningAbortedException, UncleanableException {
     OffsetMap map =
         OffsetMap.of(options.dedupeBufferBytes(), options.loadFactor(), upTo - from, from);
-    CleanedTransactions seen = new CleanedTransactions(transactions.abortedFrom(from));
+    CleanedTransactions seen = new CleanedTransactions(transactions);
     boolean room = true;
     for (int i = state.indexOf(from); room && state.segments().get(i).baseOffset < upTo; i++) {
       Segment segment = state.segments().get(i);
+      seen.begin(segment);
       boolean[] full = new boolean[1];
       reader.batches(
           segment,
@@ -155,7 +157,7 @@ public final class CleaningPass {
     CleanedBatches batches =
         new CleanedBatches(
             newest,
-            new CleanedTransactions(transactions.aborted()),
+            new CleanedTransactions(transactions),
             new CleanedBatches.Expiry(
                 log.core().nowMs(), config.deleteRetentionMs(), compaction.compactedEverywhere()),
             Math.max(LEAST_BATCH_BYTES, options.dedupeBufferBytes()));

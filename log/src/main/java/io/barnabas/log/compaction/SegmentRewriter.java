@@ -1,16 +1,19 @@
 package io.barnabas.log.compaction;
 
 import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.partition.LogParts;
 import io.barnabas.log.segment.AbortedTransaction;
 import io.barnabas.log.segment.Segment;
+import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the records that stay of some segments into a new one. */
 final class SegmentRewriter {
@@ -20,13 +23,16 @@ final class SegmentRewriter {
   /** A batch of a few records can grow a little, because its base timestamp changes. */
   private static final int SPARE_BYTES = 16 * 1024;
 
+  /** So many entries of a transaction index are read at a time. */
+  private static final int READ_ENTRIES = 256;
+
   private final LogParts log;
   private final SegmentReader reader;
   private final CleanedBatches batches;
   private final Segment target;
 
-  /** The aborted transactions of the old segments, by the offsets of their markers. */
-  private final Map<Long, AbortedTransaction> aborted = new HashMap<>();
+  /** The next entries of the old segments' transaction indexes. */
+  private final Deque<AbortedTransaction> ahead = new ArrayDeque<>();
 
   private ByteBuffer collected = ByteBuffer.allocate(WRITE_BYTES + SPARE_BYTES);
 
@@ -52,6 +58,7 @@ final class SegmentRewriter {
     try {
       new SegmentRewriter(log, reader, batches, target).all(group);
       target.completeTimeIndex();
+      target.transactions.prepareSave();
       target.file.force();
       target.dirty = false;
       written = true;
@@ -66,9 +73,8 @@ final class SegmentRewriter {
   private void all(List<Segment> group)
       throws IOException, CleaningAbortedException, UncleanableException {
     Segment last = group.stream().filter(s -> s.size() > 0).toList().getLast();
-    group.forEach(s -> s.transactions.all().forEach(one -> aborted.put(one.lastOffset(), one)));
     for (Segment segment : group) {
-      batches.knowing(log.compaction().lastOfProducers());
+      batches.begin(segment, log.compaction().lastOfProducers());
       reader.batches(
           segment,
           (batch, lastOfSegment) -> {
@@ -91,11 +97,29 @@ final class SegmentRewriter {
           e);
     }
     if (batches.endedBatches()) {
-      target.noteTransaction(aborted.get(BatchFormat.lastOffset(batch, 0)));
+      target.noteTransaction(entryOf(segment, BatchFormat.lastOffset(batch, 0)));
     }
     if (collected.position() >= WRITE_BYTES) {
       write();
     }
+  }
+
+  /** The entry of a marker in its segment's transaction index; null if it has none. */
+  private @Nullable AbortedTransaction entryOf(Segment segment, long marker)
+      throws IOException, CleaningAbortedException {
+    while (!ahead.isEmpty() && ahead.element().lastOffset() < marker) {
+      ahead.remove();
+    }
+    try {
+      if (ahead.isEmpty()) {
+        segment.transactions.read(
+            marker, Long.MAX_VALUE, next -> ahead.add(next) && ahead.size() < READ_ENTRIES);
+      }
+    } catch (MalformedFileException | TooManyFilesException e) {
+      log.core().transactions().rebuildLost();
+      throw new CleaningAbortedException(String.valueOf(e.getMessage()));
+    }
+    return ahead.isEmpty() || ahead.element().lastOffset() > marker ? null : ahead.remove();
   }
 
   private void write() throws IOException, CleaningAbortedException, UncleanableException {

@@ -6,8 +6,7 @@ import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -15,26 +14,37 @@ import java.util.Map;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of the transactions of a log, read from its batches.
- *
- * @param aborted the aborted ones, in the order of their first offsets
- * @param firstUndecided the first offset of a transaction without a marker; Long.MAX_VALUE if there
- *     is none
+ * The outcome of the transactions of a log, read from its batches. The transactions with batches in
+ * a segment are numbered in the order of their first batches there, so each takes one bit.
  */
-record Transactions(List<Aborted> aborted, long firstUndecided) {
-  /**
-   * An aborted transaction.
-   *
-   * @param firstOffset of its first batch that the log still has
-   * @param lastOffset of its marker
-   */
-  record Aborted(long producerId, long firstOffset, long lastOffset) {}
+final class Transactions {
+  /** A pass takes no further segment once the bits of its dirty segments take so many bytes. */
+  private static final int ENOUGH_BYTES = 2 << 20;
 
-  /** The aborted transactions whose markers are at or above an offset. */
-  List<Aborted> abortedFrom(long offset) {
-    return aborted.stream().filter(one -> one.lastOffset >= offset).toList();
+  /**
+   * A transaction's batches in one segment.
+   *
+   * @param firstOffset of the whole transaction
+   * @param before its batches in earlier segments
+   */
+  private record Part(long firstOffset, long baseOffset, int number, @Nullable Part before) {}
+
+  /** The numbers of the aborted transactions, by the base offsets of their segments. */
+  private final Map<Long, BitSet> aborted = new HashMap<>();
+
+  private final Map<Long, Part> open = new HashMap<>();
+  private final long firstDirty;
+  private long dirtyBits;
+  private int nextNumber;
+
+  /** The transactions from this offset on are not noted. */
+  private long endOffset = Long.MAX_VALUE;
+
+  private Transactions(long firstDirty) {
+    this.firstDirty = firstDirty;
   }
 
   /**
@@ -42,40 +52,64 @@ record Transactions(List<Aborted> aborted, long firstUndecided) {
    *
    * @param below markers from this offset on do not count, because they may be truncated
    */
-  static Transactions read(SegmentReader reader, List<Segment> segments, long below)
+  static Transactions read(
+      SegmentReader reader, List<Segment> segments, long firstDirty, long below)
       throws IOException, CleaningAbortedException, UncleanableException {
-    Map<Long, Long> open = new HashMap<>();
-    List<Aborted> aborted = new ArrayList<>();
+    Transactions all = new Transactions(firstDirty);
     for (Segment segment : segments) {
-      if (segment.baseOffset < below) {
+      if (all.dirtyBits / Byte.SIZE >= ENOUGH_BYTES) {
+        all.endOffset = Math.min(all.endOffset, segment.baseOffset);
+      }
+      if (segment.baseOffset < below
+          && (segment.baseOffset < all.endOffset || !all.open.isEmpty())) {
+        all.nextNumber = 0;
         reader.headers(
             segment,
             batch -> {
               if (batch.lastOffset() < below) {
-                note(batch, open, aborted);
+                all.note(segment.baseOffset, batch);
               }
             });
       }
     }
-    aborted.sort(Comparator.comparingLong(Aborted::firstOffset));
-    long undecided = open.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
-    return new Transactions(List.copyOf(aborted), undecided);
+    return all;
   }
 
-  private static void note(BatchCursor batch, Map<Long, Long> open, List<Aborted> aborted)
-      throws IOException, UncleanableException {
+  /** The offset below which the outcome of each transaction is known. */
+  long firstUndecided() {
+    return open.values().stream().mapToLong(Part::firstOffset).reduce(endOffset, Math::min);
+  }
+
+  /** Whether the transaction with this number in a segment was aborted. */
+  boolean isAborted(long baseOffset, int number) {
+    BitSet numbers = aborted.get(baseOffset);
+    return numbers != null && numbers.get(number);
+  }
+
+  private void note(long baseOffset, BatchCursor batch) throws IOException, UncleanableException {
     int attributes = BatchFormat.attributes(batch.header(), batch.at());
     long producerId = batch.header().getLong(batch.at() + BatchFormat.PRODUCER_ID);
     if ((attributes & BatchFormat.TRANSACTIONAL) == 0) {
       return;
     }
-    if ((attributes & BatchFormat.CONTROL) == 0) {
-      open.putIfAbsent(producerId, batch.baseOffset());
-      return;
+    Part last = open.get(producerId);
+    if ((attributes & BatchFormat.CONTROL) != 0) {
+      open.remove(producerId);
+      if (last != null && isAbort(batch)) {
+        abort(last);
+      }
+    } else if (baseOffset < endOffset && (last == null || last.baseOffset != baseOffset)) {
+      long first = last == null ? batch.baseOffset() : last.firstOffset;
+      open.put(producerId, new Part(first, baseOffset, nextNumber++, last));
     }
-    Long first = open.remove(producerId);
-    if (first != null && isAbort(batch)) {
-      aborted.add(new Aborted(producerId, first, batch.lastOffset()));
+  }
+
+  private void abort(Part last) {
+    for (Part part = last; part != null; part = part.before) {
+      BitSet numbers = aborted.computeIfAbsent(part.baseOffset, base -> new BitSet());
+      int bits = numbers.size();
+      numbers.set(part.number);
+      dirtyBits += part.baseOffset >= firstDirty ? numbers.size() - bits : 0;
     }
   }
 

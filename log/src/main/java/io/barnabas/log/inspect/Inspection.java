@@ -67,15 +67,8 @@ public final class Inspection {
         others.add(file);
       }
     }
-    int lastEpoch = -1;
-    for (long base : logs) {
-      Long next = logs.higher(base);
-      lastEpoch = segment(folder, base, next == null ? Long.MAX_VALUE : next, lastEpoch);
-      if (next != null && endOffset < next && !isCompactedByKafka(folder, endOffset)) {
-        Path log = path(folder, base, ".log");
-        String what = "is not followed by the next offsets: a file is gone";
-        found(new Damage(log, disk.size(log), -1, endOffset, next - 1, what));
-      }
+    try (AbortCheck aborts = abortCheck(folder, others)) {
+      segments(folder, logs, aborts);
     }
     for (Path file : others) {
       FileKind kind = FileKind.of(file).orElseThrow();
@@ -85,6 +78,43 @@ public final class Inspection {
         withoutLog(file);
       }
     }
+  }
+
+  private void segments(Path folder, NavigableSet<Long> logs, AbortCheck aborts)
+      throws IOException {
+    int lastEpoch = -1;
+    for (long base : logs) {
+      Long next = logs.higher(base);
+      lastEpoch = segment(folder, base, next == null ? Long.MAX_VALUE : next, lastEpoch, aborts);
+      if (next != null && endOffset < next && !isCompactedByKafka(folder, endOffset)) {
+        Path log = path(folder, base, ".log");
+        String what = "is not followed by the next offsets: a file is gone";
+        found(new Damage(log, disk.size(log), -1, endOffset, next - 1, what));
+      }
+    }
+  }
+
+  private AbortCheck abortCheck(Path folder, List<Path> files) throws IOException {
+    long newestSnapshot =
+        files.stream()
+            .filter(file -> FileKind.of(file).orElseThrow() == FileKind.PRODUCERS)
+            .mapToLong(file -> FileKind.baseOffset(file).orElse(0))
+            .reduce(0, Math::max);
+    Path starts = folder.toAbsolutePath().resolveSibling("log-start-offset-checkpoint");
+    long start = 0;
+    try {
+      if (newestSnapshot > 0 && disk.exists(starts)) {
+        start =
+            SmallFiles.offsets(disk, starts).stream()
+                .filter(noted -> folder.endsWith(noted.partition().toString()))
+                .mapToLong(SmallFiles.PartitionOffset::offset)
+                .reduce(0, Math::max);
+      }
+    } catch (DamagedFileException e) {
+      // That is reported with the data directory. Any record may be deleted then.
+      start = Long.MAX_VALUE;
+    }
+    return new AbortCheck(disk, this::found, start, newestSnapshot);
   }
 
   /** Barnabas leaves no offsets missing between two files, and its checkpoints have checksums. */
@@ -123,7 +153,10 @@ public final class Inspection {
     if (folder == null || !disk.exists(path(inFolder, base, ".log"))) {
       withoutLog(file);
     } else {
-      segment(inFolder, base, Long.MAX_VALUE, -1);
+      // Without the segments before it, the markers do not tell which transactions have records.
+      try (AbortCheck none = new AbortCheck(disk, this::found, 0, 0)) {
+        segment(inFolder, base, Long.MAX_VALUE, -1, none);
+      }
     }
   }
 
@@ -177,11 +210,14 @@ public final class Inspection {
    * Inspects a segment with its indexes. Takes the last leader epoch of the segment before, and
    * returns that of this one.
    */
-  private int segment(Path folder, long base, long nextBase, int epochBefore) throws IOException {
+  private int segment(Path folder, long base, long nextBase, int epochBefore, AbortCheck aborts)
+      throws IOException {
     int lastEpoch;
     Path log = path(folder, base, ".log");
     Path offsets = path(folder, base, ".index");
     Path times = path(folder, base, ".timeindex");
+    Path aborted = path(folder, base, ".txnindex");
+    aborts.segment(aborted);
     try (BatchReader reader = BatchReader.open(disk, log);
         Checks checks = new Checks(epochs(folder.resolve(EPOCHS)), epochBefore)) {
       files++;
@@ -196,10 +232,9 @@ public final class Inspection {
         checks.add(new IndexCheck.OfTimes(times, IndexReader.times(disk, times), this::found));
       }
       endOffset = base;
-      walk(log, reader, checks, nextBase);
+      walk(log, reader, checks, aborts, nextBase);
       lastEpoch = checks.lastEpoch();
     }
-    Path aborted = path(folder, base, ".txnindex");
     if (disk.exists(aborted)) {
       files++;
       aborted(aborted, base, nextBase);
@@ -207,7 +242,8 @@ public final class Inspection {
     return lastEpoch;
   }
 
-  private void walk(Path log, BatchReader reader, Checks checks, long nextBase) throws IOException {
+  private void walk(Path log, BatchReader reader, Checks checks, AbortCheck aborts, long nextBase)
+      throws IOException {
     boolean hasPassed = false;
     for (Piece piece = reader.next().orElse(null);
         piece != null;
@@ -216,6 +252,7 @@ public final class Inspection {
         case Damage damage -> {
           found(damage);
           checks.gap(damage);
+          aborts.gap();
           // Unknown, unless a good batch follows.
           endOffset = Long.MAX_VALUE;
         }
@@ -224,6 +261,7 @@ public final class Inspection {
           records += batch.count();
           endOffset = batch.lastOffset() + 1;
           checks.batch(log, batch, this::found);
+          aborts.batch(batch, reader);
           if (batch.lastOffset() >= nextBase && !hasPassed) {
             hasPassed = true;
             String what = "is a batch with offsets that the next file begins with";

@@ -203,6 +203,7 @@ public final class LogCompaction {
       // The folder of a closed log may belong to another by now. A start removes the file.
       if (core.isUsable()) {
         core.disk.delete(cleaned.path(SegmentSwap.CLEANED));
+        core.disk.delete(cleaned.path(SegmentSwap.CLEANED_TRANSACTIONS));
       }
     } finally {
       core.maintenance.unlock();

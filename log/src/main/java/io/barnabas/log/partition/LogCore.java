@@ -62,6 +62,8 @@ public final class LogCore {
   /** Whether, when it was opened, the files beside the data spoke of all of it. */
   final boolean recoverable;
 
+  final LogTransactions transactions;
+
   // Under the lock.
   final EpochCache epochs;
   final ProducerStates producers;
@@ -124,6 +126,7 @@ public final class LogCore {
         new ProducerLoader(disk, folder, loaded.names(), producers, segments, nowMs())
             .open(start, loaded.logEndOffset);
     unstable = producers.unstable(start);
+    transactions = new LogTransactions(this);
     if (known.misleading() || loaded.misleading) {
       disk.forceDirectory(folder);
     }
@@ -145,6 +148,10 @@ public final class LogCore {
 
   public DirectoryServices directory() {
     return directory;
+  }
+
+  public LogTransactions transactions() {
+    return transactions;
   }
 
   /** The state that readers see now. */

@@ -1,6 +1,5 @@
 package io.barnabas.log.partition;
 
-import io.barnabas.log.disk.Checkpoints;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
@@ -74,9 +73,20 @@ public final class LogMaintenance {
         for (LogCore.Sealed one : full) {
           sealOne(one);
         }
+        saveOutdatedTransactions();
       }
     } finally {
       core.maintenance.unlock();
+    }
+  }
+
+  private void saveOutdatedTransactions() throws IOException {
+    try {
+      if (core.transactions.isOutdated()) {
+        core.transactions.saveWith(Map.of());
+      }
+    } catch (NotWrittenException e) {
+      LOG.warn("The transaction indexes are written later: {}", e.getMessage());
     }
   }
 
@@ -105,14 +115,10 @@ public final class LogMaintenance {
       throws IOException {
     Map<Path, ByteBuffer> files = new HashMap<>(segment.indexFiles(indexBelow));
     if (producers != null) {
-      // Before the snapshot, because a start searches only the batches behind it for aborted
-      // transactions.
-      for (Segment each : core.state.segments()) {
-        each.saveTransactions(core.disk);
-      }
       files.put(snapshot(offset), producers);
     }
-    Checkpoints.replace(core.disk, files);
+    // A start searches only the batches behind the snapshot for aborted transactions.
+    core.transactions.saveWith(files);
   }
 
   private Path snapshot(long offset) {

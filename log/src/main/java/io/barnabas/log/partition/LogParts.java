@@ -76,7 +76,7 @@ public record LogParts(
     if (dirty) {
       directory.flusher().add(flushes);
     }
-    if (!core.sealed.isEmpty()) {
+    if (!core.sealed.isEmpty() || core.transactions.isOutdated()) {
       maintenance.sealSoon();
     }
     return parts;

@@ -2,7 +2,7 @@ package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.directory.ColdReads;
-import io.barnabas.log.segment.AbortedTransaction;
+import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.segment.DamagedLogException;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.segment.Segment;
@@ -15,7 +15,10 @@ import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
 /** Finds batches by offset, in an immutable view of a log. */
 public final class LogReads {
-  private static final LogSlice NO_ROOM = new LogSlice(List.of(), List.of(), true, List::of);
+  private static final LogSlice NO_ROOM = new LogSlice(List.of(), List.of(), true).with(List.of());
+
+  /** So many aborted transactions fit into any read, however few bytes it may have. */
+  private static final int LEAST_ABORTED = 64;
 
   /** By default an index entry can be so far in front of the batch. */
   private static final int INDEX_BYTES = 256 * 1024;
@@ -40,12 +43,75 @@ public final class LogReads {
   public LogSlice read(
       long fromOffset, long upToOffsetExclusive, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
+    return read(
+        now -> read(now, fromOffset, upToOffsetExclusive, maxBytes, atLeastOneBatch),
+        fromOffset,
+        maxBytes);
+  }
+
+  /** As {@code PartitionLog.readCommitted}. */
+  public LogSlice readCommitted(
+      long fromOffset, long upToOffsetExclusive, int maxBytes, boolean atLeastOneBatch)
+      throws IOException {
+    Look<LogSlice> look =
+        now -> readCommitted(now, fromOffset, upToOffsetExclusive, maxBytes, atLeastOneBatch);
+    try {
+      return read(look, fromOffset, maxBytes);
+    } catch (MalformedFileException e) {
+      // A transaction index is lost, or its file was being replaced under this lock.
+      core.maintenance.lock();
+      try {
+        core.checkUsable();
+        return readRebuilding(look);
+      } finally {
+        core.maintenance.unlock();
+      }
+    }
+  }
+
+  /** Each failed read may find another lost index. Under the maintenance lock. */
+  private LogSlice readRebuilding(Look<LogSlice> look) throws IOException {
+    for (int left = core.state.segments().size(); ; left--) {
+      core.transactions.rebuildLost();
+      try {
+        return inOneState(look, LogSlice::close);
+      } catch (MalformedFileException e) {
+        if (left == 0 || core.state.segments().stream().noneMatch(s -> s.transactions.isLost())) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private LogSlice readCommitted(
+      LogState now, long from, long upTo, int maxBytes, boolean atLeastOneBatch)
+      throws IOException {
+    LogSlice batches = read(now, from, upTo, maxBytes, atLeastOneBatch);
+    if (batches.regions().isEmpty()) {
+      return batches.with(List.of());
+    }
+    boolean isTaken = false;
+    try {
+      long end = endOf(now, batches);
+      int enough = Math.max(LEAST_ABORTED, maxBytes / LogSlice.BYTES_PER_ABORTED);
+      AbortedSearch aborted = new AbortedSearch(now, from, end, enough);
+      if (aborted.upToOffset() < Math.min(end, upTo)) {
+        return read(now, from, aborted.upToOffset(), maxBytes, atLeastOneBatch)
+            .asCut()
+            .with(aborted.found());
+      }
+      isTaken = true;
+      return batches.with(aborted.found());
+    } finally {
+      if (!isTaken) {
+        batches.close();
+      }
+    }
+  }
+
+  private LogSlice read(Look<LogSlice> look, long fromOffset, int maxBytes) throws IOException {
     core.checkSound();
-    ColdReads.Search search =
-        () ->
-            inOneState(
-                now -> read(now, fromOffset, upToOffsetExclusive, maxBytes, atLeastOneBatch),
-                LogSlice::close);
+    ColdReads.Search search = () -> inOneState(look, LogSlice::close);
     boolean inMemory = isInMemory(core.state, fromOffset, maxBytes);
     return core.directory.coldReads().read(search, inMemory);
   }
@@ -143,7 +209,7 @@ public final class LogReads {
         }
         cut = found.cut;
       }
-      LogSlice found = new LogSlice(regions, held, cut, () -> aborted(now, from, regions, held));
+      LogSlice found = new LogSlice(regions, held, cut);
       isFound = true;
       return found;
     } finally {
@@ -154,29 +220,16 @@ public final class LogReads {
     }
   }
 
-  /**
-   * As {@link LogSlice#abortedTransactions}; as in Kafka up to the next offset that an index has.
-   */
-  private static List<AbortedTransaction> aborted(
-      LogState now, long from, List<FileRegion> regions, List<Segment> held) {
-    if (regions.isEmpty()) {
-      return List.of();
-    }
-    Segment last = held.getLast();
-    long end = regions.getLast().position() + regions.getLast().length();
-    long known = last.offsetIndex.offsetNotBefore(end);
+  /** An offset behind all batches of a slice; as in Kafka the next one that an index has. */
+  private static long endOf(LogState now, LogSlice batches) {
+    Segment last = batches.lastSegment();
+    FileRegion region = batches.regions().getLast();
+    long known = last.offsetIndex.offsetNotBefore(region.position() + region.length());
     int next = now.indexOf(last.baseOffset) + 1;
-    long upTo =
-        next < now.segments().size() ? now.segments().get(next).baseOffset : now.endOffset();
     if (known >= 0) {
-      upTo = last.baseOffset + known;
+      return last.baseOffset + known;
     }
-    List<AbortedTransaction> found = new ArrayList<>();
-    boolean all = false;
-    for (int i = now.indexOf(from); i < now.segments().size() && !all; i++) {
-      all = now.segments().get(i).transactions.collect(from, upTo, found);
-    }
-    return found;
+    return next < now.segments().size() ? now.segments().get(next).baseOffset : now.endOffset();
   }
 
   /** The batches found in a segment, perhaps none; cut if more batches had no room. */

@@ -174,7 +174,7 @@ public final class LogTruncation {
   private void rebuildActive(LogState old, int index, long offset, Segment fresh, int bytes)
       throws IOException {
     Segment cut = old.segments().get(index);
-    fresh.transactions.follow(cut.transactions, offset);
+    fresh.transactions = cut.transactions.truncatedTo(offset);
     fresh.cutTo(bytes);
     fresh.file.force();
     fresh.dirty = false;
@@ -213,6 +213,7 @@ public final class LogTruncation {
     }
     core.publishTransactions();
     core.state = new LogState(segments, start, end, bytes);
+    core.transactions.noteChanges();
     flushes.allDurable(end);
   }
 

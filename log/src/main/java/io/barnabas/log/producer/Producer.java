@@ -1,7 +1,6 @@
 package io.barnabas.log.producer;
 
 import io.barnabas.log.producer.ProducerStates.Written;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -96,16 +95,6 @@ final class Producer {
     lastSequence = next.lastSequence();
     offsetDelta = (int) (next.lastOffset() - next.firstOffset());
     lastOffset = next.lastOffset();
-  }
-
-  /** Remembers batches that came before the last one, the oldest first. */
-  void addEarlier(List<Written> batches) {
-    List<Written> all = new ArrayList<>(batches);
-    if (lastOffset >= 0) {
-      all.add(lastBatch());
-    }
-    forgetBatches();
-    all.forEach(this::add);
   }
 
   void forgetBatches() {

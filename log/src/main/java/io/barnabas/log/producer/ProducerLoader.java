@@ -82,9 +82,9 @@ public final class ProducerLoader {
 
   /** Loads the transaction indexes, too, when a log is opened. */
   public Producers open(long logStartOffset, long logEndOffset) throws IOException {
-    long known = loadTransactionIndexes();
-    long from = loadSnapshot(logStartOffset, Math.min(known, logEndOffset));
-    segments.forEach(segment -> segment.transactions.cutTo(from));
+    removeOrphans();
+    long from = loadSnapshot(logStartOffset, logEndOffset);
+    new TransactionIndexLoader(disk, folder, segments).load(from);
     return noteFrom(from, logEndOffset);
   }
 
@@ -93,29 +93,14 @@ public final class ProducerLoader {
     return noteFrom(loadSnapshot(logStartOffset, logEndOffset), logEndOffset);
   }
 
-  /** The offset below which they are complete. */
-  private long loadTransactionIndexes() throws IOException {
-    long known = Long.MAX_VALUE;
-    for (int i = 0; i < segments.size(); i++) {
-      Segment segment = segments.get(i);
-      Path file = segment.path(".txnindex");
-      if (indexed.remove(segment.baseOffset)
-          && !segment.transactions.load(Checkpoints.read(disk, file), segment.baseOffset)) {
-        LOG.warn("{} is damaged and is built anew", file);
-        known = Math.min(known, segment.baseOffset);
-      }
-      if (i < segments.size() - 1) {
-        // An interrupted compaction may have merged entries of the next segments into this file.
-        segment.transactions.cutTo(segments.get(i + 1).baseOffset);
-      }
-    }
+  private void removeOrphans() throws IOException {
+    segments.forEach(segment -> indexed.remove(segment.baseOffset));
     for (long orphan : indexed) {
       // The segment was removed, or compacted into another one.
       disk.delete(folder.resolve(Segment.name(orphan, ".txnindex")));
       removed = true;
       misleading = true;
     }
-    return known;
   }
 
   /**
@@ -174,6 +159,12 @@ public final class ProducerLoader {
 
   private @Nullable AbortedTransaction note(Segment segment, BatchCursor cursor)
       throws IOException {
+    readMarker(segment, cursor);
+    return producers.note(cursor.header(), cursor.at(), nowMs);
+  }
+
+  /** Reads the whole batch into the cursor's buffer if it is a marker. */
+  static void readMarker(Segment segment, BatchCursor cursor) throws IOException {
     boolean control =
         (BatchFormat.attributes(cursor.header(), cursor.at()) & BatchFormat.CONTROL) != 0;
     if (control && (cursor.whole() == null || !cursor.crcHolds())) {
@@ -184,6 +175,5 @@ public final class ProducerLoader {
           cursor.lastOffset(),
           "has a marker that does not match its checksum");
     }
-    return producers.note(cursor.header(), cursor.at(), nowMs);
   }
 }

@@ -10,7 +10,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -29,12 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class ProducerStates {
   /** A client can invent any number of producers. */
   private static final int MOST_FIRST_SEQUENCES = 1_000;
-
-  private static final int HEADER_BYTES = 10;
-  private static final int ENTRY_BYTES = 46;
-  private static final int EARLIER_BYTES = 32;
-  private static final int BODY_START = 6;
-  private static final short VERSION = 1;
 
   private final ProducersById producers = new ProducersById();
 
@@ -202,7 +195,7 @@ public final class ProducerStates {
   }
 
   /** The marker in a control batch; null if compaction has emptied the batch. */
-  private static @Nullable EndTransactionMarker marker(ByteBuffer buffer, int at) {
+  static @Nullable EndTransactionMarker marker(ByteBuffer buffer, int at) {
     Iterator<Record> records =
         MemoryRecords.readableRecords(buffer.slice(at, BatchFormat.size(buffer, at)))
             .records()
@@ -341,110 +334,24 @@ public final class ProducerStates {
     return open.firstOffset();
   }
 
-  /**
-   * Kafka's producer snapshot, version 1, followed by the batches before each producer's last one.
-   * Kafka keeps only the last one. It would refuse a producer that repeats five batches because a
-   * restart lost their acknowledgements. Kafka's readers stop after Kafka's entries.
-   */
+  /** The content of a snapshot's file. */
   public ByteBuffer snapshot() {
-    List<Producer> all = producers.all();
-    int earlier = all.stream().mapToInt(p -> p.earlierBatches().size()).sum();
-    ByteBuffer file =
-        ByteBuffer.allocate(
-            HEADER_BYTES + ENTRY_BYTES * all.size() + Integer.BYTES + EARLIER_BYTES * earlier);
-    file.putShort(VERSION).putInt(0).putInt(all.size());
-    for (Producer p : all) {
-      file.putLong(p.id).putShort(p.epoch).putInt(p.lastSequence());
-      file.putLong(p.lastOffset()).putInt(p.offsetDelta());
-      file.putLong(p.lastTimestamp).putInt(p.coordinatorEpoch).putLong(p.transactionStart);
-    }
-    file.putInt(earlier);
-    for (Producer p : all) {
-      for (Written written : p.earlierBatches()) {
-        file.putLong(p.id).putInt(written.firstSequence).putInt(written.lastSequence);
-        file.putLong(written.firstOffset).putLong(written.lastOffset);
-      }
-    }
-    file.flip();
-    file.putInt(2, bodyCrc(file));
-    return file;
-  }
-
-  private static int bodyCrc(ByteBuffer file) {
-    CRC32C crc = new CRC32C();
-    crc.update(file.slice(BODY_START, file.limit() - BODY_START));
-    return (int) crc.getValue();
+    return ProducerSnapshot.write(producers.all());
   }
 
   /** Loads a snapshot; false if it is damaged. */
   boolean load(ByteBuffer file, long nowMs) {
     clear();
-    if (file.remaining() < HEADER_BYTES
-        || file.getShort() != VERSION
-        || file.getInt() != bodyCrc(file.duplicate().rewind())) {
+    List<Producer> loaded = new ArrayList<>();
+    if (!ProducerSnapshot.read(file, loaded::add)) {
       return false;
     }
-    int entries = file.getInt();
-    if (entries < 0 || entries > file.remaining() / ENTRY_BYTES) {
-      return false;
-    }
-    List<Producer> loaded = new ArrayList<>(entries);
-    for (int i = 0; i < entries; i++) {
-      loaded.add(readEntry(file, nowMs));
-    }
+    loaded.forEach(p -> p.lastSeenMs = nowMs);
     producers.replaceAll(loaded);
     loaded.stream()
         .filter(p -> p.transactionStart >= 0)
         .sorted(Comparator.comparingLong(p -> p.transactionStart))
         .forEachOrdered(p -> open.begin(p, p.transactionStart));
-    return loadEarlierBatches(file);
-  }
-
-  private static Producer readEntry(ByteBuffer file, long nowMs) {
-    Producer p = new Producer(file.getLong());
-    p.epoch = file.getShort();
-    int lastSequence = file.getInt();
-    long lastOffset = file.getLong();
-    int delta = file.getInt();
-    p.lastTimestamp = file.getLong();
-    p.lastSeenMs = nowMs;
-    p.coordinatorEpoch = file.getInt();
-    p.transactionStart = file.getLong();
-    if (lastOffset >= 0) {
-      p.add(
-          new Written(
-              decrement(lastSequence, delta), lastSequence, lastOffset - delta, lastOffset));
-    }
-    return p;
-  }
-
-  /** Loads the batches behind Kafka's entries. A file that Kafka wrote has none. */
-  private boolean loadEarlierBatches(ByteBuffer file) {
-    if (!file.hasRemaining()) {
-      return true;
-    }
-    if (file.remaining() < Integer.BYTES
-        || file.getInt() != file.remaining() / EARLIER_BYTES
-        || file.remaining() % EARLIER_BYTES != 0) {
-      return false;
-    }
-    Map<Long, List<Written>> earlier = new HashMap<>();
-    while (file.hasRemaining()) {
-      earlier
-          .computeIfAbsent(file.getLong(), id -> new ArrayList<>(Producer.KEPT_BATCHES))
-          .add(new Written(file.getInt(), file.getInt(), file.getLong(), file.getLong()));
-    }
-    for (Map.Entry<Long, List<Written>> batches : earlier.entrySet()) {
-      Producer producer = producers.get(batches.getKey());
-      if (producer == null || batches.getValue().size() >= Producer.KEPT_BATCHES) {
-        return false;
-      }
-      producer.addEarlier(batches.getValue());
-    }
     return true;
-  }
-
-  private static int decrement(int sequence, int by) {
-    return sequence < by ? Integer.MAX_VALUE - (by - sequence) + 1 : sequence - by;
   }
 }

@@ -2,31 +2,53 @@ package io.barnabas.log.segment;
 
 import io.barnabas.world.FileRegion;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 
 /** Whole batches of a log, in order. Keeps their files open until it is closed. Thread-safe. */
 public final class LogSlice implements AutoCloseable {
+  /** An aborted transaction counts as so many bytes of a fetch. Unlike batches, it takes heap. */
+  public static final int BYTES_PER_ABORTED = 1_024;
+
   /** No batches. */
-  public static final LogSlice EMPTY = new LogSlice(List.of(), List.of(), false, List::of);
+  public static final LogSlice EMPTY = new LogSlice(List.of(), List.of(), false).with(List.of());
 
   private final List<FileRegion> regions;
   private final int sizeBytes;
   private final List<Segment> held;
   private final boolean cut;
-  private final Supplier<List<AbortedTransaction>> aborted;
+  private final Optional<List<AbortedTransaction>> aborted;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  public LogSlice(
+  public LogSlice(List<FileRegion> regions, List<Segment> held, boolean cut) {
+    this(regions, held, cut, Optional.empty());
+  }
+
+  private LogSlice(
       List<FileRegion> regions,
       List<Segment> held,
       boolean cut,
-      Supplier<List<AbortedTransaction>> aborted) {
+      Optional<List<AbortedTransaction>> aborted) {
     this.regions = List.copyOf(regions);
     this.held = List.copyOf(held);
     this.cut = cut;
     this.aborted = aborted;
     sizeBytes = regions.stream().mapToInt(FileRegion::length).sum();
+  }
+
+  /** The same batches with their aborted transactions. The result takes the open files over. */
+  public LogSlice with(List<AbortedTransaction> transactions) {
+    return new LogSlice(regions, held, cut, Optional.of(transactions));
+  }
+
+  /** The same batches, with more behind them. The result takes the open files over. */
+  public LogSlice asCut() {
+    return new LogSlice(regions, held, true, aborted);
+  }
+
+  /** The segment of the last batch. There must be one. */
+  public Segment lastSegment() {
+    return held.getLast();
   }
 
   /** The stretches, in the order of their offsets. */
@@ -39,6 +61,12 @@ public final class LogSlice implements AutoCloseable {
     return sizeBytes;
   }
 
+  /** How much of a fetch's limit of bytes the slice uses up. */
+  public int chargedBytes() {
+    long ofAborted = (long) BYTES_PER_ABORTED * aborted.map(List::size).orElse(0);
+    return Math.clamp(ofAborted, sizeBytes, Integer.MAX_VALUE);
+  }
+
   /** Whether there were more batches than the bytes allowed. */
   public boolean isCut() {
     return cut;
@@ -47,9 +75,11 @@ public final class LogSlice implements AutoCloseable {
   /**
    * The aborted transactions that may have records here, and perhaps some just behind, in the order
    * of their markers in each segment. Consumers that read committed records skip theirs.
+   *
+   * @throws IllegalStateException unless the slice is from {@code PartitionLog.readCommitted}
    */
   public List<AbortedTransaction> abortedTransactions() {
-    return aborted.get();
+    return aborted.orElseThrow(() -> new IllegalStateException("not read as committed"));
   }
 
   /** Releases the files. May be called again. */

@@ -38,7 +38,8 @@ public final class Segment {
   /** The bytes from before the node's start that were not compared with their checksums since. */
   public final UnverifiedBytes unverified = new UnverifiedBytes();
 
-  public final TransactionIndex transactions = new TransactionIndex();
+  /** Replaced when it is rebuilt or truncated. */
+  public volatile TransactionIndex transactions;
 
   private volatile int size;
   private volatile long maxTimestamp = -1;
@@ -60,6 +61,8 @@ public final class Segment {
     this.folder = folder;
     this.baseOffset = baseOffset;
     createdMs = nowMs;
+    String ofIndex = suffix.replace(".log", TransactionIndex.SUFFIX);
+    transactions = new TransactionIndex(disk, folder, baseOffset, ofIndex);
     file = new SegmentFile(disk, folder, baseOffset, suffix);
     size = Math.toIntExact(file.size());
   }
@@ -120,6 +123,7 @@ public final class Segment {
 
   /** Takes the segment out of use: its file closes once no reader holds it. */
   public void retire() {
+    transactions.retire();
     file.retire();
   }
 
@@ -194,11 +198,6 @@ public final class Segment {
     if (aborted != null) {
       transactions.add(aborted);
     }
-  }
-
-  /** Writes the transaction index if it differs from its file. */
-  public void saveTransactions(Disk disk) throws IOException {
-    transactions.save(disk, path(".txnindex"));
   }
 
   /** Truncates the file. The indexes must have no entry of the part that goes. */

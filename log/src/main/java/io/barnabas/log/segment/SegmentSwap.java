@@ -1,6 +1,7 @@
 package io.barnabas.log.segment;
 
 import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SegmentSwap {
   public static final String CLEANED = ".log.cleaned";
+  public static final String CLEANED_TRANSACTIONS = TransactionIndex.SUFFIX + ".cleaned";
   private static final String SWAP = ".log.swap";
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSwap.class);
   private static final Pattern LOG_FILE = Pattern.compile("\\d{20}\\.log");
@@ -41,9 +43,14 @@ public final class SegmentSwap {
   /** Replaces segments by a new one, whose file is forced; under the maintenance lock. */
   public static void run(WatchedDisk disk, Path folder, Segment cleaned, List<Segment> old)
       throws IOException {
-    if (old.stream().anyMatch(segment -> !segment.transactions.isNothing())) {
-      cleaned.transactions.replacesFile();
-      cleaned.saveTransactions(disk);
+    TransactionIndex replaced = old.getFirst().transactions;
+    replaced.retire();
+    try {
+      cleaned.transactions.save();
+    } catch (NotWrittenException e) {
+      // The old segment stays, and its file may have been replaced.
+      replaced.lose();
+      throw e;
     }
     Path swap = cleaned.path(SWAP);
     disk.rename(cleaned.path(CLEANED), swap);

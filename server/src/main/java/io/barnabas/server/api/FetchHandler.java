@@ -115,9 +115,10 @@ final class FetchHandler extends Handler<FetchRequestData> {
       Call call,
       FetchContext context,
       Function<FetchReader, FetchSource> sources) {
-    boolean committedOnly = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
     int replicaId = FetchRequest.replicaId(request);
     boolean follower = FetchRequest.isValidBrokerId(replicaId);
+    boolean committedOnly =
+        !follower && request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
     int mostBytes = follower ? Integer.MAX_VALUE : fetchMaxBytes;
     int maxBytes = Math.clamp(request.maxBytes(), 0, mostBytes);
     int minBytes = Math.min(request.minBytes(), maxBytes);

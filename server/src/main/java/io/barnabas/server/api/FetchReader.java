@@ -175,7 +175,7 @@ final class FetchReader {
         partition.reportCompactedEnd(replica, follower.broker());
       }
       result.found(place, replica, read);
-      return read.records().sizeBytes();
+      return read.records().chargedBytes();
     } catch (UnknownTopicIdException | UnknownTopicOrPartitionException e) {
       result.unknown(place, Errors.forException(e));
     } catch (OffsetOutOfRangeException e) {

@@ -1,0 +1,123 @@
+package io.barnabas.log.producer;
+
+import io.barnabas.log.producer.ProducerStates.Written;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+
+/**
+ * Kafka's producer snapshot, version 1, followed by the batches before each producer's last one.
+ * Kafka keeps only the last one. It would refuse a producer that repeats five batches because a
+ * restart lost their acknowledgements. Kafka's readers stop after Kafka's entries.
+ */
+final class ProducerSnapshot {
+  private static final int HEADER_BYTES = 10;
+  private static final int ENTRY_BYTES = 46;
+  private static final int EARLIER_BYTES = 32;
+  private static final int BODY_START = 6;
+  private static final short VERSION = 1;
+
+  private ProducerSnapshot() {}
+
+  static ByteBuffer write(List<Producer> all) {
+    int earlier = all.stream().mapToInt(p -> p.earlierBatches().size()).sum();
+    ByteBuffer file =
+        ByteBuffer.allocate(
+            HEADER_BYTES + ENTRY_BYTES * all.size() + Integer.BYTES + EARLIER_BYTES * earlier);
+    file.putShort(VERSION).putInt(0).putInt(all.size());
+    for (Producer p : all) {
+      file.putLong(p.id).putShort(p.epoch).putInt(p.lastSequence());
+      file.putLong(p.lastOffset()).putInt(p.offsetDelta());
+      file.putLong(p.lastTimestamp).putInt(p.coordinatorEpoch).putLong(p.transactionStart);
+    }
+    file.putInt(earlier);
+    for (Producer p : all) {
+      for (Written written : p.earlierBatches()) {
+        file.putLong(p.id).putInt(written.firstSequence()).putInt(written.lastSequence());
+        file.putLong(written.firstOffset()).putLong(written.lastOffset());
+      }
+    }
+    file.flip();
+    file.putInt(2, bodyCrc(file));
+    return file;
+  }
+
+  private static int bodyCrc(ByteBuffer file) {
+    CRC32C crc = new CRC32C();
+    crc.update(file.slice(BODY_START, file.limit() - BODY_START));
+    return (int) crc.getValue();
+  }
+
+  /** The first offsets of the open transactions by their producers, the oldest first. */
+  static Optional<SequencedMap<Long, Long>> openTransactions(ByteBuffer file) {
+    List<Producer> open = new ArrayList<>();
+    boolean isSound =
+        read(
+            file,
+            producer -> {
+              if (producer.transactionStart >= 0) {
+                open.add(producer);
+              }
+            });
+    open.sort(Comparator.comparingLong(p -> p.transactionStart));
+    SequencedMap<Long, Long> starts = new LinkedHashMap<>();
+    open.forEach(p -> starts.put(p.id, p.transactionStart));
+    return isSound ? Optional.of(starts) : Optional.empty();
+  }
+
+  /** Hands the producers to a reader one by one; false if the snapshot is corrupt. */
+  static boolean read(ByteBuffer file, Consumer<Producer> reader) {
+    if (file.remaining() < HEADER_BYTES
+        || file.getShort() != VERSION
+        || file.getInt() != bodyCrc(file.duplicate().rewind())) {
+      return false;
+    }
+    int entries = file.getInt();
+    if (entries < 0 || entries > file.remaining() / ENTRY_BYTES) {
+      return false;
+    }
+    ByteBuffer earlier = file.duplicate().position(HEADER_BYTES + entries * ENTRY_BYTES);
+    // A file that Kafka wrote ends here.
+    if (earlier.hasRemaining()
+        && (earlier.remaining() < Integer.BYTES
+            || earlier.getInt() * (long) EARLIER_BYTES != earlier.remaining())) {
+      return false;
+    }
+    for (int i = 0; i < entries; i++) {
+      reader.accept(readEntry(file, earlier));
+    }
+    return !earlier.hasRemaining();
+  }
+
+  /** Reads a producer. The earlier batches are in the order of their producers' entries. */
+  private static Producer readEntry(ByteBuffer file, ByteBuffer earlier) {
+    Producer p = new Producer(file.getLong());
+    while (earlier.hasRemaining() && earlier.getLong(earlier.position()) == p.id) {
+      earlier.position(earlier.position() + Long.BYTES);
+      p.add(new Written(earlier.getInt(), earlier.getInt(), earlier.getLong(), earlier.getLong()));
+    }
+    p.epoch = file.getShort();
+    int lastSequence = file.getInt();
+    long lastOffset = file.getLong();
+    int delta = file.getInt();
+    p.lastTimestamp = file.getLong();
+    p.coordinatorEpoch = file.getInt();
+    p.transactionStart = file.getLong();
+    if (lastOffset >= 0) {
+      p.add(
+          new Written(
+              decrement(lastSequence, delta), lastSequence, lastOffset - delta, lastOffset));
+    }
+    return p;
+  }
+
+  private static int decrement(int sequence, int by) {
+    return sequence < by ? Integer.MAX_VALUE - (by - sequence) + 1 : sequence - by;
+  }
+}

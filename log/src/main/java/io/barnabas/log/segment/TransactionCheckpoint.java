@@ -1,0 +1,53 @@
+package io.barnabas.log.segment;
+
+import io.barnabas.log.disk.ChecksummedFile;
+import io.barnabas.log.segment.TransactionIndex.Checksum;
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The checksums of a log's transaction indexes. Without them, a missing or older file would look
+ * like one of a segment with fewer aborted transactions.
+ *
+ * @param belowOffset the indexes have all aborted transactions with markers below this offset
+ * @param checksums by the base offsets of the segments that have entries
+ */
+public record TransactionCheckpoint(long belowOffset, Map<Long, Checksum> checksums) {
+  /** The name of the file in the partition's folder. */
+  public static final String FILE = "transaction-index-checkpoint";
+
+  private static final TransactionCheckpoint NONE = new TransactionCheckpoint(0, Map.of());
+  private static final int ENTRY_BYTES = 16;
+
+  /** Reads a folder's file. A missing or corrupt one covers no offsets. */
+  public static TransactionCheckpoint read(Disk disk, Path folder) throws IOException {
+    Optional<ByteBuffer> content = ChecksummedFile.read(disk, folder.resolve(FILE));
+    if (content.isEmpty() || content.get().remaining() % ENTRY_BYTES != Long.BYTES) {
+      return NONE;
+    }
+    ByteBuffer file = content.get();
+    long belowOffset = file.getLong();
+    Map<Long, Checksum> checksums = new HashMap<>();
+    while (file.hasRemaining()) {
+      checksums.put(file.getLong(), new Checksum(file.getInt(), file.getInt()));
+    }
+    return new TransactionCheckpoint(belowOffset, checksums);
+  }
+
+  public Checksum of(Segment segment) {
+    return checksums.getOrDefault(segment.baseOffset, Checksum.NONE);
+  }
+
+  /** The content of the file. */
+  public ByteBuffer toFile() {
+    ByteBuffer file = ChecksummedFile.allocate(Long.BYTES + ENTRY_BYTES * checksums.size());
+    file.putLong(belowOffset);
+    checksums.forEach((base, sum) -> file.putLong(base).putInt(sum.entries()).putInt(sum.crc()));
+    return ChecksummedFile.complete(file);
+  }
+}
