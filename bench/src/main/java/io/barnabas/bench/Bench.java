@@ -144,7 +144,7 @@ public final class Bench implements Runnable {
         .toList();
   }
 
-  /** Has the other launcher build its code and prepare its quick starts before the clock runs. */
+  /** Has the other launcher build its code and make its AOT caches before the clock runs. */
   private void prepareBaseline() throws IOException, InterruptedException {
     if (contenders.contains(Contender.BASELINE) != baseline.isPresent()) {
       throw new IllegalArgumentException("--baseline and the contender BASELINE need each other");
@@ -157,6 +157,7 @@ public final class Bench implements Runnable {
         List.of(List.of(other, "--version"), List.of(other, "dev", "--nodes", "3", "--help"))) {
       ProcessBuilder process =
           new ProcessBuilder(command).inheritIO().redirectOutput(Redirect.DISCARD);
+      process.environment().put("BARNABAS_CACHE_WAIT", "true");
       if (process.start().waitFor() != 0) {
         throw new IOException(String.join(" ", command) + " has failed");
       }

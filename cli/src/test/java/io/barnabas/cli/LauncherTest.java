@@ -10,13 +10,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script {@code ./barnabas} in a clone, with a Maven and a JVM that only say what they get. */
+@Timeout(300)
 class LauncherTest {
   private static final String MAVEN =
       """
@@ -36,16 +41,24 @@ class LauncherTest {
   private static final String JAVA =
       """
       #!/bin/sh
+      here=${0%/jdk*}
       case "$*" in
-        *Main\\ --help\\ dev\\ --nodes\\ 6*) exit 2 ;;
         *AOTCacheOutput*)
-          if [ -p "${0%/jdk*}/prepares" ]; then
-            echo "it does" >"${0%/jdk*}/prepares"
-            cat "${0%/jdk*}/goes-on" >/dev/null
+          all=$*
+          kind=${all##* rehearse }
+          echo "${kind%% *}" >>"$here/rehearsed"
+          if [ -p "$here/prepares" ]; then
+            echo "$PPID" >"$here/prepares"
+            cat "$here/goes-on" >/dev/null
           fi
-          exit 1
+          [ -e "$here/works" ] && [ -d "$(pwd -P)" ] || exit 1
+          cache=${all##*AOTCacheOutput=}
+          echo classes >"${cache%% -cp *}"
+          exit
           ;;
-        *AOT*) exit 1 ;;
+        *AOTMode=on*) exit ;;
+        *AOTCache=*) printf cached ;;
+        *Main\\ consume*) exec sleep 300 ;;
       esac
       echo "${*##*io.barnabas.cli.Main} in ${LC_ALL-no locale}"
       """;
@@ -62,6 +75,19 @@ class LauncherTest {
     Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
     Files.writeString(directory.resolve("pom.xml"), "");
     Files.createDirectories(directory.resolve("cli/src/main"));
+  }
+
+  /** No job may write to the directory while it is removed. */
+  @AfterEach
+  void awaitPreparation() throws Exception {
+    if (Files.exists(caches())) {
+      execute("flock", caches().toString(), "true");
+    }
+  }
+
+  private Path caches() {
+    boolean isClone = Files.exists(directory.resolve("pom.xml"));
+    return directory.resolve(isClone ? "cli/target/barnabas/start-cache" : "start-cache");
   }
 
   private void script(String name, String text) throws IOException {
@@ -89,7 +115,7 @@ class LauncherTest {
     List<String> command = new ArrayList<>(List.of(directory.resolve("barnabas").toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().remove("BARNABAS_JVM_OPTIONS");
+    builder.environment().keySet().removeIf(name -> name.startsWith("BARNABAS_"));
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
     builder.environment().merge("PATH", directory.resolve("path") + ":", (old, own) -> own + old);
     builder.environment().putAll(environment);
@@ -105,7 +131,6 @@ class LauncherTest {
               2/3: simulated world
               100 files downloaded
               3/3: log
-            Preparing quick starts; this happens once.
             """);
     assertThat(run(Map.of(), "start").errors()).isEmpty();
     Result second = run(Map.of(), "topics", "list");
@@ -122,51 +147,109 @@ class LauncherTest {
         .endsWith("  3/3: log\n[ERROR] A class is wrong\nBarnabas could not be built.\n");
   }
 
-  @Test
-  void nothingIsPreparedForACommandThatIsWrong() throws Exception {
-    assertThat(run(Map.of(), "dev", "--nodes", "6").errors()).doesNotContain("Preparing");
-    assertThat(run(Map.of(), "dev", "--nodes", "5").errors()).contains("Preparing");
+  /** Makes the next preparation wait until {@link #letGoOn}. */
+  private void holdPreparation() throws Exception {
+    Files.writeString(directory.resolve("works"), "");
+    execute("mkfifo", directory + "/prepares", directory + "/goes-on");
   }
 
-  /** The JVM that prepares outlives the launcher, and uses the folder for as long. */
+  /** Waits until the preparation is held, and returns the shell that runs it. */
+  private ProcessHandle heldPreparation() throws IOException {
+    long id = Long.parseLong(Files.readString(directory.resolve("prepares")).trim());
+    Files.delete(directory.resolve("prepares"));
+    return ProcessHandle.of(id).orElseThrow();
+  }
+
+  private void letGoOn() throws Exception {
+    Files.writeString(directory.resolve("goes-on"), "", StandardOpenOption.WRITE);
+    awaitPreparation();
+  }
+
+  private List<String> rehearsed() throws Exception {
+    awaitPreparation();
+    return Files.readAllLines(directory.resolve("rehearsed"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,start", "true,topics", "false,start", "false,--version"})
+  void noCommandWaitsForTheCacheOrMakesItASecondTime(boolean isClone, String command)
+      throws Exception {
+    if (!isClone) {
+      Files.delete(directory.resolve("pom.xml"));
+    }
+    holdPreparation();
+    Process first = launcher(Map.of(), command).start();
+    heldPreparation();
+    try {
+      assertThat(first.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(first.getInputStream()).asString(StandardCharsets.UTF_8).startsWith(" " + command);
+      assertThat(run(Map.of(), command).output()).startsWith(" " + command);
+    } finally {
+      letGoOn();
+    }
+    assertThat(run(Map.of(), command).output()).startsWith("cached");
+    assertThat(rehearsed()).containsExactlyInAnyOrder("node", "commands");
+  }
+
+  /** Ctrl-C and {@code timeout} signal the command's whole process group. */
   @Test
-  @Timeout(300)
-  void whatAnEndedStartLeftIsRemovedOnceNothingUsesIt() throws Exception {
-    assertThat(run(Map.of(), "produce").exitCode()).isZero();
-    Path caches = directory.resolve("cli/target/barnabas/start-cache");
-    Path prepares = directory.resolve("prepares");
-    Path goesOn = directory.resolve("goes-on");
-    execute("mkfifo", prepares.toString(), goesOn.toString());
-    Process ended = launcher(Map.of(), "dev", "--nodes", "3").start();
-    assertThat(Files.readString(prepares)).isEqualTo("it does\n");
-    ended.destroyForcibly().waitFor();
-    Files.delete(prepares);
-    assertThat(foldersIn(caches)).hasSize(1);
+  void thePreparationOutlivesTheCommandAndItsDirectory() throws Exception {
+    holdPreparation();
+    Path working = Files.createDirectory(directory.resolve("working"));
+    ProcessBuilder builder = launcher(Map.of(), "consume").directory(working.toFile());
+    builder.command().addFirst("setsid");
+    Process command = builder.start();
+    heldPreparation();
+    execute("bash", "-c", "kill -TERM -- -" + command.pid());
+    command.waitFor();
+    Files.delete(working);
+    letGoOn();
+    assertThat(run(Map.of(), "topics").output()).startsWith("cached");
+    assertThat(rehearsed()).containsExactly("commands", "node");
+  }
 
-    assertThat(run(Map.of(), "dev", "--nodes", "3").errors()).isEmpty();
-    assertThat(foldersIn(caches)).hasSize(1);
+  /** The JVM that prepares may outlive its script, and uses the folder for as long. */
+  @Test
+  void whatAKilledPreparationLeftIsRemovedOnceNothingUsesIt() throws Exception {
+    holdPreparation();
+    assertThat(run(Map.of(), "dev", "--nodes", "3").exitCode()).isZero();
+    heldPreparation().destroyForcibly();
+    assertThat(run(Map.of(), "dev", "--nodes", "3").exitCode()).isZero();
+    assertThat(foldersIn(caches())).hasSize(1);
+    letGoOn();
+    assertThat(rehearsed()).containsExactly("several");
 
-    Files.writeString(goesOn, "", StandardOpenOption.WRITE);
-    execute("flock", caches.toString(), "true");
-    assertThat(run(Map.of(), "produce").errors()).isEmpty();
-    assertThat(foldersIn(caches)).isEmpty();
+    assertThat(run(Map.of(), "dev", "--nodes", "3").exitCode()).isZero();
+    assertThat(rehearsed()).containsExactly("several", "several");
+    assertThat(foldersIn(caches())).isEmpty();
   }
 
   @Test
-  @Timeout(300)
-  void anInstalledNodeStartsWhileItsCacheIsPrepared() throws Exception {
-    Files.delete(directory.resolve("pom.xml"));
-    Path prepares = directory.resolve("prepares");
-    Path goesOn = directory.resolve("goes-on");
-    execute("mkfifo", prepares.toString(), goesOn.toString());
-    Process node = launcher(Map.of(), "start", "-o", "controller.quorum.voters=1@h:1").start();
-    assertThat(node.getInputStream()).asString(StandardCharsets.UTF_8).startsWith(" start -o ");
-    assertThat(node.waitFor()).isZero();
-    assertThat(Files.readString(prepares)).isEqualTo("it does\n");
-    Files.writeString(goesOn, "", StandardOpenOption.WRITE);
-    Path caches = directory.resolve("start-cache");
-    execute("flock", caches.toString(), "true");
-    assertThat(caches).isDirectoryContaining("glob:**/several-*.aot");
+  void aFailedPreparationIsTriedThreeTimesAndThenOnceADay() throws Exception {
+    for (int i = 0; i < 4; i++) {
+      assertThat(run(Map.of(), "dev", "--nodes", "3").output()).startsWith(" dev");
+      awaitPreparation();
+    }
+    assertThat(rehearsed()).hasSize(3);
+    assertThat(caches().resolve("several.log")).exists();
+
+    Files.writeString(directory.resolve("works"), "");
+    execute("sh", "-c", "touch -t 202001010000 \"$0\"/*.tries", caches().toString());
+    assertThat(run(Map.of("BARNABAS_CACHE_WAIT", "true"), "dev", "--nodes", "3").output())
+        .startsWith("cached dev");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "controller.quorum.voters=1@h:1, several",
+    "controller.quorum.bootstrap.servers = h:1, several",
+    "'controller.quorum.bootstrap.servers=localhost:1,localhost:2', several",
+    "controller.quorum.bootstrap.servers=localhost:9093, node",
+  })
+  void aClustersNodeHasACacheOfItsOwn(String line, String kind) throws Exception {
+    Path file = Files.writeString(directory.resolve("settings"), "node.id=1\r\n" + line + "\r\n");
+    assertThat(run(Map.of(), "start", file.toString()).exitCode()).isZero();
+    assertThat(rehearsed()).startsWith(kind);
   }
 
   private static void execute(String... command) throws Exception {
