@@ -59,7 +59,7 @@ public final class TransactionCoordination implements AutoCloseable {
                 _ ->
                     new Peers(
                         amongNodes,
-                        "barnabas-markers-" + context.nodeId(),
+                        DataChanges.MARKERS_CLIENT_ID + context.nodeId(),
                         PeerLimits.forClients()));
     WriteTxnMarkersHandler here =
         new WriteTxnMarkersHandler(context.world(), context.replicas(), new Groups(groups));

@@ -11,11 +11,8 @@ import io.barnabas.server.verification.HangingTransactions;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.Resource;
-import org.apache.kafka.common.resource.ResourceType;
 
 /** Starts the search for hanging transactions, which no coordinator will end. */
 public final class TransactionUpkeep {
@@ -55,9 +52,7 @@ public final class TransactionUpkeep {
    * with the rights of a node.
    */
   static boolean isNode(Call call) {
-    return call.clientId().startsWith(CLIENT_ID)
-        && call.access()
-            .shows(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    return call.clientId().startsWith(CLIENT_ID) && call.access().mayBeNode();
   }
 
   private static CompletableFuture<?> end(

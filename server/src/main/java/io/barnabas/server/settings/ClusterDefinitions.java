@@ -130,7 +130,7 @@ final class ClusterDefinitions {
         MEDIUM,
         "The name in listeners of the address at which other nodes reach this one; the same at all"
             + " nodes. Empty means the first one. No other listener takes requests between nodes,"
-            + " unless authorizer.class.name is set: access rules protect them then.");
+            + " unless authorizer.class.name is set: then each takes them from super users.");
     d.define(
         "broker.heartbeat.interval.ms",
         INT,
