@@ -3,6 +3,7 @@ package io.barnabas.cli.client;
 import io.barnabas.cli.client.ClusterView.Member;
 import io.barnabas.cli.client.QuorumView.Controller;
 import io.barnabas.cli.text.Amounts;
+import io.barnabas.metadata.IntendedVoters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -50,8 +51,9 @@ final class ClusterAdvice {
     List<Member> fenced = view.members(Member.State.FENCED);
     if (!fenced.isEmpty()) {
       advice.add(
-          "Start %s again, or see its log output if it runs. If a node is lost for good, run"
+          "Start %s again, or see its log output if it runs. A node that lost its disk starts"
                   .formatted(nodes(fenced))
+              + " with an empty directory; for one that will not return, run"
               + " 'barnabas cluster remove-broker NODE'.");
     } else if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
       advice.add("'barnabas topics list' shows the topics of these partitions.");
@@ -91,16 +93,17 @@ final class ClusterAdvice {
                   + " and remove it from the cluster.")
               .formatted(id, id));
     }
-    List<Integer> missing =
-        quorum.intended().named().stream().filter(id -> !quorum.isVoter(id)).toList();
-    if (quorum.lacksVoters() && !quorum.withoutVote().containsAll(missing)) {
+    IntendedVoters intended = quorum.intended();
+    if (quorum.voters().size() + quorum.withoutVote().size() < intended.count()) {
       advice.add(
-          ("%s But controller.quorum.voters names %s. Start %s and run 'barnabas cluster"
+          ("%s But %s names %s. Start the missing controllers and run 'barnabas cluster"
                   + " add-controller NODE', or correct the setting and restart the controllers.")
               .formatted(
                   Voters.tolerance(quorum.voters().size()),
-                  quorum.intended().named().size(),
-                  named(missing)));
+                  intended.named().isEmpty()
+                      ? "controller.quorum.bootstrap.servers"
+                      : "controller.quorum.voters",
+                  intended.named().isEmpty() ? intended.count() : named(intended.named())));
     }
     return advice;
   }

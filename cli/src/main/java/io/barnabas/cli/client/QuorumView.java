@@ -169,7 +169,7 @@ record QuorumView(
 
   /** Whether the quorum is smaller than the active controller's file says. */
   boolean lacksVoters() {
-    return voters.size() < intended.named().size();
+    return voters.size() < intended.count();
   }
 
   /** Whether the quorum has the voters that the nodes' files ask for, and hears them all. */

@@ -162,14 +162,24 @@ class ClusterAdviceTest {
         .singleElement()
         .asString()
         .startsWith(
-            "The quorum has 3 voters, and 1 may fail. But controller.quorum.voters names 5. Start"
-                + " nodes 4 and 5 and run");
+            "The quorum has 3 voters, and 1 may fail. But controller.quorum.voters names nodes 1,"
+                + " 2, 3, 4 and 5.");
+    ClusterView bootstrapped =
+        viewOf(intending(new IntendedVoters(List.of(), List.of(), 5)), disks);
+    assertThat(bootstrapped.isHealthy()).isFalse();
+    assertThat(ClusterAdvice.of(bootstrapped))
+        .singleElement()
+        .asString()
+        .contains("controller.quorum.bootstrap.servers names 5.");
   }
 
   /** The voters 1 to 3, whose files name these. */
   private static QuorumView naming(Integer... named) {
+    return intending(new IntendedVoters(List.of(1, 2, 3), List.of(named), 0));
+  }
+
+  private static QuorumView intending(IntendedVoters intended) {
     List<Controller> voters = quorum(State.LED).voters();
-    IntendedVoters intended = new IntendedVoters(List.of(1, 2, 3), List.of(named));
     return new QuorumView(
         State.LED, "", OptionalInt.of(1), 1, voters, List.of(), Optional.empty(), intended);
   }
@@ -186,8 +196,9 @@ class ClusterAdviceTest {
     Member[] members = {member(1, Member.State.OK), member(2, Member.State.FENCED)};
     assertThat(ClusterAdvice.of(view(quorum(State.LED), topic("t", 2), members)))
         .containsExactly(
-            "Start node 2 again, or see its log output if it runs. If a node is lost for good, run"
-                + " 'barnabas cluster remove-broker NODE'.");
+            "Start node 2 again, or see its log output if it runs. A node that lost its disk starts"
+                + " with an empty directory; for one that will not return, run 'barnabas cluster"
+                + " remove-broker NODE'.");
     assertThat(ClusterAdvice.of(view(quorum(State.LEADERLESS, 2, 3), topic("t", 2), members)))
         .hasSize(2)
         .first()

@@ -4,6 +4,7 @@ import io.barnabas.metadata.IntendedVoters;
 import io.barnabas.net.Call;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.server.settings.ClusterSettings;
 import io.barnabas.server.settings.ClusterSettings.Voter;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -53,8 +54,9 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
     }
     DescribeQuorumResponseData answer = answer(status, call.version());
     context.controller().upgrade().progress().addTo(answer);
-    List<Integer> named = context.atStart().cluster().voters().stream().map(Voter::nodeId).toList();
-    IntendedVoters.of(context.image(), named).addTo(answer);
+    ClusterSettings cluster = context.atStart().cluster();
+    List<Integer> named = cluster.voters().stream().map(Voter::nodeId).toList();
+    IntendedVoters.of(context.image(), named, cluster.bootstrapServers().size()).addTo(answer);
     call.answer(answer);
   }
 
