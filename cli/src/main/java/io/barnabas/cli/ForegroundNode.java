@@ -146,6 +146,9 @@ final class ForegroundNode {
       listeners.add(
           new ListenerAddress(asked.name(), asked.host(), taken.get(i).getPort()).toString());
     }
+    if (listeners.isEmpty()) {
+      listeners.add(settings.cluster().quorumListener().orElseThrow().toString());
+    }
     return "ready node.id=%s listeners=%s cluster.id=%s in %s ms"
         .formatted(
             node.nodeId(),

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Ports that this process has bound. The system keeps early clients waiting until a {@link
@@ -17,12 +18,14 @@ import java.util.Optional;
  */
 public final class BoundListeners implements Closeable {
   private final List<Bound> all;
+  private final List<Bound> usual;
 
   /** A listener, its name, and how clients log in there. */
   record Bound(String name, Listener listener, Optional<SaslServers> sasl) {}
 
-  private BoundListeners(List<Bound> all) {
+  private BoundListeners(List<Bound> all, int usualCount) {
     this.all = List.copyOf(all);
+    usual = this.all.subList(0, usualCount);
   }
 
   /**
@@ -33,14 +36,26 @@ public final class BoundListeners implements Closeable {
    */
   public static BoundListeners bind(World world, List<ListenerBinding> bindings)
       throws IOException {
+    return bind(world, bindings, List.of());
+  }
+
+  /**
+   * Also binds listeners that clients are not told of.
+   *
+   * @param ofControllers are served like the others, but are not among the {@link #addresses}
+   */
+  public static BoundListeners bind(
+      World world, List<ListenerBinding> bindings, List<ListenerBinding> ofControllers)
+      throws IOException {
     List<Bound> bound = new ArrayList<>();
     boolean done = false;
     try {
-      for (ListenerBinding binding : bindings) {
+      for (ListenerBinding binding :
+          Stream.concat(bindings.stream(), ofControllers.stream()).toList()) {
         bound.add(new Bound(binding.name(), listen(world, binding), binding.sasl()));
       }
       done = true;
-      return new BoundListeners(bound);
+      return new BoundListeners(bound, bindings.size());
     } finally {
       if (!done) {
         bound.forEach(each -> each.listener().close());
@@ -70,9 +85,14 @@ public final class BoundListeners implements Closeable {
     return all;
   }
 
+  /** Without those of controllers. */
+  List<Bound> usual() {
+    return usual;
+  }
+
   /** The bound addresses with their real ports, in the order of the bindings. */
   public List<InetSocketAddress> addresses() {
-    return all.stream().map(each -> each.listener().localAddress()).toList();
+    return usual.stream().map(each -> each.listener().localAddress()).toList();
   }
 
   /** Closes the ports. Safe to repeat. */

@@ -250,6 +250,8 @@ final class ClientConnection {
       if (login == null) {
         session = session.as(tls.principal());
       }
+    } else if (connection instanceof NodeConnection node && login == null) {
+      session = session.as(node.principal());
     }
     try {
       while (!draining && !answers.isEnded() && frames.next()) {
@@ -282,6 +284,13 @@ final class ClientConnection {
         return;
       }
       login.check(frame);
+    }
+    if (connection instanceof NodeConnection node && NodeConnection.isHandOver(frame)) {
+      answers.flush();
+      answers.awaitEmpty();
+      node.handOver(client(), frame);
+      end();
+      return;
     }
     Requests requests = serving.forRequest(frame, isLoggedIn());
     if (requests == null) {

@@ -141,7 +141,7 @@ public final class ClientServer implements Closeable {
       String ofNodes,
       Admission admission,
       EarlyHandlers handlers) {
-    Optional<String> alone = Optional.of(ofNodes).filter(_ -> listeners.all().size() > 1);
+    Optional<String> alone = Optional.of(ofNodes).filter(_ -> listeners.usual().size() > 1);
     Places places = new Places(world, limits.maxConnections(), Places.SPARE, alone);
     ClientServer server = new ClientServer(world, limits, listeners, places, admission, handlers);
     server.begin();
@@ -210,7 +210,7 @@ public final class ClientServer implements Closeable {
   /** The number of open connections of each listener, by its name. */
   public Map<String, Integer> connectionsByListener() {
     Map<String, Integer> counts = new TreeMap<>();
-    listeners.all().forEach(each -> counts.put(each.name(), 0));
+    listeners.usual().forEach(each -> counts.put(each.name(), 0));
     open().forEach(each -> counts.merge(each.client().listenerName(), 1, Integer::sum));
     return counts;
   }

@@ -1,10 +1,12 @@
 package io.barnabas.server;
 
+import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.Fact.Endpoint;
 import io.barnabas.net.BoundListeners;
 import io.barnabas.net.ListenerBinding;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.ScramCredentials;
+import io.barnabas.server.settings.ClusterSettings;
 import io.barnabas.server.settings.ListenerAddress;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.World;
@@ -15,14 +17,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The addresses that a node binds, and those that it advertises to clients. */
 final class Listening {
+  private static final Logger LOG = LoggerFactory.getLogger(Listening.class);
+
   private Listening() {}
 
   /**
-   * Binds the listeners' ports. Also checks that the quorum's port is free, which the quorum binds
-   * later.
+   * Binds the listeners' ports.
    *
    * @param credentials of the clients that log in with SCRAM
    * @throws StartupException if a port cannot be bound
@@ -30,13 +35,10 @@ final class Listening {
   static BoundListeners bind(
       World world, NodeSettings settings, Networks networks, ScramCredentials credentials)
       throws StartupException {
-    List<ListenerBinding> forQuorum =
-        settings.cluster().quorumListener().isPresent()
-            ? List.of(
-                new ListenerBinding(
-                    settings.cluster().quorumListener().get().name(),
-                    address(settings.cluster().quorumListener().get())))
-            : List.of();
+    List<ListenerBinding> ofControllers =
+        networks.port().isPresent()
+            ? networks.port().get().bindings(credentials)
+            : ofLoneNode(world, settings);
     List<ListenerBinding> bindings = new ArrayList<>();
     for (ListenerAddress listener : settings.listeners()) {
       bindings.add(
@@ -49,14 +51,30 @@ final class Listening {
                   .map(sasl -> new SaslServers(sasl, credentials, networks.issuers()::at))));
     }
     try {
-      BoundListeners.bind(world, forQuorum).close();
-      return BoundListeners.bind(world, bindings);
+      return BoundListeners.bind(world, bindings, ofControllers);
     } catch (IOException e) {
       throw new StartupException(StartupException.sentence(e), e);
     }
   }
 
-  private static InetSocketAddress address(ListenerAddress listener) throws StartupException {
+  /** A lone node needs no controller listener, so it also starts if that address is not free. */
+  private static List<ListenerBinding> ofLoneNode(World world, NodeSettings settings) {
+    Optional<ListenerAddress> own = settings.cluster().quorumListener();
+    if (settings.cluster().hasQuorum() || own.isEmpty()) {
+      return List.of();
+    }
+    try {
+      List<ListenerBinding> binding =
+          List.of(new ListenerBinding(own.get().name(), address(own.get())));
+      BoundListeners.bind(world, binding).close();
+      return binding;
+    } catch (IOException | StartupException e) {
+      LOG.warn("{} Until then --bootstrap-controller does not work.", e.getMessage());
+      return List.of();
+    }
+  }
+
+  static InetSocketAddress address(ListenerAddress listener) throws StartupException {
     InetSocketAddress address =
         listener.host().isEmpty()
             ? new InetSocketAddress(listener.port())
@@ -69,11 +87,27 @@ final class Listening {
   }
 
   /**
-   * The endpoints to advertise.
+   * The endpoints to advertise, among them a controller's controller listener.
    *
    * @param bound the bound addresses with their real ports, in the order of the settings
    */
-  static List<Endpoint> endpoints(NodeSettings settings, List<InetSocketAddress> bound) {
+  static List<Endpoint> endpoints(
+      NodeSettings settings, Networks networks, List<InetSocketAddress> bound) {
+    List<Endpoint> all = new ArrayList<>(ofListeners(settings, bound));
+    ClusterSettings cluster = settings.cluster();
+    if (networks.port().isPresent() && cluster.isController()) {
+      ListenerAddress told = cluster.quorumAddress().orElseThrow();
+      all.add(
+          new Endpoint(
+              ControllerEndpoints.CONTROLLER_LISTENER,
+              cluster.security().protocol(),
+              told.host(),
+              told.port()));
+    }
+    return all;
+  }
+
+  private static List<Endpoint> ofListeners(NodeSettings settings, List<InetSocketAddress> bound) {
     Map<String, Integer> ports = new HashMap<>();
     for (int i = 0; i < bound.size(); i++) {
       ports.put(settings.listeners().get(i).name(), bound.get(i).getPort());

@@ -25,25 +25,34 @@ final class Networks {
   private final Map<String, Network> byListener;
   private final Network amongNodes;
   private final IssuerKeys issuers;
+  private final Optional<ControllerPort> port;
 
-  private Networks(World world, Map<String, Network> byListener, NodeSettings settings) {
+  private Networks(
+      World world,
+      Map<String, Network> byListener,
+      NodeSettings settings,
+      Optional<ControllerPort> port) {
     this.world = world;
+    this.port = port;
     this.byListener = Map.copyOf(byListener);
     issuers = new IssuerKeys(world, settings);
     Network ofNodes = of(settings.cluster().interBrokerListener());
-    amongNodes =
+    Network interBroker =
         settings
             .nodesUser()
             .<Network>map(user -> new SaslNetwork(world, ofNodes, user))
             .orElse(ofNodes);
+    amongNodes = port.map(each -> each.routes(interBroker)).orElse(interBroker);
   }
 
   /**
    * Loads the keys and certificates of the listeners with TLS.
    *
+   * @param port empty if the node serves no controller listener and connects to none
    * @throws StartupException if they cannot be used
    */
-  static Networks of(World world, NodeSettings settings) throws StartupException {
+  static Networks of(World world, NodeSettings settings, Optional<ControllerPort> port)
+      throws StartupException {
     Map<String, Network> byListener = new HashMap<>();
     for (ListenerAddress listener : settings.listeners()) {
       Optional<TlsSettings> tls = settings.tls(listener.name());
@@ -55,12 +64,17 @@ final class Networks {
         throw new StartupException(StartupException.sentence(e), e);
       }
     }
-    return new Networks(world, byListener, settings);
+    return new Networks(world, byListener, settings, port);
   }
 
   /** The network of a listener for Kafka requests. */
   Network of(String listener) {
     return byListener.getOrDefault(listener, world.network());
+  }
+
+  /** The connections of controller listeners, if the node has any. */
+  Optional<ControllerPort> port() {
+    return port;
   }
 
   /** The keys of the tokens that clients log in with; not started yet. */

@@ -91,7 +91,8 @@ public final class Node implements AutoCloseable {
     LiveSettings live = new LiveSettings(settings);
     SecurityGaps.find(settings).forEach(LOG::warn);
     // Comes first, so that a node without certificates or ports leaves new directories empty.
-    Networks networks = Networks.of(world, settings);
+    Networks networks = Networks.of(world, settings, quorums.port(world, settings));
+    networks.port().ifPresent(port -> stopping.add("The controller listener", port));
     World amongNodes = networks.amongNodes();
     stopping.add(
         "The look at certificates", new CertificateFiles(world, settings, networks, quorums));
@@ -113,11 +114,12 @@ public final class Node implements AutoCloseable {
     controller = stopping.add("The controller", startController(world, opened.quorum()));
     controller.onLeadership(missingVoters::heard);
     admission.follow(controller::image);
+    networks.port().ifPresent(port -> port.follow(controller::image));
     CatchUp.await(world, opened.quorum(), controller, ended);
     data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());
-    NodeIdentity self = self(world, directories);
+    NodeIdentity self = self(world, networks, directories);
     replicas =
         stopping.add(
             "The replicas",
@@ -335,13 +337,13 @@ public final class Node implements AutoCloseable {
         client -> membership.ifPresent(each -> each.connectionGone(client.connectionId())));
   }
 
-  private NodeIdentity self(World world, LogDirectories directories) {
+  private NodeIdentity self(World world, Networks networks, LogDirectories directories) {
     return new NodeIdentity(
         nodeId(),
         clusterId,
         NewIds.draw(world.randomness()),
         settings.rack(),
-        Listening.endpoints(settings, listeners.addresses()),
+        Listening.endpoints(settings, networks, listeners.addresses()),
         settings.cluster().interBrokerListener(),
         List.copyOf(directories.byId().keySet()),
         Features.supported());

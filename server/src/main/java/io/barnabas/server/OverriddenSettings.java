@@ -1,7 +1,6 @@
 package io.barnabas.server;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.server.settings.ListenerAddress;
 import io.barnabas.server.settings.LiveSettings;
 import java.util.List;
 import org.slf4j.Logger;
@@ -22,18 +21,21 @@ final class OverriddenSettings {
   }
 
   static List<String> warnings(LiveSettings settings, ClusterImage image) {
-    ListenerAddress address = settings.atStart().advertisedListeners().getFirst();
+    String broker =
+        settings.atStart().advertisedListeners().stream()
+            .map(address -> address.host() + ":" + address.port())
+            .findFirst()
+            .orElse("BROKER");
     return settings.overridden(image).stream()
         .map(
             one ->
                 ("%s is %s, as the cluster says, although this node was started with %s. To change"
-                        + " it: barnabas cluster config set --bootstrap %s:%s%s %s=%s")
+                        + " it: barnabas cluster config set --bootstrap %s%s %s=%s")
                     .formatted(
                         one.name(),
                         one.value(),
                         one.atStart(),
-                        address.host(),
-                        address.port(),
+                        broker,
                         one.isOfAllNodes() ? "" : " --node " + settings.atStart().nodeId(),
                         one.name(),
                         one.atStart()))

@@ -5,6 +5,7 @@ import io.barnabas.quorum.Quorum;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Makes the metadata quorum of a node. */
 @FunctionalInterface
@@ -25,6 +26,15 @@ public interface QuorumFactory {
       World world, NodeSettings settings, DirectoryIdentity identity, OrphanedPartitions orphans)
       throws IOException, StartupException {
     return open(world, settings, identity);
+  }
+
+  /**
+   * The connections over which the quorum will run, if the node is to bind the controller listener
+   * and serve it. Called before {@link #open}; the caller closes the result after the quorum.
+   */
+  default Optional<ControllerPort> port(World world, NodeSettings settings)
+      throws StartupException {
+    return Optional.empty();
   }
 
   /** Whether the node's part of the quorum is entirely in the metadata directory. */

@@ -9,7 +9,11 @@ import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -18,12 +22,16 @@ import org.apache.kafka.common.config.types.Password;
 
 /** The keys and certificates for the quorum's connections. They follow their files. */
 final class QuorumTls {
+  /** The extended key usages clientAuth and anyExtendedKeyUsage. */
+  private static final List<String> USES_OF_CLIENTS = List.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
+
   private final World world;
   private final NodeSettings node;
   private final TlsFiles files;
   private volatile Loaded newest;
 
-  private record Loaded(X509ExtendedKeyManager keys, X509ExtendedTrustManager trusted) {}
+  private record Loaded(
+      X509ExtendedKeyManager keys, X509ExtendedTrustManager trusted, boolean suitsClients) {}
 
   private QuorumTls(World world, NodeSettings node, TlsEngines stores) throws TlsException {
     this.world = world;
@@ -58,6 +66,34 @@ final class QuorumTls {
     };
   }
 
+  /** Judges a client's certificate and its issuers, as the handshakes of Ratis do. */
+  void check(List<X509Certificate> chain) throws CertificateException {
+    if (chain.isEmpty()) {
+      throw new CertificateException("it has shown no certificate");
+    }
+    newest
+        .trusted()
+        .checkClientTrusted(
+            chain.toArray(X509Certificate[]::new), chain.getFirst().getPublicKey().getAlgorithm());
+  }
+
+  /** Whether this node may show its certificate as a client. Some are only for servers. */
+  boolean suitsClients() {
+    return newest.suitsClients();
+  }
+
+  private static boolean suitsClients(KeyStore keys) throws GeneralSecurityException {
+    for (String alias : Collections.list(keys.aliases())) {
+      if (keys.isKeyEntry(alias) && keys.getCertificate(alias) instanceof X509Certificate own) {
+        List<String> uses = own.getExtendedKeyUsage();
+        if (uses == null || !Collections.disjoint(uses, USES_OF_CLIENTS)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /** Reads the files again if they have changed. For one thread at a time; waits for the disk. */
   void renew() {
     files.renew(stores -> newest = managers(stores));
@@ -71,7 +107,8 @@ final class QuorumTls {
           keys(stores.keys(), password(settings)),
           node.cluster().admitsOnlyNodes()
               ? new NodesOnly(trusted, stores.keys(), node, world.clock())
-              : trusted);
+              : trusted,
+          suitsClients(stores.keys()));
     } catch (GeneralSecurityException e) {
       throw new TlsException(
           "The key and trust stores of the listener %s cannot be used: %s"

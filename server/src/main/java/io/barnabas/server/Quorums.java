@@ -19,6 +19,7 @@ import io.barnabas.server.settings.ListenerAddress;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,12 +39,20 @@ final class Quorums implements QuorumFactory {
 
   private static final String FOLDER = "raft";
 
-  /** Empty until a quorum with TLS is being opened. */
-  private volatile Optional<QuorumTls> tls = Optional.empty();
+  /** Empty until a node with a quorum has asked for it. */
+  private volatile Optional<ControllerPort> port = Optional.empty();
+
+  @Override
+  public Optional<ControllerPort> port(World world, NodeSettings settings) throws StartupException {
+    if (port.isEmpty() && settings.cluster().hasQuorum()) {
+      port = Optional.of(new ControllerPort(world, settings));
+    }
+    return port;
+  }
 
   @Override
   public void renewCertificates() {
-    tls.ifPresent(QuorumTls::renew);
+    port.ifPresent(ControllerPort::renewCertificates);
   }
 
   @Override
@@ -176,11 +185,12 @@ final class Quorums implements QuorumFactory {
    * @param former the folder of the lone node's metadata; set aside once the quorum has taken that
    *     over
    */
-  private static Opened several(World world, RatisOptions options, Path former)
+  private Opened several(World world, RatisOptions options, Path former)
       throws IOException, StartupException {
     RatisQuorum quorum = RatisQuorum.open(world, options);
     boolean founded = false;
     try {
+      port.orElseThrow().follow(quorum, options);
       UUID id = quorum.founded().join();
       RatisQuorum.setAside(former, options.directory());
       founded = true;
@@ -214,23 +224,26 @@ final class Quorums implements QuorumFactory {
   private RatisOptions options(World world, NodeSettings settings, DirectoryIdentity identity)
       throws StartupException {
     ClusterSettings cluster = settings.cluster();
-    ListenerAddress bound = cluster.quorumListener().orElseThrow();
-    ListenerAddress told = cluster.quorumAddress().orElseThrow();
+    InetSocketAddress told =
+        cluster
+            .quorumAddress()
+            .map(own -> InetSocketAddress.createUnresolved(own.host(), own.port()))
+            .orElseGet(
+                () -> ReverseConnections.address(settings.nodeId(), uuid(identity.directoryId())));
     RatisTuning usual = RatisTuning.defaults();
-    tls =
-        cluster.tls().isPresent() ? Optional.of(QuorumTls.load(world, settings)) : Optional.empty();
+    ControllerPort connections = port(world, settings).orElseThrow();
     return new RatisOptions(
             settings.metadataLogDir().resolve(FOLDER),
             settings.nodeId(),
             uuid(identity.directoryId()),
             () -> uuid(NewIds.draw(world.randomness())),
             clusterId(settings, identity),
-            bound.host(),
-            bound.port(),
-            told.host(),
-            told.port(),
+            "",
+            told.getPort(),
+            told.getHostString(),
+            told.getPort(),
             controllers(cluster),
-            tls.map(QuorumTls::forRatis),
+            connections.grpcTls(),
             new RatisTuning(
                 cluster.electionTimeoutMs(),
                 2 * cluster.electionTimeoutMs(),
@@ -238,6 +251,7 @@ final class Quorums implements QuorumFactory {
                 cluster.snapshotBytes(),
                 usual.keptEntries(),
                 usual.maxEntryBytes()))
+        .with(connections.streams())
         .with(
             new RatisOptions.Roles(
                 cluster.isBroker(), cluster.isController(), cluster.autoJoins()));

@@ -2,6 +2,7 @@ package io.barnabas.server;
 
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.server.settings.ClusterSettings.TlsMode;
+import io.barnabas.server.settings.ControllerSecurity;
 import io.barnabas.server.settings.ListenerAddress;
 import io.barnabas.server.settings.NodeSettings;
 import java.util.List;
@@ -58,6 +59,10 @@ final class SecurityGaps {
     if (!settings.cluster().hasQuorum() || quorum.isEmpty()) {
       return Optional.empty();
     }
+    ControllerSecurity security = settings.cluster().security();
+    if (security.user().isPresent()) {
+      return Optional.empty();
+    }
     Optional<TlsSettings> tls = settings.cluster().tls();
     if (tls.isEmpty() || settings.cluster().tlsMode() != TlsMode.REQUIRED) {
       return isOfThisMachine(quorum.get())
@@ -66,6 +71,14 @@ final class SecurityGaps {
               ("The listener %s takes connections without TLS. Each program that can connect to"
                       + " it can change all access rules. %s")
                   .formatted(quorum.get(), ADVICE));
+    }
+    if (!security.demandsCertificates()) {
+      return Optional.of(
+              ("The listener %s demands no certificate, and super.users has User:ANONYMOUS. Each"
+                      + " program that can connect to it can change all ACLs. Set"
+                      + " ssl.client.auth=required. %s")
+                  .formatted(quorum.get(), ADVICE))
+          .filter(_ -> settings.authorizer().superUsers().contains("User:ANONYMOUS"));
     }
     return settings.listeners().stream()
         .filter(_ -> !settings.cluster().admitsOnlyNodes())

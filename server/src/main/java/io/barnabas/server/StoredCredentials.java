@@ -48,7 +48,7 @@ final class StoredCredentials implements ScramCredentials {
     return delegations.flatMap(tokens -> tokens.find(wanted));
   }
 
-  private static ScramCredential credential(StoredScramCredential stored) {
+  static ScramCredential credential(StoredScramCredential stored) {
     return new ScramCredential(
         stored.salt(), stored.storedKey(), stored.serverKey(), stored.iterations());
   }

@@ -7,6 +7,7 @@ import io.barnabas.control.DirectoryIdentity;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.quorum.CommitListener;
 import io.barnabas.quorum.Leadership;
+import io.barnabas.quorum.ratis.RatisOptions;
 import io.barnabas.quorum.ratis.RatisQuorum;
 import io.barnabas.server.ClusterRecovery.Report;
 import io.barnabas.server.settings.NodeSettings;
@@ -65,6 +66,27 @@ class ClusterRecoveryTest {
             voters));
   }
 
+  /** The quorum without a node around it, so Ratis binds the port itself. */
+  private RatisQuorum openQuorum(NodeSettings settings, DirectoryIdentity identity)
+      throws Exception {
+    RatisOptions usual = Quorums.forRecovery(world, settings, identity, Set.of());
+    return RatisQuorum.open(
+        world,
+        new RatisOptions(
+            usual.directory(),
+            usual.nodeId(),
+            usual.directoryId(),
+            usual.newClusterId(),
+            usual.clusterId(),
+            usual.host(),
+            usual.port(),
+            usual.host(),
+            usual.port(),
+            usual.voters(),
+            usual.tls(),
+            usual.tuning()));
+  }
+
   @Test
   void aStoppedNodeWithMetadataFoundsTheClusterAnew() throws Exception {
     int port = FreePorts.one();
@@ -111,10 +133,8 @@ class ClusterRecoveryTest {
     NodeSettings second = settings(2, ports[1], voters);
     DirectoryIdentity other =
         DirectoryIdentity.establishMember(world, second.metadataLogDir(), 2, Optional.empty());
-    try (RatisQuorum quorum =
-            RatisQuorum.open(world, Quorums.forRecovery(world, first, identity, Set.of()));
-        RatisQuorum _ =
-            RatisQuorum.open(world, Quorums.forRecovery(world, second, other, Set.of()))) {
+    try (RatisQuorum quorum = openQuorum(first, identity);
+        RatisQuorum _ = openQuorum(second, other)) {
       UUID id = quorum.founded().join();
       // The second node has no vote yet, so there is no leader.
       quorum.start(new Deaf());

@@ -291,7 +291,7 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   private BrokerRegistrationRequestData registration() {
     ListenerCollection listeners = new ListenerCollection();
-    for (Fact.Endpoint endpoint : self.endpoints()) {
+    for (Fact.Endpoint endpoint : self.brokerEndpoints()) {
       listeners.add(
           new Listener()
               .setName(endpoint.listener())

@@ -40,13 +40,24 @@ public record NodeIdentity(
     return new Fact.ControllerImage(
         id,
         incarnation,
-        endpoints.stream().filter(each -> each.listener().equals(peerListener)).toList(),
+        endpoints.stream()
+            .filter(each -> each.listener().equals(peerListener) || isOfController(each))
+            .toList(),
         features);
+  }
+
+  /** The addresses in this node's registration as a broker. */
+  List<Endpoint> brokerEndpoints() {
+    return endpoints.stream().filter(each -> !isOfController(each)).toList();
+  }
+
+  private static boolean isOfController(Endpoint endpoint) {
+    return endpoint.listener().equals(ControllerEndpoints.CONTROLLER_LISTENER);
   }
 
   /** The address of a broker for this node's requests. */
   public Optional<InetSocketAddress> brokerAddress(ClusterImage image, int node) {
-    return image.broker(node).flatMap(broker -> peerAddress(broker.endpoints()));
+    return ControllerEndpoints.ofBroker(image, node, peerListener);
   }
 
   /** The address among these endpoints that other nodes use. */

@@ -7,6 +7,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -86,6 +89,17 @@ public final class TlsConnection implements Connection {
     } catch (IOException e) {
       throw new TlsException(
           "no rule of ssl.principal.mapping.rules fits the name in its certificate, " + name, e);
+    }
+  }
+
+  /** The peer's certificate and its issuers; none if it has shown none. After the handshake. */
+  public List<X509Certificate> certificates() {
+    try {
+      return Arrays.stream(engine.getSession().getPeerCertificates())
+          .map(X509Certificate.class::cast)
+          .toList();
+    } catch (SSLPeerUnverifiedException _) {
+      return List.of();
     }
   }
 

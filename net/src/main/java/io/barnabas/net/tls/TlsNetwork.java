@@ -101,7 +101,8 @@ public final class TlsNetwork implements Network {
     }
   }
 
-  private Connection accepted(Connection stream) {
+  /** The server's side of TLS over a connection. The handshake is still to come. */
+  public TlsConnection accepted(Connection stream) {
     InetSocketAddress remote = stream.remoteAddress();
     TlsEngines current = engines;
     return new TlsConnection(

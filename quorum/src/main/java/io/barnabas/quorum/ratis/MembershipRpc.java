@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -385,6 +386,11 @@ final class MembershipRpc implements Closeable {
   }
 
   private ManagedChannel newChannel(String host, int port) {
+    Optional<NettyChannelBuilder> carried =
+        options.streams().flatMap(all -> all.channelTo(host, port));
+    if (carried.isPresent()) {
+      return carried.get().maxInboundMessageSize(MAX_MESSAGE_BYTES).build();
+    }
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(host, port)
             .proxyDetector(address -> null)

@@ -84,6 +84,9 @@ final class RaftNode {
               .setParameters(RatisSettings.parameters(options, services, check))
               .setStateMachineRegistry(group -> stateMachines.get())
               .build();
+      if (options.streams().isPresent()) {
+        RaftChannels.install(server, options.streams().get());
+      }
     } catch (RuntimeException e) {
       throw new IOException("The quorum's server cannot be set up: " + e.getMessage(), e);
     }

@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  * @param tls protects the traffic in both directions; plain text without it
  * @param tuning bounds and times
  * @param heritage what the node has from before
+ * @param streams empty if Ratis binds the port and opens all connections itself
  */
 public record RatisOptions(
     Path directory,
@@ -39,7 +40,8 @@ public record RatisOptions(
     Optional<RatisTls> tls,
     RatisTuning tuning,
     Heritage heritage,
-    Roles roles) {
+    Roles roles,
+    Optional<RatisStreams> streams) {
   /** Options of a node that brings nothing along. */
   public RatisOptions(
       Path directory,
@@ -68,20 +70,27 @@ public record RatisOptions(
         tls,
         tuning,
         Heritage.none(),
-        new Roles(true, voters.stream().anyMatch(voter -> voter.nodeId() == nodeId), false));
+        new Roles(true, voters.stream().anyMatch(voter -> voter.nodeId() == nodeId), false),
+        Optional.empty());
   }
 
   /** The same with what the node has from before. */
   public RatisOptions with(Heritage other) {
-    return with(other, roles);
+    return with(other, roles, streams);
   }
 
   /** The same with other roles than that of a broker which is a controller if it is a voter. */
   public RatisOptions with(Roles other) {
-    return with(heritage, other);
+    return with(heritage, other, streams);
   }
 
-  private RatisOptions with(Heritage otherHeritage, Roles otherRoles) {
+  /** The same over connections of the caller, which then binds the port, if there is one. */
+  public RatisOptions with(RatisStreams other) {
+    return with(heritage, roles, Optional.of(other));
+  }
+
+  private RatisOptions with(
+      Heritage otherHeritage, Roles otherRoles, Optional<RatisStreams> otherStreams) {
     return new RatisOptions(
         directory,
         nodeId,
@@ -96,7 +105,8 @@ public record RatisOptions(
         tls,
         tuning,
         otherHeritage,
-        otherRoles);
+        otherRoles,
+        otherStreams);
   }
 
   /** Checks and copies the voters. */

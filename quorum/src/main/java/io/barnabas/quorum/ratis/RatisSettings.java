@@ -16,6 +16,7 @@ import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.security.TlsConf;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.util.ExitUtils;
@@ -185,16 +186,20 @@ final class RatisSettings {
     return parameters;
   }
 
-  /** Ratis gives its port the one protocol with which it connects. The port may need both. */
+  /**
+   * Ratis gives its port the one protocol with which it connects. The port may need both. So do the
+   * node's streams, because the node has decrypted some of them.
+   */
   private static GrpcServices.Customizer withProtocols(
       RatisOptions options, GrpcServices.Customizer services) {
-    if (options.tls().orElse(null) instanceof RatisTls.BesidePlainText both) {
-      return (builder, types) ->
-          services
-              .customize(builder, types)
-              .protocolNegotiator(new TlsOrPlainText(tlsConfig(both)));
-    }
-    return services;
+    return (builder, types) -> {
+      NettyServerBuilder server = services.customize(builder, types);
+      options
+          .tls()
+          .filter(tls -> tls instanceof RatisTls.BesidePlainText || options.streams().isPresent())
+          .ifPresent(tls -> server.protocolNegotiator(new TlsOrPlainText(tlsConfig(tls))));
+      return options.streams().map(streams -> streams.serving(server)).orElse(server);
+    };
   }
 
   /** The TLS of the connections that this node opens; empty for plain text. */

@@ -106,12 +106,7 @@ public record ControlContext(
 
   /** The address of a broker for requests of this node. */
   Optional<InetSocketAddress> brokerAddress(int broker) {
-    return image()
-        .broker(broker)
-        .flatMap(
-            known ->
-                ControllerEndpoints.address(
-                    known.endpoints(), atStart().cluster().interBrokerListener()));
+    return ControllerEndpoints.ofBroker(image(), broker, atStart().cluster().interBrokerListener());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.GroupCommand;
@@ -15,10 +16,12 @@ import io.barnabas.server.telemetry.ClientTelemetry;
 import io.barnabas.server.verification.TransactionVerifier;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -157,10 +160,11 @@ public record Handlers(
   }
 
   /** The handlers at the listeners of a node, which slow down clients that take too much time. */
-  public record AtListeners(Handlers metered, Set<String> forNodes) {
+  public record AtListeners(
+      Map<String, Map<ApiKeys, ApiHandler<?>>> byName, Map<ApiKeys, ApiHandler<?>> others) {
     /** The handlers at one listener. */
     public Map<ApiKeys, ApiHandler<?>> of(String listener) {
-      return forNodes.contains(listener) ? metered.forNodes() : metered.forClients();
+      return byName.getOrDefault(listener, others);
     }
   }
 
@@ -175,7 +179,28 @@ public record Handlers(
     forClients
         .keySet()
         .forEach(api -> all.computeIfPresent(api, (_, each) -> metered(context, each)));
-    return new AtListeners(new Handlers(metered, all), context.atStart().listenersForNodes());
+    Map<String, Map<ApiKeys, ApiHandler<?>>> byName = new HashMap<>();
+    context.atStart().listenersForNodes().forEach(listener -> byName.put(listener, all));
+    byName.put(ControllerEndpoints.REVERSE_LISTENER, all);
+    byName.put(context.atStart().cluster().security().listener(), ofController(context, all));
+    return new AtListeners(byName, metered);
+  }
+
+  /**
+   * The APIs that Kafka serves at a controller listener, without the Fetch of its quorum. Clients
+   * see from the lack of Metadata that this is no broker. A lone node only describes itself there:
+   * earlier releases left that port closed.
+   */
+  private static Map<ApiKeys, ApiHandler<?>> ofController(
+      ControlContext context, Map<ApiKeys, ApiHandler<?>> all) {
+    Set<ApiKeys> own = Set.of(ApiKeys.API_VERSIONS, ApiKeys.DESCRIBE_CLUSTER, ApiKeys.FETCH);
+    List<ApiHandler<?>> handlers = new ArrayList<>();
+    handlers.add(metered(context, new DescribeControllersHandler(context)));
+    all.values().stream()
+        .filter(each -> each.api().inScope(ListenerType.CONTROLLER) && !own.contains(each.api()))
+        .filter(each -> context.forwarder().isPresent() || each.api() == ApiKeys.DESCRIBE_QUORUM)
+        .forEach(handlers::add);
+    return byApi(context, handlers);
   }
 
   private static <Q extends ApiMessage> ApiHandler<Q> metered(

@@ -119,6 +119,11 @@ final class AccessDefinitions {
         : enforces(values);
   }
 
+  /** Whether the settings themselves say so. */
+  static boolean asksForOnlyNodes(Values values) {
+    return values.get(ClusterDefinitions.NODES_ONLY) instanceof Boolean set && set;
+  }
+
   static Authorizer authorizer(Values values) {
     return new Authorizer(users(values.text(SUPER_USERS).orElse("")), values.isOn(OPEN));
   }

@@ -79,9 +79,9 @@ final class ClusterDefinitions {
         LIST,
         "CONTROLLER",
         HIGH,
-        "The name in listeners of the address at which this node takes the cluster's metadata. A"
-            + " controller without such a listener takes it at its address in"
-            + " controller.quorum.voters.");
+        "The name of the controller listener, which carries the quorum and requests to controllers."
+            + " A controller without it in listeners binds its address in controller.quorum.voters."
+            + " A broker needs only its security protocol and credentials.");
     d.define(
         "controller.quorum.election.timeout.ms",
         INT,

@@ -11,12 +11,15 @@ import java.util.Optional;
  *     cluster, or has bootstrap servers instead
  * @param bootstrapServers the addresses of controllers whose ids the settings do not name
  * @param autoJoins whether a controller asks for a vote by itself
- * @param quorumListener where this node takes the quorum's traffic, if there are voters
+ * @param quorumListener the controller listener; empty on a broker without one, and on a lone node
+ *     unless it has one in plain text
  * @param quorumAddress the address of that listener for other nodes
- * @param interBrokerListener the listener at which nodes reach each other with requests
+ * @param interBrokerListener the listener at which nodes reach each other with requests; {@code
+ *     ControllerEndpoints.CONTROLLER_LISTENER} on a controller without other listeners
  * @param electionTimeoutMs how long voters hear nothing of a leader before they choose another
  * @param snapshotBytes a new snapshot is due after this many bytes of the metadata log
  * @param tls how the quorum's traffic is protected; empty if it is not
+ * @param security how nodes authenticate at the controller listener
  * @param tlsMode how far the quorum has come with its change to TLS
  * @param admitsOnlyNodes whether the quorum's listener takes only certificates of nodes
  */
@@ -35,6 +38,7 @@ public record ClusterSettings(
     int sessionTimeoutMs,
     boolean controlledShutdown,
     Optional<TlsSettings> tls,
+    ControllerSecurity security,
     TlsMode tlsMode,
     boolean admitsOnlyNodes) {
 

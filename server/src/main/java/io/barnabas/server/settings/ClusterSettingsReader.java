@@ -1,6 +1,6 @@
 package io.barnabas.server.settings;
 
-import io.barnabas.net.tls.TlsSettings;
+import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.quorum.Quorum;
 import io.barnabas.server.settings.ClusterSettings.TlsMode;
 import io.barnabas.server.settings.ClusterSettings.Voter;
@@ -54,13 +54,15 @@ final class ClusterSettingsReader {
     }
     boolean isAlone = voters.isEmpty() && servers.isEmpty();
     Optional<ListenerAddress> quorumAddress = isAlone ? Optional.empty() : quorumAddress(voters);
+    ControllerSecurityReader security =
+        new ControllerSecurityReader(values, listeners, tls, quorumAddress.isPresent());
     return new ClusterSettings(
         isBroker,
         isController,
         voters,
         servers,
         !servers.isEmpty() && values.isOn(ClusterDefinitions.AUTO_JOIN),
-        isAlone ? Optional.empty() : listeners.quorum().or(() -> quorumAddress),
+        isAlone ? listenerOfLoneNode() : listeners.quorum().or(() -> quorumAddress),
         quorumAddress,
         interBrokerListener(),
         values.integer("controller.quorum.election.timeout.ms"),
@@ -69,9 +71,15 @@ final class ClusterSettingsReader {
         values.integer("broker.heartbeat.interval.ms"),
         sessionTimeoutMs(),
         values.isOn("controlled.shutdown.enable"),
-        isAlone ? Optional.empty() : tls(),
+        isAlone ? Optional.empty() : security.tls(),
+        isAlone ? ControllerSecurity.plain(listeners.quorumName()) : security.read(),
         tlsMode(),
         AccessDefinitions.admitsOnlyNodes(values));
+  }
+
+  /** A lone node has no use for credentials there, so it does not read them. */
+  private Optional<ListenerAddress> listenerOfLoneNode() {
+    return listeners.quorum().filter(_ -> listeners.quorumProtocol().equals("PLAINTEXT"));
   }
 
   private List<Voter> voters() throws SettingsException {
@@ -169,7 +177,7 @@ final class ClusterSettingsReader {
             .anyMatch(own -> own.port() == server.port());
   }
 
-  /** This node's quorum address for other nodes. */
+  /** This node's quorum address for other nodes; empty on a broker without that listener. */
   private Optional<ListenerAddress> quorumAddress(List<Voter> voters) throws SettingsException {
     String name = listeners.quorumName();
     Optional<ListenerAddress> asVoter =
@@ -180,10 +188,7 @@ final class ClusterSettingsReader {
     Optional<ListenerAddress> address =
         asVoter.or(() -> listeners.quorumAdvertised().map(ClusterSettingsReader::withHost));
     if (address.isEmpty()) {
-      throw new SettingsException(
-          ("The setting listeners must name an address for %s: this node, which is not a"
-                  + " controller, takes the cluster's metadata there.")
-              .formatted(name));
+      return address;
     }
     if (address.get().isAnyAddress()
         || address.get().port() == 0
@@ -203,6 +208,9 @@ final class ClusterSettingsReader {
   }
 
   private String interBrokerListener() throws SettingsException {
+    if (listeners.listeners().isEmpty()) {
+      return ControllerEndpoints.CONTROLLER_LISTENER;
+    }
     Optional<String> asked = values.text("inter.broker.listener.name");
     if (asked.isEmpty()) {
       return listeners.listeners().getFirst().name();
@@ -243,18 +251,5 @@ final class ClusterSettingsReader {
               .formatted(ClusterDefinitions.TLS_MODE, given, listeners.quorumName()));
     }
     return mode;
-  }
-
-  private Optional<TlsSettings> tls() throws SettingsException {
-    return switch (listeners.quorumProtocol()) {
-      case "PLAINTEXT" -> Optional.empty();
-      // Both sides of a connection show a certificate.
-      case "SSL" -> Optional.of(tls.readForQuorum(listeners.quorumName()));
-      default ->
-          throw new SettingsException(
-              "The listener %s has the security protocol %s; the cluster's metadata goes by"
-                      .formatted(listeners.quorumName(), listeners.quorumProtocol())
-                  + " PLAINTEXT or SSL.");
-    };
   }
 }

@@ -172,7 +172,6 @@ final class KafkaRows {
       sasl.login.refresh.window.jitter DOUBLE 0.05 * live
       sasl.login.retry.backoff.max.ms LONG 10000 *
       sasl.login.retry.backoff.ms LONG 100 *
-      sasl.mechanism.controller.protocol STRING GSSAPI *
       sasl.oauthbearer.allow.unverified.audience BOOLEAN false *
       sasl.oauthbearer.allow.unverified.issuer BOOLEAN false *
       sasl.oauthbearer.assertion.algorithm STRING RS256 *

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * A node's listeners and their advertised addresses, checked.
  *
- * @param listeners for requests, at least one, each name once
+ * @param listeners for requests, each name once; at least one on a broker
  * @param advertised the addresses for clients, with the same names
  * @param quorumName the listener that takes the quorum's traffic, which is not for requests
  * @param quorum its address, if it is among the listeners
@@ -56,7 +56,7 @@ record ListenerSettings(
             only(quorumName, told).or(() -> only(quorumName, all)),
             quorumProtocol(quorumName, protocols(values), given.contains(PROTOCOLS)),
             Map.copyOf(protocols(values)));
-    settings.checkListeners();
+    settings.checkListeners(values.list("process.roles").contains("broker"));
     return settings;
   }
 
@@ -88,8 +88,8 @@ record ListenerSettings(
     return protocols.getOrDefault(name, given ? name : PLAINTEXT);
   }
 
-  private void checkListeners() throws SettingsException {
-    if (listeners.isEmpty()) {
+  private void checkListeners(boolean isBroker) throws SettingsException {
+    if (listeners.isEmpty() && (isBroker || quorum.isEmpty())) {
       throw new SettingsException(
           quorum.isEmpty()
               ? "The setting listeners names no address."

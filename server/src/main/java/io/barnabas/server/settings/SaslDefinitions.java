@@ -16,6 +16,7 @@ import org.apache.kafka.common.config.ConfigDef;
 final class SaslDefinitions {
   static final String MECHANISMS = "sasl.enabled.mechanisms";
   static final String NODES_MECHANISM = "sasl.mechanism.inter.broker.protocol";
+  static final String CONTROLLER_MECHANISM = "sasl.mechanism.controller.protocol";
 
   static final String FIRST_USERS = "initial.scram.users";
 
@@ -66,6 +67,13 @@ final class SaslDefinitions {
         HIGH,
         "How nodes log in at each other, if the listener in inter.broker.listener.name has SASL:"
             + " one of its sasl.enabled.mechanisms.");
+    d.define(
+        CONTROLLER_MECHANISM,
+        STRING,
+        "GSSAPI",
+        HIGH,
+        "How nodes authenticate at the controller listener, if it has SASL: PLAIN, SCRAM-SHA-256 or"
+            + " SCRAM-SHA-512.");
     d.define(
         ListenerSetting.MAX_SESSION,
         LONG,

@@ -123,6 +123,51 @@ final class SaslSettingsReader {
                   SaslDefinitions.MECHANISMS,
                   mechanism));
     }
+    return user(listener, mechanism);
+  }
+
+  /** The user as which this node authenticates at controller listeners. */
+  SaslUser readControllerUser(String listener) throws SettingsException {
+    String setting = SaslDefinitions.CONTROLLER_MECHANISM;
+    String mechanism = ListenerSetting.values(given, listener).text(setting).orElse("");
+    if (mechanism.equals(SaslServers.OAUTHBEARER) || !SUPPORTED.contains(mechanism)) {
+      throw new SettingsException(
+          "The listener %s has SASL: set %s to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, not %s."
+              .formatted(listener, setting, mechanism));
+    }
+    return user(listener, mechanism);
+  }
+
+  /**
+   * The mechanisms of the controller listener. The list for all listeners may name some that are
+   * only for clients: those without users here are left out.
+   */
+  SaslSettings readForController(String listener, SaslUser self) throws SettingsException {
+    Values values = ListenerSetting.values(given, listener);
+    List<String> enabled = values.list(SaslDefinitions.MECHANISMS);
+    if (!enabled.contains(self.mechanism())) {
+      throw new SettingsException(
+          "The setting %s is %s: add it to %s of the listener %s."
+              .formatted(
+                  SaslDefinitions.CONTROLLER_MECHANISM,
+                  self.mechanism(),
+                  SaslDefinitions.MECHANISMS,
+                  listener));
+    }
+    List<Mechanism> mechanisms = new ArrayList<>();
+    for (String name : enabled) {
+      boolean hasUsers =
+          name.equals(SaslServers.PLAIN)
+              ? options(listener, name).keySet().stream().anyMatch(key -> key.startsWith(USER))
+              : name.equals(SaslServers.SCRAM_SHA_256) || name.equals(SaslServers.SCRAM_SHA_512);
+      if (hasUsers || name.equals(self.mechanism())) {
+        mechanisms.add(mechanism(listener, name));
+      }
+    }
+    return new SaslSettings(mechanisms, values.integer("sasl.server.max.receive.size"));
+  }
+
+  private SaslUser user(String listener, String mechanism) throws SettingsException {
     Map<String, Password> options = options(listener, mechanism);
     Password name = options.get("username");
     Password password = options.get("password");

@@ -172,7 +172,7 @@ final class SettingsReader {
             listener.name(),
             listeners.hasSasl(listener.name())
                 ? reader.readBesideSasl(listener.name())
-                : reader.read(listener.name(), false));
+                : reader.read(listener.name()));
       }
     }
     return read;
@@ -200,7 +200,19 @@ final class SettingsReader {
   private boolean checkNodes(
       ListenerSettings listeners, ClusterSettings cluster, Optional<SaslUser> self)
       throws SettingsException {
-    String listener = cluster.interBrokerListener();
+    Optional<SaslUser> atControllers = cluster.security().user();
+    boolean hasOthers = !listeners.listeners().isEmpty();
+    if (hasOthers) {
+      checkNodes(listeners, cluster, cluster.interBrokerListener(), self);
+    }
+    // Without SASL, only Kafka requests need a super user there.
+    return (hasOthers && atControllers.isEmpty())
+        || checkNodes(listeners, cluster, listeners.quorumName(), atControllers);
+  }
+
+  private boolean checkNodes(
+      ListenerSettings listeners, ClusterSettings cluster, String listener, Optional<SaslUser> self)
+      throws SettingsException {
     // The name in a certificate is known only when its file is read.
     boolean isKnown = self.isPresent() || !listeners.isProtected(listener);
     String user = "User:" + self.map(SaslUser::name).orElse("ANONYMOUS");

@@ -14,7 +14,7 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
  * listener's name in small letters, goes before {@code ssl.…} for that listener.
  */
 final class TlsSettingsReader {
-  private static final String CLIENT_AUTH = "ssl.client.auth";
+  static final String CLIENT_AUTH = "ssl.client.auth";
   private static final String SSL = "ssl.";
   private static final String NAME_RULES = "ssl.principal.mapping.rules";
   private static final String PROTOCOL = "TLSv1.3";
@@ -37,15 +37,21 @@ final class TlsSettingsReader {
     String ownSetting = ListenerSetting.prefix(listener) + CLIENT_AUTH;
     Map<String, String> beside = new HashMap<>(given);
     beside.putIfAbsent(ownSetting, "none");
-    return new TlsSettingsReader(beside).read(listener, false);
+    return new TlsSettingsReader(beside).read(listener);
   }
 
-  /**
-   * The settings of a listener whose protocol is SSL.
-   *
-   * @param trusts whether it needs a trust store even if it asks for no certificates
-   */
-  TlsSettings read(String listener, boolean trusts) throws SettingsException {
+  /** The settings of a listener whose protocol is SSL. */
+  TlsSettings read(String listener) throws SettingsException {
+    TlsSettings tls = readAnyStores(listener);
+    check(tls, "ssl.keystore.location", "ssl.keystore.key");
+    if (!"none".equals(tls.configs().get(CLIENT_AUTH))) {
+      check(tls, "ssl.truststore.location", "ssl.truststore.certificates");
+    }
+    return tls;
+  }
+
+  /** Does not check that the settings name key and trust stores. */
+  private TlsSettings readAnyStores(String listener) throws SettingsException {
     Values values = ListenerSetting.values(given, listener);
     Map<String, Object> configs = new HashMap<>(Map.of("ssl.protocol", PROTOCOL));
     for (String name : Definitions.all().names()) {
@@ -60,11 +66,6 @@ final class TlsSettingsReader {
       configs.put(type, String.valueOf(values.get(type)).toUpperCase(Locale.ROOT));
     }
     TlsSettings tls = new TlsSettings(listener, configs);
-    check(tls, "ssl.keystore.location", "ssl.keystore.key");
-    boolean asksForCertificates = !"none".equals(configs.get(CLIENT_AUTH));
-    if (trusts || asksForCertificates) {
-      check(tls, "ssl.truststore.location", "ssl.truststore.certificates");
-    }
     checkNameRules(tls);
     checkPath(tls, "ssl.keystore.location");
     checkPath(tls, "ssl.truststore.location");
@@ -84,25 +85,37 @@ final class TlsSettingsReader {
   }
 
   /**
-   * The settings of the quorum's listener. The quorum's library speaks both versions of TLS with
-   * its own cipher suites, and checks host names. Settings that it would ignore are refused.
+   * The settings of the controller listener.
+   *
+   * @param listens false on a broker that only connects to it, which needs no key
    */
-  TlsSettings readForQuorum(String listener) throws SettingsException {
-    Values values = ListenerSetting.values(given, listener);
-    checkDefault(listener, VERSIONS, versions(values).contains(SPOKEN.getFirst()));
-    checkDefault(listener, SUITES, values.list(SUITES).isEmpty());
-    checkDefault(listener, IDENTIFICATION, values.text(IDENTIFICATION).isPresent());
-    return read(listener, true);
+  TlsSettings readForQuorum(String listener, boolean hasSasl, boolean listens)
+      throws SettingsException {
+    if (!listens) {
+      return readAnyStores(listener);
+    }
+    return hasSasl ? readBesideSasl(listener) : read(listener);
   }
 
-  private static void checkDefault(String listener, String name, boolean isKept)
-      throws SettingsException {
-    if (!isKept) {
-      throw new SettingsException(
-          ("The listener %s takes no other %s than the default: set listener.name.NAME.%s for the"
-                  + " listeners that it is meant for.")
-              .formatted(listener, name, name));
-    }
+  /**
+   * Whether gRPC's own TLS does what the settings ask. It speaks both versions of TLS with its own
+   * cipher suites, and checks host names.
+   */
+  boolean suitsGrpc(String listener) throws SettingsException {
+    Values values = ListenerSetting.values(given, listener);
+    return versions(values).contains(SPOKEN.getFirst())
+        && values.list(SUITES).isEmpty()
+        && values.text(IDENTIFICATION).isPresent();
+  }
+
+  static boolean hasTrustStore(TlsSettings tls) {
+    return tls.configs().containsKey("ssl.truststore.location")
+        || tls.configs().containsKey("ssl.truststore.certificates");
+  }
+
+  /** The settings that the operator gave. */
+  Map<String, String> given() {
+    return given;
   }
 
   private static void check(TlsSettings tls, String file, String inline) throws SettingsException {

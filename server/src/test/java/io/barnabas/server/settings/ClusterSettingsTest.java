@@ -15,6 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterSettingsTest {
+  private static final String QUORUM_SASL =
+      "controller.quorum.voters=1@one:9093;listener.security.protocol.map="
+          + "PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT";
   private static final String QUORUM_TLS =
       "controller.quorum.voters=1@one:9093;ssl.keystore.location=k;ssl.truststore.location=t"
           + ";listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL";
@@ -144,12 +147,29 @@ class ClusterSettingsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "sasl.mechanism.controller.protocol, PLAIN, true",
+    "ssl.enabled.protocols, TLSv1.3, false",
+    "listener.name.controller.ssl.cipher.suites, A, false",
+    "ssl.endpoint.identification.algorithm, '', false"
+  })
+  void grpcDoesNoTlsThatWouldIgnoreASetting(String name, String value, boolean hasGrpcTls)
+      throws SettingsException {
+    String[] settings =
+        Arrays.stream((QUORUM_TLS + ";" + name + "=" + value).split(";"))
+            .flatMap(one -> Arrays.stream(one.split("=", 2)))
+            .toArray(String[]::new);
+    assertThat(parse(settings).cluster().security())
+        .returns(hasGrpcTls, ControllerSecurity::hasGrpcTls)
+        .returns(true, ControllerSecurity::demandsCertificates);
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
         "controller.quorum.voters=2@two:9093                     | does not name this node, 1",
         "controller.quorum.voters=1@one:9093;process.roles=broker | names this node, 1",
-        "controller.quorum.voters=2@two:9093;process.roles=broker | must name an address for CON",
         "controller.quorum.voters=1@one:9093,1@two:9093          | names 1 twice",
         "controller.quorum.voters=1@a:1,2@a:2,3@a:3,4@a:4,5@a:5,6@a:6 | there may be 5",
         "controller.quorum.voters=1@0.0.0.0:9093                 | other nodes can reach",
@@ -167,13 +187,17 @@ class ClusterSettingsTest {
         "broker.heartbeat.interval.ms=2000                       | at least twice",
         "controller.quorum.voters=1@one:9093;listeners=PLAINTEXT://one:1,CONTROLLER://one:0 | can",
         "controller.quorum.voters=1@one:9093;listener.security.protocol.map=PLAINTEXT:PLAINTEXT"
-            + " | has the security protocol CONTROLLER",
+            + " | CONTROLLER needs one of the security protocols",
         "controller.quorum.voters=1@one:9093;listener.security.protocol.map="
             + "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL | set ssl.keystore.location",
-        QUORUM_TLS + ";ssl.enabled.protocols=TLSv1.3 | no other ssl.enabled.protocols than",
-        QUORUM_TLS + ";listener.name.controller.ssl.cipher.suites=A | no other ssl.cipher.suites",
-        QUORUM_TLS
-            + ";ssl.endpoint.identification.algorithm= | no other ssl.endpoint.identification.algo",
+        QUORUM_SASL + " | set sasl.mechanism.controller.protocol to PLAIN, SCRAM",
+        QUORUM_SASL + ";sasl.mechanism.controller.protocol=OAUTHBEARER | not OAUTHBEARER",
+        QUORUM_SASL
+            + ";sasl.mechanism.controller.protocol=PLAIN"
+            + " | set listener.name.controller.plain.sasl.jaas.config",
+        "controller.quorum.voters=1@one:9093;process.roles=controller;listeners=CONTROLLER://one:1"
+            + ";authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+            + " | User:ANONYMOUS, the user of the nodes at the listener CONTROLLER",
         "listeners=SSL://one:1;ssl.keystore.location=k;ssl.client.auth=required | ssl.truststore",
         "listeners=SSL://one:1;listener.name.ssl.ssl.keystore.location=k"
             + ";listener.name.ssl.ssl.client.auth=requested | ssl.truststore.location",

@@ -1,0 +1,97 @@
+package io.barnabas.net;
+
+import io.barnabas.world.Connection;
+import io.barnabas.world.DiskFile;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * A connection at a listener that also carries another protocol. A {@link ClientServer}
+ * authenticates its client as any other. Then a request with {@link #HAND_OVER} as its API key
+ * takes the connection away from that server.
+ */
+public final class NodeConnection implements Connection {
+  /** Kafka's API keys are not negative. */
+  public static final short HAND_OVER = (short) 0xBA5E;
+
+  private final Connection stream;
+  private final KafkaPrincipal principal;
+  private final Successor successor;
+
+  /** Whether the stream is closed or handed over. */
+  private final AtomicBoolean over = new AtomicBoolean();
+
+  /** The next owner of a connection. */
+  public interface Successor {
+    /**
+     * Runs on the connection's reading thread. The server has sent all its responses.
+     *
+     * @param client is authenticated, as far as the listener asks for that
+     * @param request what follows the API key; valid during the call
+     * @param stream this method must close it or keep it
+     */
+    void take(Client client, ByteBuffer request, Connection stream);
+  }
+
+  /**
+   * Wraps a stream whose TLS handshake is done, if it has one.
+   *
+   * @param principal counts if the listener has no SASL
+   */
+  public NodeConnection(Connection stream, KafkaPrincipal principal, Successor successor) {
+    this.stream = stream;
+    this.principal = principal;
+    this.successor = successor;
+  }
+
+  KafkaPrincipal principal() {
+    return principal;
+  }
+
+  /** Whether a request asks for a hand-over. */
+  static boolean isHandOver(ByteBuffer frame) {
+    return frame.getShort(frame.position()) == HAND_OVER;
+  }
+
+  /** From now on {@link #close} does nothing. */
+  void handOver(Client client, ByteBuffer frame) {
+    if (over.compareAndSet(false, true)) {
+      successor.take(client, frame.position(frame.position() + Short.BYTES), stream);
+    }
+  }
+
+  @Override
+  public InetSocketAddress localAddress() {
+    return stream.localAddress();
+  }
+
+  @Override
+  public InetSocketAddress remoteAddress() {
+    return stream.remoteAddress();
+  }
+
+  @Override
+  public int read(ByteBuffer target) throws IOException {
+    return stream.read(target);
+  }
+
+  @Override
+  public void write(ByteBuffer... sources) throws IOException {
+    stream.write(sources);
+  }
+
+  @Override
+  public void write(DiskFile file, long position, long count) throws IOException {
+    stream.write(file, position, count);
+  }
+
+  @Override
+  public void close() {
+    if (over.compareAndSet(false, true)) {
+      stream.close();
+    }
+  }
+}
