@@ -99,8 +99,7 @@ class NodePrincipalsTest {
                     ApiKeys.CONTROLLER_REGISTRATION,
                     ApiKeys.ALTER_PARTITION,
                     ApiKeys.ALLOCATE_PRODUCER_IDS,
-                    ApiKeys.ASSIGN_REPLICAS_TO_DIRS,
-                    ApiKeys.ADD_PARTITIONS_TO_TXN)) {
+                    ApiKeys.ASSIGN_REPLICAS_TO_DIRS)) {
               ApiMessage request = api.messageType.newRequest();
               assertThat(bob.call(api, api.latestVersion(), request, ApiMessage.class))
                   .asString()

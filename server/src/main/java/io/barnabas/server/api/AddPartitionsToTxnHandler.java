@@ -69,7 +69,7 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
                   errors ->
                       new AddPartitionsToTxnResponseData()
                           .setResultsByTopicV3AndBelow(results(errors))));
-    } else if (!call.access().allowsAsNode()) {
+    } else if (!call.access().allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
       call.answer(
           new AddPartitionsToTxnResponseData()
               .setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code()));
