@@ -20,6 +20,12 @@ public enum HeapShare {
   FETCH_SESSIONS(4),
   /** The metrics that clients push. */
   CLIENT_METRICS(2),
+  /** The sequences and open transactions of producers, in all logs. */
+  PRODUCERS(10),
+  /** The segments of all logs, without their index entries. */
+  SEGMENTS(4),
+  /** The index entries of the segments that are being written. */
+  INDEXES(4),
   /** One parsed request. */
   REQUEST(12);
 

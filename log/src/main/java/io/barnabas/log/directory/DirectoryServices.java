@@ -29,6 +29,7 @@ public final class DirectoryServices {
   private final ReservedSpace reserve;
   private final Iterable<? extends Checkpointed> open;
   private final OpenFiles openFiles = new OpenFiles();
+  private final HeapBudgets heap;
   private final ColdReads coldReads;
   private final Flusher flusher;
   private final Flusher backgroundFlusher;
@@ -61,6 +62,7 @@ public final class DirectoryServices {
     this.failure = failure;
     this.reserve = reserve;
     this.open = open;
+    heap = HeapBudgets.of(options.heap());
     coldReads = new ColdReads(world);
     flusher = Flusher.awaited(world);
     backgroundFlusher = Flusher.inBackground(world);
@@ -101,6 +103,10 @@ public final class DirectoryServices {
 
   public OpenFiles openFiles() {
     return openFiles;
+  }
+
+  public HeapBudgets heap() {
+    return heap;
   }
 
   public ColdReads coldReads() {

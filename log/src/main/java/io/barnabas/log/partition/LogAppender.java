@@ -63,7 +63,7 @@ public final class LogAppender {
   public VerificationGuard guard(TransactionStart start) {
     core.lock.lock();
     try {
-      return core.producers.guard(start, core.leaderEpoch, core.state.endOffset());
+      return core.producers.guard(start, core.leaderEpoch, core.state.endOffset(), core.nowMs());
     } finally {
       core.lock.unlock();
     }
@@ -102,7 +102,7 @@ public final class LogAppender {
     try {
       core.checkUsable();
       core.checkEpoch(context.leaderEpoch());
-      Appended duplicate = checkProducers(batches, context);
+      Appended duplicate = checkProducers(batches, context, nowMs);
       appended = duplicate == null ? write(batches, context, settings, nowMs) : duplicate;
       if (duplicate == null) {
         int position = core.state.activeBytes() - batches.remaining();
@@ -144,7 +144,7 @@ public final class LogAppender {
     }
   }
 
-  private @Nullable Appended checkProducers(ByteBuffer batches, AppendContext context) {
+  private @Nullable Appended checkProducers(ByteBuffer batches, AppendContext context, long nowMs) {
     if (context.origin() == Origin.FOLLOWER) {
       return null;
     }
@@ -172,6 +172,7 @@ public final class LogAppender {
       core.producers.checkTransaction(batches, at, context.guard(), core.leaderEpoch);
       if (client) {
         core.producers.checkSequence(batches, at, context.guard());
+        core.producers.checkRoom(batches, at, nowMs);
       }
     }
     return null;
@@ -205,6 +206,7 @@ public final class LogAppender {
       }
       core.publishTransactions();
       core.state = new LogState(now.segments(), now.startOffset(), next, now.active().size());
+      core.limitHeap();
       maintenance.grew(now.activeBytes(), now.active().size());
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(e.getMessage(), e);
@@ -277,11 +279,14 @@ public final class LogAppender {
         active.firstTimestamp() >= 0
             ? greatestTimestamp(batches) - active.firstTimestamp()
             : nowMs - active.createdMs();
-    return active.size() > settings.segmentBytes() - batches.remaining()
-        || age > mostAgeMs(active, settings)
-        || (active.offsetIndex.count() + 1L) * OffsetIndex.ENTRY_BYTES
-            >= settings.segmentIndexBytes()
-        || (active.timeIndex.count() + 1L) * TimeIndex.ENTRY_BYTES >= settings.segmentIndexBytes()
+    boolean isFull =
+        active.size() > settings.segmentBytes() - batches.remaining()
+            || age > mostAgeMs(active, settings)
+            || (active.offsetIndex.count() + 1L) * OffsetIndex.ENTRY_BYTES
+                >= settings.segmentIndexBytes()
+            || (active.timeIndex.count() + 1L) * TimeIndex.ENTRY_BYTES
+                >= settings.segmentIndexBytes();
+    return (isFull && core.heap.mayRoll(state, batches.remaining()))
         || nextOffset - 1 - active.baseOffset > Integer.MAX_VALUE;
   }
 

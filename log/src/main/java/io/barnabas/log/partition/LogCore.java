@@ -8,6 +8,7 @@ import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.producer.ActiveProducer;
 import io.barnabas.log.producer.ProducerLoader;
 import io.barnabas.log.producer.ProducerStates;
+import io.barnabas.log.producer.ProducerTimes;
 import io.barnabas.log.producer.UnstableTransactions;
 import io.barnabas.log.segment.DamagedLogException;
 import io.barnabas.log.segment.EpochCache;
@@ -67,6 +68,7 @@ public final class LogCore {
   // Under the lock.
   final EpochCache epochs;
   final ProducerStates producers;
+  final LogHeap heap;
   List<Sealed> sealed = new ArrayList<>();
   boolean folderDirty;
 
@@ -110,7 +112,8 @@ public final class LogCore {
       Path folder,
       LogConfig config,
       long startOffset,
-      LogLoader loaded)
+      LogLoader loaded,
+      LogHeap heap)
       throws IOException {
     this.directory = directory;
     disk = directory.disk();
@@ -118,7 +121,8 @@ public final class LogCore {
     this.folder = folder;
     this.config = config;
     epochs = loaded.epochs;
-    producers = loaded.producers;
+    this.heap = heap;
+    producers = new ProducerStates(heap.producers, id.topicPartition().toString());
     List<Segment> segments = loaded.segments;
     long start = Math.max(startOffset, segments.getFirst().baseOffset);
     state = new LogState(segments, start, loaded.logEndOffset, segments.getLast().size());
@@ -127,19 +131,43 @@ public final class LogCore {
             .open(start, loaded.logEndOffset);
     unstable = producers.unstable(start);
     transactions = new LogTransactions(this);
-    if (known.misleading() || loaded.misleading) {
+    boolean hadOtherTimes = !restoreTimes(known.snapshot());
+    producers.expire(nowMs(), directory.options().producerIdExpirationMs());
+    if (known.misleading() || loaded.misleading || hadOtherTimes) {
       disk.forceDirectory(folder);
     }
     folderDirty = known.removed() || loaded.folderDirty();
     hasUnforcedCut = loaded.hasCut();
     recoverable = loaded.activeIndexed && known.snapshot() == loaded.logEndOffset;
     loaded.unindexed.forEach(s -> sealed.add(new Sealed(s, -1, null)));
-    for (Segment segment : segments) {
-      if (segment != state.active() && !loaded.unindexed.contains(segment)) {
-        segment.thinIndexes();
-      }
-      segment.file.settle(directory.openFiles());
+    segments.forEach(segment -> segment.file.settle(directory.openFiles()));
+    limitHeap();
+  }
+
+  /** Gives the producers their times; false if it removes a file that describes other records. */
+  private boolean restoreTimes(long snapshotOffset) throws IOException {
+    Optional<ProducerTimes> found = ProducerTimes.read(disk, folder);
+    if (found.isEmpty()) {
+      return true;
     }
+    long end = found.get().endOffset();
+    if (end <= state.endOffset() && epochs.epochOf(end - 1) == found.get().lastEpoch()) {
+      producers.restore(found.get(), snapshotOffset);
+      return true;
+    }
+    disk.delete(folder.resolve(ProducerTimes.FILE));
+    return false;
+  }
+
+  /** When each producer was last seen; under the lock. */
+  ProducerTimes producerTimes() {
+    long end = state.endOffset();
+    return producers.times(end, epochs.epochOf(end - 1));
+  }
+
+  /** Counts the heap of the segments, and lowers it if need be; under the lock. */
+  void limitHeap() {
+    heap.limit(state, sealed);
   }
 
   public TopicIdPartition id() {
@@ -335,6 +363,7 @@ public final class LogCore {
     LogState old = state;
     Segment next = Segment.create(disk, folder, old.endOffset(), nowMs);
     old.active().completeTimeIndex();
+    LogHeap.limitSnapshots(sealed, producers.heapBytes());
     sealed.add(new Sealed(old.active(), old.endOffset(), producers.snapshot()));
     folderDirty = true;
     next.dirty = true;

@@ -5,7 +5,6 @@ import io.barnabas.log.directory.FailureMark;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
-import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.segment.DamagedLogException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.EpochEnd;
@@ -65,6 +64,9 @@ public final class LogLoader {
   private boolean cut;
   private boolean filesRemoved;
 
+  /** The heap for the rebuilt indexes that wait to be written with all their entries. */
+  private long unindexedBytes;
+
   /**
    * Whether removed segments must be gone on disk before the next append. If a power loss brought
    * them back, they would seem to follow the new records.
@@ -78,7 +80,6 @@ public final class LogLoader {
   private final List<Segment> misindexed = new ArrayList<>();
 
   final EpochCache epochs;
-  final ProducerStates producers = new ProducerStates();
   final List<Segment> segments = new ArrayList<>();
 
   /** Full segments whose indexes are not on disk. */
@@ -190,8 +191,8 @@ public final class LogLoader {
       if (!indexed) {
         misindexed.add(segment);
       }
-      if (!indexed && next != null) {
-        unindexed.add(segment);
+      if (next != null) {
+        noteFull(segment, indexed);
       }
     }
     if (logEndOffset < recoveryPoint) {
@@ -213,6 +214,17 @@ public final class LogLoader {
     segments.getLast().loadFirstTimestamp();
     epochs.truncateFromEnd(logEndOffset);
     epochs.truncateFromStart(logStartOffset);
+  }
+
+  /** Thins the indexes at once, because those of all segments together may not fit the heap. */
+  private void noteFull(Segment segment, boolean indexed) {
+    if (!indexed) {
+      unindexed.add(segment);
+      unindexedBytes += segment.denseIndexBytes();
+    }
+    if (indexed || unindexedBytes > Segment.MOST_DENSE_BYTES) {
+      segment.thinIndexes();
+    }
   }
 
   private boolean isOnDisk(Segment segment) {

@@ -1,6 +1,7 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.producer.ProducerTimes;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import io.barnabas.log.settings.LogConfig;
@@ -119,6 +120,28 @@ public final class LogMaintenance {
     }
     // A start searches only the batches behind the snapshot for aborted transactions.
     core.transactions.saveWith(files);
+    if (producers != null) {
+      saveProducerTimes();
+    }
+  }
+
+  /** Notes when each producer was last seen. Under the maintenance lock, once the log is open. */
+  void saveProducerTimes() {
+    ProducerTimes times;
+    core.lock.lock();
+    try {
+      if (!core.producers.takeNewTimes()) {
+        return;
+      }
+      times = core.producerTimes();
+    } finally {
+      core.lock.unlock();
+    }
+    try {
+      times.write(core.disk, core.folder);
+    } catch (NotWrittenException e) {
+      LOG.warn("A restart would keep the producers for longer: {}", e.getMessage());
+    }
   }
 
   private Path snapshot(long offset) {
@@ -239,6 +262,9 @@ public final class LogMaintenance {
         // Only records that are forced in the log's own files can be removed.
         flushes.flush();
       }
+      if (core.isUsable()) {
+        saveProducerTimes();
+      }
       return raiseStartByRetentionAlone();
     } finally {
       core.maintenance.unlock();
@@ -253,6 +279,8 @@ public final class LogMaintenance {
       }
       long nowMs = core.nowMs();
       core.producers.expire(nowMs, core.directory.options().producerIdExpirationMs());
+      // Other logs may need the heap by now.
+      core.limitHeap();
       long before = core.state.startOffset();
       if (core.config.cleanupPolicy().contains("delete")) {
         long durable =
@@ -368,12 +396,15 @@ public final class LogMaintenance {
       boolean durable = clean && flushes.forceAlone();
       boolean write = durable && unrecoverableBytes() >= REREAD_BYTES;
       core.closed = true;
+      core.heap.close();
       flushes.journal().close();
       core.state.segments().forEach(Segment::retire);
       if (write) {
         core.state.active().completeTimeIndex();
         long end = core.state.endOffset();
         writeBeside(core.state.active(), end, end, core.producers.snapshot());
+      } else if (durable) {
+        saveProducerTimes();
       }
     } catch (NotWrittenException e) {
       LOG.warn("The next start has more to read: {}", e.getMessage());

@@ -42,10 +42,12 @@ public record LogParts(
     long nowMs = directory.world().clock().wallTimeMillis();
     LogLoader loader = new LogLoader(directory.disk(), folder, config, nowMs, known);
     loader.load();
+    LogHeap heap = new LogHeap(directory.heap(), folder);
     LogCore core;
     try {
-      core = new LogCore(directory, id, folder, config, known.startOffset(), loader);
+      core = new LogCore(directory, id, folder, config, known.startOffset(), loader, heap);
     } catch (IOException | RuntimeException e) {
+      heap.close();
       loader.segments.forEach(Segment::retire);
       throw e;
     }
@@ -79,6 +81,8 @@ public record LogParts(
     if (!core.sealed.isEmpty() || core.transactions.isOutdated()) {
       maintenance.sealSoon();
     }
+    // At once, or a node that is killed again and again would never note the times.
+    maintenance.saveProducerTimes();
     return parts;
   }
 }

@@ -3,6 +3,7 @@ package io.barnabas.log.partition;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.producer.ProducerLoader;
+import io.barnabas.log.producer.ProducerTimes;
 import io.barnabas.log.segment.DamagedLogException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
@@ -65,6 +66,7 @@ public final class LogTruncation {
       core.checkUsable();
       core.checkEpoch(leaderEpoch);
       cut.run();
+      core.limitHeap();
       waitInVain = flushes.takeAbove(core.state.endOffset());
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(
@@ -128,6 +130,8 @@ public final class LogTruncation {
       old.segments().get(i).retire();
       SegmentFiles.delete(core.disk, core.folder, old.segments().get(i).baseOffset);
     }
+    // It would make new producers at the same offsets look like forgotten ones.
+    core.disk.delete(core.folder.resolve(ProducerTimes.FILE));
     core.sealed.removeIf(s -> old.segments().indexOf(s.segment()) >= index - 1);
     core.disk.forceDirectory(core.folder);
   }
@@ -197,6 +201,7 @@ public final class LogTruncation {
     segments.add(fresh);
     fresh.file.settle(core.directory.openFiles());
     cut.retire();
+    ProducerTimes times = core.producerTimes();
     core.epochs.truncateFromEnd(end);
     long start = Math.min(old.startOffset(), end);
     ProducerLoader.Producers known =
@@ -208,6 +213,8 @@ public final class LogTruncation {
                 segments,
                 core.nowMs())
             .afterCut(start, end);
+    core.producers.restore(times, known.snapshot());
+    core.producers.timesUnsaved();
     if (known.removed()) {
       core.disk.forceDirectory(core.folder);
     }

@@ -13,6 +13,12 @@ final class Producer {
   /** How many of its last batches are remembered. */
   static final int KEPT_BATCHES = 5;
 
+  /** The object, and its place among the log's producers. */
+  private static final int BYTES = 112;
+
+  /** An earlier batch, and its part of the array. */
+  private static final int EARLIER_BYTES = 48;
+
   private static final Written[] NO_BATCHES = {};
 
   final long id;
@@ -55,6 +61,20 @@ final class Producer {
   /** The last offset of its last batch, or -1. */
   long lastOffset() {
     return lastOffset;
+  }
+
+  /** The offset of its last batch or marker. A snapshot does not have that of a marker. */
+  long lastKnownOffset() {
+    return Math.max(lastOffset, markerOffset);
+  }
+
+  /** Whether a marker may follow {@link #lastKnownOffset}. */
+  boolean mayHaveLaterMarker() {
+    return markerOffset < 0 && (coordinatorEpoch >= 0 || lastOffset < 0);
+  }
+
+  long heapBytes() {
+    return BYTES + (long) EARLIER_BYTES * earlier.length;
   }
 
   /** The distance from the first to the last offset of its last batch, or 0. */

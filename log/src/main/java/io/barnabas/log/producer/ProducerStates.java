@@ -1,15 +1,18 @@
 package io.barnabas.log.producer;
 
 import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.disk.HeapBudget;
 import io.barnabas.log.segment.AbortedTransaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -26,17 +29,17 @@ import org.jspecify.annotations.Nullable;
  * one, and show gaps. Used under the log's lock.
  */
 public final class ProducerStates {
-  /** A client can invent any number of producers. */
-  private static final int MOST_FIRST_SEQUENCES = 1_000;
-
   private final ProducersById producers = new ProducersById();
-
-  /**
-   * The lowest sequences with which transactions were to begin here, by producers that are unknown.
-   */
-  private final Map<Long, Integer> firstSequences = new HashMap<>();
-
+  private final ProducerMemory memory;
   private OpenTransactions open = new OpenTransactions();
+
+  /** Whether a producer was seen since the last {@link #takeNewTimes}. */
+  private boolean hasNewTimes;
+
+  /** Knows no producer yet. The name is for messages. */
+  public ProducerStates(HeapBudget.Account heap, String name) {
+    memory = new ProducerMemory(producers, heap, name);
+  }
 
   /** A batch that a producer wrote. */
   public record Written(int firstSequence, int lastSequence, long firstOffset, long lastOffset) {}
@@ -59,15 +62,13 @@ public final class ProducerStates {
   }
 
   /** As {@code PartitionLog.guard}. */
-  public VerificationGuard guard(TransactionStart start, int leaderEpoch, long endOffset) {
+  public VerificationGuard guard(
+      TransactionStart start, int leaderEpoch, long endOffset, long nowMs) {
     long id = start.producerId();
     Producer producer = producers.get(id);
     checkEpoch(id, start.producerEpoch(), producer);
     if (isUnknown(producer)) {
-      if (firstSequences.size() == MOST_FIRST_SEQUENCES) {
-        firstSequences.clear();
-      }
-      firstSequences.merge(id, start.sequence(), Math::min);
+      memory.noteFirstSequence(id, start.sequence(), nowMs);
     }
     boolean isOpen = producer != null && producer.isInTransaction(start.producerEpoch());
     return new VerificationGuard(start, this, leaderEpoch, endOffset, isOpen);
@@ -80,6 +81,13 @@ public final class ProducerStates {
 
   private static boolean isUnknown(@Nullable Producer producer) {
     return producer == null || producer.epoch < 0;
+  }
+
+  /** Refuses a client's batch if its producer is new, and the log has no heap for another one. */
+  public void checkRoom(ByteBuffer buffer, int at, long nowMs) {
+    if (producers.get(buffer.getLong(at + BatchFormat.PRODUCER_ID)) == null) {
+      memory.checkRoom(nowMs);
+    }
   }
 
   /** Refuses a batch of an earlier epoch of its producer. */
@@ -119,7 +127,7 @@ public final class ProducerStates {
    * last sequence of another producer may be forgotten.
    */
   private void checkFirstSequence(TransactionStart start, int first) {
-    int expected = start.hasOwnEpoch() ? 0 : firstSequences.getOrDefault(start.producerId(), first);
+    int expected = start.hasOwnEpoch() ? 0 : memory.firstSequence(start.producerId(), first);
     if (first > expected) {
       throw outOfOrder(start.producerId(), first, expected - 1);
     }
@@ -214,8 +222,17 @@ public final class ProducerStates {
     if (id < 0) {
       return null;
     }
-    Producer producer = producers.getOrAdd(id);
-    firstSequences.remove(id);
+    Producer known = producers.get(id);
+    long bytesBefore = known == null ? 0 : known.heapBytes();
+    Producer producer = known == null ? producers.add(new Producer(id)) : known;
+    AbortedTransaction aborted = note(producer, buffer, at, nowMs);
+    hasNewTimes = true;
+    memory.changed(producer, bytesBefore, nowMs);
+    return aborted;
+  }
+
+  private @Nullable AbortedTransaction note(
+      Producer producer, ByteBuffer buffer, int at, long nowMs) {
     short epoch = buffer.getShort(at + BatchFormat.PRODUCER_EPOCH);
     if (epoch != producer.epoch) {
       producer.forgetBatches();
@@ -258,8 +275,7 @@ public final class ProducerStates {
   }
 
   public void clear() {
-    producers.replaceAll(List.of());
-    firstSequences.clear();
+    memory.clear();
     open = new OpenTransactions();
   }
 
@@ -276,7 +292,52 @@ public final class ProducerStates {
   }
 
   public void expire(long nowMs, long expirationMs) {
-    producers.removeIf(p -> p.transactionStart < 0 && nowMs - p.lastSeenMs >= expirationMs);
+    memory.forget(p -> p.transactionStart < 0 && nowMs - p.lastSeenMs >= expirationMs);
+    memory.limit(nowMs);
+  }
+
+  public long heapBytes() {
+    return memory.bytes();
+  }
+
+  /** When each producer was last seen. The log ends at this offset, in this leader epoch. */
+  public ProducerTimes times(long endOffset, int lastEpoch) {
+    return ProducerTimes.of(producers.all(), endOffset, lastEpoch);
+  }
+
+  /** Whether {@link #times} has changed since the last call. */
+  public boolean takeNewTimes() {
+    boolean had = hasNewTimes;
+    hasNewTimes = false;
+    return had;
+  }
+
+  /** Has the next {@link #takeNewTimes} say yes, because the times are not in their file. */
+  public void timesUnsaved() {
+    hasNewTimes = true;
+  }
+
+  /**
+   * After a load, gives the producers their earlier times unless they have written since. Forgets
+   * those that were forgotten then. An open transaction counts as just seen.
+   *
+   * @param snapshotOffset of the snapshot that was loaded
+   */
+  public void restore(ProducerTimes times, long snapshotOffset) {
+    Set<Producer> forgotten = new HashSet<>();
+    hasNewTimes = false;
+    for (Producer p : producers.all()) {
+      long last = p.mayHaveLaterMarker() ? snapshotOffset - 1 : -1;
+      if (Math.max(last, p.lastKnownOffset()) >= times.endOffset()) {
+        hasNewTimes = true;
+      } else if (p.transactionStart < 0) {
+        times
+            .lastSeenMs(p.id)
+            .ifPresentOrElse(
+                ms -> p.lastSeenMs = Math.min(p.lastSeenMs, ms), () -> forgotten.add(p));
+      }
+    }
+    memory.forget(forgotten::contains);
   }
 
   public List<ActiveProducer> active() {
@@ -342,16 +403,18 @@ public final class ProducerStates {
   /** Loads a snapshot; false if it is damaged. */
   boolean load(ByteBuffer file, long nowMs) {
     clear();
-    List<Producer> loaded = new ArrayList<>();
-    if (!ProducerSnapshot.read(file, loaded::add)) {
-      return false;
-    }
-    loaded.forEach(p -> p.lastSeenMs = nowMs);
-    producers.replaceAll(loaded);
-    loaded.stream()
+    boolean isSound =
+        ProducerSnapshot.read(
+            file,
+            loaded -> {
+              loaded.lastSeenMs = nowMs;
+              hasNewTimes = true;
+              memory.changed(producers.add(loaded), 0, nowMs);
+            });
+    producers.all().stream()
         .filter(p -> p.transactionStart >= 0)
         .sorted(Comparator.comparingLong(p -> p.transactionStart))
         .forEachOrdered(p -> open.begin(p, p.transactionStart));
-    return true;
+    return isSound;
   }
 }

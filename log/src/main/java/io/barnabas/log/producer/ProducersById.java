@@ -29,12 +29,9 @@ final class ProducersById {
     return isAt(place, id) ? sorted.get(place) : late.get(id);
   }
 
-  Producer getOrAdd(long id) {
-    Producer known = get(id);
-    if (known != null) {
-      return known;
-    }
-    Producer added = new Producer(id);
+  /** Adds a producer with a new id. */
+  Producer add(Producer added) {
+    long id = added.id;
     int place = placeOf(id);
     if (sorted.size() - place <= MOST_MOVED) {
       sorted.add(place, added);
@@ -77,15 +74,6 @@ final class ProducersById {
   List<Producer> all() {
     sortInLate();
     return Collections.unmodifiableList(sorted);
-  }
-
-  /** Forgets all producers, and takes these. They may come in any order. */
-  void replaceAll(List<Producer> producers) {
-    late = Map.of();
-    sorted.clear();
-    sorted.addAll(producers);
-    sorted.sort(BY_ID);
-    sorted.trimToSize();
   }
 
   void removeIf(Predicate<Producer> isGone) {

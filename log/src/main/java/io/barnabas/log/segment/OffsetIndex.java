@@ -10,8 +10,8 @@ import java.util.Arrays;
 public final class OffsetIndex {
   public static final int ENTRY_BYTES = 8;
 
-  /** Of a full segment one entry in so many stays in memory: one for 256 KiB by default. */
-  static final int THINNING = 64;
+  /** A thinned index has one entry for so many bytes of its segment. */
+  static final int THIN_INTERVAL_BYTES = 256 * 1024;
 
   private static final int AT_FIRST = 8;
 
@@ -44,11 +44,16 @@ public final class OffsetIndex {
   void add(int relativeOffset, int position) {
     int n = count;
     if (2 * n == entries.length) {
-      entries = Arrays.copyOf(entries, 4 * n);
+      entries = Arrays.copyOf(entries, 2 * grown(n));
     }
     entries[2 * n] = relativeOffset;
     entries[2 * n + 1] = position;
     count = n + 1;
+  }
+
+  /** The next capacity of a full array. Twice the size would waste much of the heap. */
+  static int grown(int entries) {
+    return entries + entries / 4 + AT_FIRST;
   }
 
   /** The position of a batch that begins at or before the one with this offset. */
@@ -151,12 +156,14 @@ public final class OffsetIndex {
     return true;
   }
 
-  /** A copy with few of the entries, for a segment that takes no more batches. */
+  /** A copy with few of the entries. */
   OffsetIndex thinned() {
-    int kept = Math.ceilDiv(count, THINNING);
-    OffsetIndex thinned = new OffsetIndex(kept);
-    for (int i = 0; i < kept; i++) {
-      thinned.add(entries[2 * i * THINNING], entries[2 * i * THINNING + 1]);
+    int n = count;
+    OffsetIndex thinned = new OffsetIndex(Math.min(n, lastPosition() / THIN_INTERVAL_BYTES + 1));
+    for (int i = 0; i < n; i++) {
+      if (i == 0 || entries[2 * i + 1] - thinned.lastPosition() >= THIN_INTERVAL_BYTES) {
+        thinned.add(entries[2 * i], entries[2 * i + 1]);
+      }
     }
     thinned.fileEntries = fileEntries();
     return thinned;

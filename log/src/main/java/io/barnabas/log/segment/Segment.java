@@ -3,9 +3,11 @@ package io.barnabas.log.segment;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.HeapBudget;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.world.Disk;
+import io.barnabas.world.HeapShare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -26,11 +28,20 @@ public final class Segment {
 
   private static final int SCAN_BYTES = 256 * 1024;
 
+  /** The heap for an entry in both indexes, with the unused part of their arrays. */
+  private static final int INDEX_ENTRY_BYTES = 25;
+
+  /**
+   * The most that one segment's index entries take before they are thinned. That also holds while
+   * it is recovered or compacted, when no log counts them.
+   */
+  public static final long MOST_DENSE_BYTES = HeapShare.INDEXES.bytes() / HeapBudget.PARTS;
+
   public final long baseOffset;
   final Path folder;
   public final SegmentFile file;
 
-  /** Replaced by a smaller one when the segment is full and its indexes are on disk. */
+  /** Replaced by a smaller one when it is thinned. */
   public volatile OffsetIndex offsetIndex = new OffsetIndex();
 
   public volatile TimeIndex timeIndex = new TimeIndex();
@@ -40,6 +51,9 @@ public final class Segment {
 
   /** Replaced when it is rebuilt or truncated. */
   public volatile TransactionIndex transactions;
+
+  /** The entries that the offset index had right after it was last thinned. */
+  private volatile int thinEntries;
 
   private volatile int size;
   private volatile long maxTimestamp = -1;
@@ -128,12 +142,20 @@ public final class Segment {
   }
 
   /**
-   * Keeps only few index entries in memory. The segment must be full and its indexes on disk. With
-   * much data the indexes would take more memory than everything else.
+   * Keeps only few index entries in memory; index files that are written later have only those.
+   * With much data the indexes would take more memory than everything else. Under the log's lock,
+   * unless the segment is full.
    */
   public void thinIndexes() {
-    offsetIndex = offsetIndex.thinned();
-    timeIndex = timeIndex.thinned();
+    OffsetIndex thinned = offsetIndex.thinned();
+    offsetIndex = thinned;
+    timeIndex = timeIndex.thinned(thinned);
+    thinEntries = thinned.count();
+  }
+
+  /** The heap for the index entries that were added since {@link #thinIndexes}. */
+  public long denseIndexBytes() {
+    return (long) INDEX_ENTRY_BYTES * Math.max(0, offsetIndex.count() - thinEntries);
   }
 
   /**
@@ -189,6 +211,9 @@ public final class Segment {
         timeIndex.maybeAdd(maxTimestamp, (int) (offsetOfMaxTimestamp - baseOffset));
       }
       bytesSinceIndexEntry = 0;
+      if (denseIndexBytes() > MOST_DENSE_BYTES) {
+        thinIndexes();
+      }
     }
     bytesSinceIndexEntry += BatchFormat.size(buffer, at);
   }
@@ -264,6 +289,7 @@ public final class Segment {
   public void forgetIndexes() {
     offsetIndex.clear();
     timeIndex.clear();
+    thinEntries = 0;
     maxTimestamp = -1;
     offsetOfMaxTimestamp = -1;
     bytesSinceIndexEntry = 0;
@@ -288,8 +314,9 @@ public final class Segment {
   /** The contents of the index files, with the entries below an offset. */
   public Map<Path, ByteBuffer> indexFiles(long belowOffset) {
     long relative = belowOffset - baseOffset;
-    ByteBuffer offsets = offsetIndex.toFile(relative);
+    // In this order, because thinned times do not fit an offset index that is not thinned yet.
     ByteBuffer times = timeIndex.toFile(relative);
+    ByteBuffer offsets = offsetIndex.toFile(relative);
     return Map.of(
         path(".index"),
         offsets,

@@ -51,8 +51,8 @@ public final class TimeIndex {
       return;
     }
     if (n == offsets.length) {
-      offsets = Arrays.copyOf(offsets, 2 * n);
-      timestamps = Arrays.copyOf(timestamps, 2 * n);
+      offsets = Arrays.copyOf(offsets, OffsetIndex.grown(n));
+      timestamps = Arrays.copyOf(timestamps, OffsetIndex.grown(n));
     }
     timestamps[n] = timestampMs;
     offsets[n] = relativeOffset;
@@ -109,13 +109,19 @@ public final class TimeIndex {
     return true;
   }
 
-  /** As {@link OffsetIndex#thinned}. */
-  TimeIndex thinned() {
-    int kept = Math.ceilDiv(count, OffsetIndex.THINNING);
-    TimeIndex thinned = new TimeIndex(kept);
-    for (int i = 0; i < kept; i++) {
-      int from = i * OffsetIndex.THINNING;
-      thinned.maybeAdd(timestamps[from], offsets[from]);
+  /**
+   * A copy with the last entry, and the last one up to each entry of a thinned offset index. A
+   * recovery reads on from any entry of that index, and needs the greatest timestamp before it.
+   */
+  TimeIndex thinned(OffsetIndex positions) {
+    int n = count;
+    TimeIndex thinned = new TimeIndex(Math.min(n, positions.count() + 1));
+    for (int i = 0; i < n; i++) {
+      if (i == n - 1
+          || positions.positionAtOrBefore(offsets[i] - 1L)
+              != positions.positionAtOrBefore(offsets[i + 1] - 1L)) {
+        thinned.maybeAdd(timestamps[i], offsets[i]);
+      }
     }
     thinned.fileEntries = fileEntries();
     return thinned;

@@ -15,6 +15,7 @@ package io.barnabas.log.settings;
  * @param scrubPauseMs the pause until a log is read again
  * @param cleaner how logs are compacted
  * @param journal how large the journal is; it is smaller on a small disk
+ * @param heap how much heap the logs may take; a change counts from the next restart on
  */
 public record LogDirectoryOptions(
     long producerIdExpirationMs,
@@ -24,9 +25,32 @@ public record LogDirectoryOptions(
     int scrubBytesPerSecond,
     long scrubPauseMs,
     CleanerOptions cleaner,
-    JournalOptions journal) {
+    JournalOptions journal,
+    HeapLimits heap) {
   /** A week. */
   public static final long SCRUB_PAUSE_MS = 604_800_000;
+
+  /** For the only data directory of a node. */
+  public LogDirectoryOptions(
+      long producerIdExpirationMs,
+      long retentionCheckIntervalMs,
+      long checkpointIntervalMs,
+      long watermarkIntervalMs,
+      int scrubBytesPerSecond,
+      long scrubPauseMs,
+      CleanerOptions cleaner,
+      JournalOptions journal) {
+    this(
+        producerIdExpirationMs,
+        retentionCheckIntervalMs,
+        checkpointIntervalMs,
+        watermarkIntervalMs,
+        scrubBytesPerSecond,
+        scrubPauseMs,
+        cleaner,
+        journal,
+        HeapLimits.forEachOf(1));
+  }
 
   /**
    * Kafka's defaults, a day, five minutes, a minute and five seconds; and 4 MiB a second, with a
@@ -54,6 +78,7 @@ public record LogDirectoryOptions(
         scrubBytesPerSecond,
         scrubPauseMs,
         cleaner,
-        size);
+        size,
+        heap);
   }
 }

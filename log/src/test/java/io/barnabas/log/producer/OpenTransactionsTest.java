@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,9 @@ class OpenTransactionsTest {
     List<Seen> seen = new ArrayList<>();
     long replicatedEnd = 0;
     for (long offset = 0; offset < STEPS; offset++) {
-      Producer producer = producers.getOrAdd(random.nextInt(producerCount));
+      long id = random.nextInt(producerCount);
+      Producer producer =
+          Objects.requireNonNullElseGet(producers.get(id), () -> producers.add(new Producer(id)));
       if (producer.transactionStart < 0) {
         markers.put(offset, Long.MAX_VALUE);
         open.begin(producer, offset);

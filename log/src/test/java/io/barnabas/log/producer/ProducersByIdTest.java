@@ -12,13 +12,15 @@ class ProducersByIdTest {
   private final ProducersById producers = new ProducersById();
 
   private List<Producer> addWithFallingIds() {
-    return LongStream.range(0, COUNT).mapToObj(i -> producers.getOrAdd(COUNT - i)).toList();
+    return LongStream.range(0, COUNT)
+        .mapToObj(i -> producers.add(new Producer(COUNT - i)))
+        .toList();
   }
 
   @Test
   void producersWithFallingIdsAreFoundAndListedInOrder() {
     List<Producer> added = addWithFallingIds();
-    assertThat(added).allMatch(each -> each.equals(producers.getOrAdd(each.id)));
+    assertThat(added).allMatch(each -> each.equals(producers.get(each.id)));
     assertThat(producers.all()).isEqualTo(added.reversed());
     assertThat(added).allMatch(each -> each.equals(producers.get(each.id)));
   }

@@ -12,7 +12,7 @@ class IndexTest {
   void aThinOffsetIndexLeadsToAPlaceBefore() {
     OffsetIndex index = new OffsetIndex();
     for (int i = 0; i < ENTRIES; i++) {
-      index.add(2 * i, 100 * i);
+      index.add(2 * i, 4_096 * i);
     }
     OffsetIndex thinned = index.thinned();
     assertThat(thinned.count()).isEqualTo(16);
@@ -21,7 +21,7 @@ class IndexTest {
     for (int offset = 0; offset < 2 * ENTRIES; offset++) {
       assertThat(thinned.positionAtOrBefore(offset))
           .isBetween(
-              index.positionAtOrBefore(offset) - 100 * OffsetIndex.THINNING,
+              index.positionAtOrBefore(offset) - OffsetIndex.THIN_INTERVAL_BYTES,
               index.positionAtOrBefore(offset));
     }
   }
@@ -29,10 +29,15 @@ class IndexTest {
   @Test
   void aThinTimeIndexLeadsToAnOffsetBefore() {
     TimeIndex index = new TimeIndex();
+    OffsetIndex positions = new OffsetIndex();
     for (int i = 0; i < ENTRIES; i++) {
-      index.maybeAdd(10L * i, i);
+      index.maybeAdd(10L * i, 2 * i);
+      positions.add(2 * i + 1, 4_096 * (i + 1));
     }
-    TimeIndex thinned = index.thinned();
+    TimeIndex thinned = index.thinned(positions.thinned());
+    assertThat(thinned.count()).isEqualTo(17);
+    assertThat(thinned.lastTimestamp()).isEqualTo(index.lastTimestamp());
+    assertThat(thinned.offsetBefore(10 * 64 + 1)).as("at a kept position").isEqualTo(2 * 64);
     assertThat(thinned.fileEntries()).isEqualTo(ENTRIES);
     for (long timestamp = 0; timestamp < 10 * ENTRIES; timestamp += 5) {
       assertThat(thinned.offsetBefore(timestamp))
@@ -43,6 +48,6 @@ class IndexTest {
   @Test
   void anEmptyOneStaysEmpty() {
     assertThat(new OffsetIndex().thinned().positionAtOrBefore(5)).isZero();
-    assertThat(new TimeIndex().thinned().offsetBefore(5)).isZero();
+    assertThat(new TimeIndex().thinned(new OffsetIndex()).offsetBefore(5)).isZero();
   }
 }

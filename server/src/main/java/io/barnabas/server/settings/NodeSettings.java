@@ -3,6 +3,7 @@ package io.barnabas.server.settings;
 import static io.barnabas.server.settings.TokenDefinitions.type;
 
 import io.barnabas.log.settings.CleanerOptions;
+import io.barnabas.log.settings.HeapLimits;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.Authorizer;
@@ -370,7 +371,8 @@ public final class NodeSettings {
             values.decimal("log.cleaner.io.buffer.load.factor"),
             values.decimal("log.cleaner.io.max.bytes.per.second"),
             values.number("log.cleaner.backoff.ms")),
-        JournalOptions.ofBytes(values.integer("log.journal.max.bytes")));
+        JournalOptions.ofBytes(values.integer("log.journal.max.bytes")),
+        HeapLimits.forEachOf(logDirs().size()));
   }
 
   /** The values of topics' settings where neither a topic nor the cluster has its own. */
