@@ -131,7 +131,7 @@ final class ClusterAdvice {
     for (String path : disks.full()) {
       advice.add(
           ("Free space on the full disk of %s on node %s: 'barnabas cluster disks --topics' shows"
-                  + " the largest topics, and 'barnabas topics trim' deletes records at once.")
+                  + " the largest topics, and 'barnabas topics trim' deletes old records.")
               .formatted(path, node));
     }
     return advice;

@@ -110,7 +110,7 @@ class ClusterAdviceTest {
         .containsExactly(
             "Replace the failed disk of /failed on node 1, and restart the node.",
             "Free space on the full disk of /full on node 1: 'barnabas cluster disks --topics'"
-                + " shows the largest topics, and 'barnabas topics trim' deletes records at once.");
+                + " shows the largest topics, and 'barnabas topics trim' deletes old records.");
   }
 
   @Test

@@ -24,19 +24,20 @@ record RequestHead(String method, String path, boolean isModern, String host) {
   /** Reads to the end of the head. Empty if the client goes away before that. */
   static Optional<RequestHead> read(Connection connection) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
-    while (!endsWithEmptyLine(bytes)) {
-      if (!bytes.hasRemaining()) {
+    int end = 0;
+    while (!endsWithEmptyLine(bytes, end)) {
+      if (end < bytes.position()) {
+        end++;
+      } else if (!bytes.hasRemaining()) {
         return Optional.of(MALFORMED);
-      }
-      if (connection.read(bytes) < 0) {
+      } else if (connection.read(bytes) < 0) {
         return Optional.empty();
       }
     }
-    return Optional.of(parse(new String(bytes.array(), 0, bytes.position(), ISO_8859_1)));
+    return Optional.of(parse(new String(bytes.array(), 0, end, ISO_8859_1)));
   }
 
-  private static boolean endsWithEmptyLine(ByteBuffer bytes) {
-    int end = bytes.position();
+  private static boolean endsWithEmptyLine(ByteBuffer bytes, int end) {
     return end >= 2
         && bytes.get(end - 1) == '\n'
         && (bytes.get(end - 2) == '\n'

@@ -99,6 +99,17 @@ class HttpServerTest {
         });
   }
 
+  /** Such as a body, or the rest of the request by which commands recognize a port. */
+  @Test
+  void bytesBehindTheHeadDoNotHoldUpTheResponse() {
+    run(
+        world -> {
+          assertThat(sent(world, "POST / HTTP/1.1\r\n\r\nbody").status()).isEqualTo(405);
+          assertThat(sent(world, "\0\0\0\26\0\22\0\0\r\n\r\n\0\14barnabas-cli").status())
+              .isEqualTo(400);
+        });
+  }
+
   private static Connection connect(World world) throws IOException {
     return world.network().connect(ADDRESS, TimeUnit.SECONDS.toNanos(1));
   }
