@@ -232,7 +232,6 @@ class ImageScriptsTest {
         Map.of(
             "KAFKA_CLIENT_USERS", "alice,bob@example.org",
             "KAFKA_CLIENT_PASSWORDS", "a\"\\$b,c",
-            "KAFKA_INTER_BROKER_USER", "node",
             "KAFKA_INTER_BROKER_PASSWORD", "n n",
             "KAFKA_KRAFT_CLUSTER_ID", "abcdefghijklmnopqrstuv",
             "KAFKA_TLS_CLIENT_AUTH", "requested",
@@ -248,8 +247,24 @@ class ImageScriptsTest {
         .containsOnly(
             Map.entry("alice", new Password("a\"\\$b")),
             Map.entry("bob@example.org", new Password("c")));
-    assertThat(settings.firstUsers()).containsOnlyKeys("alice", "bob@example.org", "node");
+    assertThat(settings.firstUsers()).containsOnlyKeys("alice", "bob@example.org", "user");
     assertThat(settings.nodesUser().orElseThrow().password()).isEqualTo(new Password("n n"));
+  }
+
+  @Test
+  void bitnamisKeyStoresComeWithItsDemandForCertificates() throws Exception {
+    String folder = "opt/bitnami/kafka/config/certs/";
+    write(folder + "kafka.keystore.pem", "a\ncertificate\n");
+    write(folder + "kafka.keystore.key", "a\nkey\n");
+    assertThat(configure(Map.of("KAFKA_TLS_CLIENT_AUTH", "none")))
+        .containsEntry("ssl.keystore.key", "a\nkey")
+        .containsEntry("ssl.client.auth", "none");
+    write(folder + "kafka.keystore.jks", "");
+    assertThat(configure(Map.of("KAFKA_CERTIFICATE_PASSWORD", "p")))
+        .containsEntry(
+            "ssl.truststore.location", root.toRealPath() + "/" + folder + "kafka.truststore.jks")
+        .containsEntry("ssl.keystore.password", "p")
+        .containsEntry("ssl.client.auth", "required");
   }
 
   @Test
