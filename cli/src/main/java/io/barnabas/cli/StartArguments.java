@@ -2,7 +2,9 @@ package io.barnabas.cli;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,7 +16,13 @@ import java.util.Optional;
 record StartArguments(Optional<Path> file, Map<String, String> settings) {
 
   /** Reads the usual forms; empty for everything else, help and mistakes included. */
-  static Optional<StartArguments> parse(String... arguments) {
+  static Optional<StartArguments> parse(String... given) {
+    List<String> named = new ArrayList<>(List.of(given));
+    // The command line library reads arguments from a file whose name follows an @.
+    if (given.length > 1 && !given[1].startsWith("-") && !given[1].startsWith("@")) {
+      named.add(1, "--config");
+    }
+    String[] arguments = named.toArray(String[]::new);
     if (arguments.length % 2 == 0 || !arguments[0].equals("start")) {
       return Optional.empty();
     }
@@ -34,7 +42,7 @@ record StartArguments(Optional<Path> file, Map<String, String> settings) {
             return Optional.empty();
           }
         }
-        case "-o", "--setting" -> {
+        case "-o", "--setting", "--override" -> {
           if (equals <= 0) {
             return Optional.empty();
           }

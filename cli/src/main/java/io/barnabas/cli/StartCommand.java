@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code barnabas start}: runs a node until the process ends. */
 @Command(
@@ -22,6 +23,12 @@ final class StartCommand implements Callable<Integer> {
   @Mixin
   private HelpOption help = new HelpOption();
 
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "The same as --config FILE, as kafka-server-start.sh takes it.")
+  private @Nullable Path plainFile;
+
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
@@ -34,8 +41,20 @@ final class StartCommand implements Callable<Integer> {
       description = "A setting, which overrides the file. May be repeated.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
+  @Option(
+      names = "--override",
+      paramLabel = "NAME=VALUE",
+      description = "The same as --setting, as kafka-server-start.sh takes it.")
+  void override(Map<String, String> given) {
+    settings.putAll(given);
+  }
+
   @Override
   public Integer call() {
-    return ForegroundNode.run(new StartArguments(Optional.ofNullable(file), settings));
+    if (file != null && plainFile != null) {
+      throw new WrongUsageException("Name one file with settings, not two.");
+    }
+    return ForegroundNode.run(
+        new StartArguments(Optional.ofNullable(file == null ? plainFile : file), settings));
   }
 }

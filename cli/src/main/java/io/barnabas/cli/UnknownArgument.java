@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -17,12 +18,21 @@ final class UnknownArgument {
   /** What other programs call these commands. A doctor tries each node's advertised address. */
   private static final Map<String, String> OTHER_NAMES = Map.of("doctor", "status", "rm", "delete");
 
+  /** What users of kafka-storage.sh try. */
+  private static final Set<String> FORMATTING = Set.of("format", "storage", "random-uuid");
+
   private UnknownArgument() {}
 
   /** A sentence with suggestions; empty if no command or option is similar. */
   static Optional<String> hint(UnmatchedArgumentException wrong) {
     CommandLine command = wrong.getCommandLine();
     String name = wrong.getUnmatched().getFirst().replaceFirst("^-+", "");
+    if (command.getParent() == null && FORMATTING.contains(name)) {
+      return Optional.of(
+          "No formatting is needed: 'barnabas start' prepares empty directories, and a new cluster"
+              + " makes its own id. The settings cluster.id and initial.scram.users give it an id"
+              + " and its first users.");
+    }
     List<String> meant = new ArrayList<>();
     if (wrong.isUnknownOption()) {
       addParameter(command, name, meant);

@@ -60,7 +60,18 @@ class CommandsTest {
     assertThat(err()).startsWith("The value of option '--setting' should be like NAME=VALUE");
   }
 
-  /** While they are read, so that the launcher knows at once. */
+  @Test
+  void kafkasWaysToFormatAndStartAreUnderstood() {
+    for (String command : List.of("format -t id -c file", "storage random-uuid")) {
+      assertThat(Commands.run(command.split(" ", -1))).isEqualTo(2);
+      assertThat(err()).contains("No formatting is needed");
+      err.reset();
+    }
+    assertThat(Commands.run("start", "--override", "node.id=2", "nowhere")).isEqualTo(1);
+    assertThat(err()).isEqualTo("There is no file nowhere.");
+    assertThat(Commands.run("start", "one", "--config", "two")).isEqualTo(2);
+  }
+
   @Test
   void moreNodesThanThereCanBeAreWrongUsage() {
     for (String nodes : List.of("0", "6")) {

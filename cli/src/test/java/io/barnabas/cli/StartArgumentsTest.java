@@ -20,6 +20,12 @@ class StartArgumentsTest {
         .contains(new StartArguments(Optional.of(Path.of("f")), Map.of("a", "e", "d", "")));
   }
 
+  @Test
+  void kafkasForm() {
+    assertThat(StartArguments.parse("start", "f", "--override", "a=b"))
+        .contains(new StartArguments(Optional.of(Path.of("f")), Map.of("a", "b")));
+  }
+
   /** These are for the command line library to explain. */
   @ParameterizedTest
   @ValueSource(
@@ -32,6 +38,7 @@ class StartArgumentsTest {
         "start -o =a",
         "start -x a=b",
         "start -c a -c b",
+        "start a -c b",
         "start --config=f",
         "start -c -o"
       })

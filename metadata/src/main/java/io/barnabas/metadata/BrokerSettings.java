@@ -39,6 +39,11 @@ public record BrokerSettings(ConfigDef changeable, Set<String> atStart) {
         : rest;
   }
 
+  /** The name of a setting in hours or minutes, in its form with milliseconds. */
+  static String inMillis(String name) {
+    return name.replaceFirst("\\.(hours|minutes)$", ".ms");
+  }
+
   /**
    * The reason why these settings cannot be changed. Names only a few of them: a request can have
    * any number, and the controller's other work waits meanwhile.
@@ -54,6 +59,11 @@ public record BrokerSettings(ConfigDef changeable, Set<String> atStart) {
           "Cannot update these configs dynamically: %s%s.".formatted(first(known), others(known))
               + " Set them in the brokers' files, and restart the brokers.");
     }
+    first(known).stream()
+        .map(BrokerSettings::inMillis)
+        .distinct()
+        .filter(changeable.names()::contains)
+        .forEach(name -> sentences.add("Or set %s, which needs no restart.".formatted(name)));
     if (known.stream().anyMatch(name -> withoutListener(name).startsWith("ssl."))) {
       sentences.add(
           "New certificates need no restart: write them to the files that the brokers have.");

@@ -3,6 +3,7 @@ package io.barnabas.metadata;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
@@ -62,7 +63,8 @@ public final class TopicSettings {
   public static void validate(Map<String, String> own, Map<String, String> inherited) {
     for (String name : new TreeMap<>(own).keySet()) {
       if (!DEFINITIONS.configKeys().containsKey(name)) {
-        throw new InvalidConfigurationException("Unknown topic config name: " + name);
+        throw new InvalidConfigurationException(
+            "Unknown topic config name: " + name + meant(name).map(" (%s?)"::formatted).orElse(""));
       }
     }
     try {
@@ -71,6 +73,14 @@ public final class TopicSettings {
       throw new InvalidConfigurationException(e.getMessage());
     }
     checkTogether(own, inherited);
+  }
+
+  /** The setting behind a typo, a broker's name for it, or a name with another unit or none. */
+  private static Optional<String> meant(String unknown) {
+    String name = BrokerSettings.inMillis(unknown.replaceFirst("^log\\.", ""));
+    return DEFINITIONS.names().contains(name + ".ms")
+        ? Optional.of(name + ".ms")
+        : SimilarName.of(name, DEFINITIONS.names());
   }
 
   private static void checkTogether(Map<String, String> own, Map<String, String> inherited) {

@@ -64,7 +64,9 @@ class TopicSettingsTest {
         "remote.storage.enable | true | The only value is false: there is no tiered storage",
         "local.retention.ms | 1000 | The only value is -2: there is no tiered storage",
         "compression.zstd.level | 5 | The only value is 3: records are compressed at the usual",
-        "retention.msec | 1 | Unknown topic config name: retention.msec",
+        "retention.msec | 1 | Unknown topic config name: retention.msec (retention.ms?)",
+        "retention | 1 | Unknown topic config name: retention (retention.ms?)",
+        "log.retention.hours | 1 | Unknown topic config name: log.retention.hours (retention.ms?)",
       })
   void whatWouldNotBeHonouredIsRefused(String name, String value, String message) {
     assertRefused(Map.of(name, value), Map.of(), message);

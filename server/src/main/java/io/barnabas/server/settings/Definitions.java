@@ -28,10 +28,10 @@ final class Definitions {
 
   private Definitions() {}
 
-  /** The memory of all requests together, in bytes. */
+  /** The memory of all requests together, in bytes. The default grows with the largest request. */
   static long queuedBytes(Values values) {
     long bytes = values.number("queued.max.request.bytes");
-    return bytes == -1
+    return bytes == -1 || bytes == DEFAULT_QUEUED_BYTES
         ? Math.max(DEFAULT_QUEUED_BYTES, values.integer("socket.request.max.bytes"))
         : bytes;
   }

@@ -167,6 +167,12 @@ final class GivenSettings {
   }
 
   private GivenSetting ofThisNode(String name, String here, String value, ConfigKey key) {
+    Optional<String> nearest = NearestValues.of(name, value);
+    if (nearest.isPresent()) {
+      own.put(name, nearest.get());
+      written.put(name, name);
+      return new GivenSetting(name, Use.IN_USE, "It counts as %s here.".formatted(nearest.get()));
+    }
     Optional<String> problem = problem(key, value);
     if (problem.isPresent()) {
       return wrong(name, problem.get());

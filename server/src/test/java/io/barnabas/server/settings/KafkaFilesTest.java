@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files with which Apache Kafka starts. */
@@ -138,6 +139,23 @@ class KafkaFilesTest {
         .containsEntry("ssl.keystore.type", "PKCS12");
     assertThatThrownBy(() -> parse(TLS + "ssl.enabled.protocols=TLSv1"))
         .hasMessageContaining("must name TLSv1.2 or TLSv1.3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "connections.max.idle.ms, -1, 9223372036854775807",
+    "socket.request.max.bytes, 2147483647, 2147482623",
+    "replica.fetch.response.max.bytes, 104857600, 67108864",
+    "replica.fetch.wait.max.ms, 20000, 10000",
+    "log.cleaner.backoff.ms, 0, 1",
+    "offsets.topic.segment.bytes, 1000, 1048576",
+    "transaction.state.log.segment.bytes, 1000, 1048576",
+  })
+  void aTuningValueBeyondTheBoundsCountsAsTheNearest(String name, String given, String used)
+      throws SettingsException {
+    NodeSettings settings = parse(name + "=" + given);
+    assertThat(settings.setting(name).orElseThrow().value()).contains(used);
+    assertThat(settings.given().getFirst().sentence()).contains(used);
   }
 
   /** Tools write back what they have read. */
