@@ -1,6 +1,7 @@
 package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.barnabas.server.Node;
 import io.barnabas.server.settings.NodeSettings;
@@ -74,6 +75,7 @@ class ClientFileCommandsTest {
 
   @Test
   void theAddressInTheFileCountsUnlessAnOptionNamesOne() throws Exception {
+    assumeTrue(System.getenv("BARNABAS_BOOTSTRAP") == null, "the variable goes before the file");
     new Terminal("--client-config " + file("bootstrap.servers=" + plain)).output("topics list");
     at(plain, "bootstrap.servers=" + secured).output("topics list");
   }
