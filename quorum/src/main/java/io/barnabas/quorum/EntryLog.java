@@ -74,11 +74,13 @@ final class EntryLog implements Closeable {
   void recover() throws IOException {
     long position = 0;
     long end = 0;
+    long lastFrame = 0;
     for (Optional<EntryFrame> frame = at(position); frame.isPresent(); frame = at(position)) {
       if (frame.get().firstIndex() != lastIndex + 1) {
         throw new IOException(isBegunAnew(frame.get().firstIndex()));
       }
       lastIndex = frame.get().lastIndex();
+      lastFrame = position;
       position += frame.get().sizeBytes();
       end = frame.get().entries().isEmpty() ? end : position;
     }
@@ -87,7 +89,11 @@ final class EntryLog implements Closeable {
       LOG.warn("{} is cut from {} to {} bytes: the rest is no entry", path, file.size(), end);
     }
     file.truncate(end);
-    // Of a killed process the last frame may be there whole and yet not forced.
+    // Of a killed process the last frame may be there whole and yet not forced. If its fsync has
+    // failed, a second one would succeed without writing it.
+    if (lastFrame < end) {
+      file.rewrite(lastFrame);
+    }
     file.force();
     sizeBytes = end;
   }

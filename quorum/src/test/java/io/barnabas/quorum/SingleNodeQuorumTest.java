@@ -207,6 +207,26 @@ class SingleNodeQuorumTest {
     assertThat(recorder.failures()).hasSize(1);
   }
 
+  /** The page cache has the entry, so the next start commits it. */
+  @Test
+  void anEntryWhoseFsyncFailedIsWrittenAgainByTheNextStart() {
+    live(
+        NO_SNAPSHOTS,
+        (world, quorum) -> {
+          proposeAndWait(quorum, 0, 2);
+          disk.failNext(DiskOperation.FORCE);
+          assertThatThrownBy(quorum.propose(2, Recorder.bytes("e2"))::join)
+              .isInstanceOf(CompletionException.class);
+        });
+    live(
+        NO_SNAPSHOTS,
+        (world, quorum) -> {
+          assertThat(recorder.entries()).isEqualTo(entries(3));
+          world.crash(CrashMode.LOSE_UNFORCED);
+        });
+    live(NO_SNAPSHOTS, (world, quorum) -> assertThat(recorder.entries()).isEqualTo(entries(3)));
+  }
+
   @Test
   void aFullDiskRefusesEntriesAndSnapshotsUntilThereIsRoom() {
     SingleNodeOptions options = new SingleNodeOptions(300, 1_000, 16);

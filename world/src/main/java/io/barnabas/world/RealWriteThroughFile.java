@@ -23,7 +23,14 @@ final class RealWriteThroughFile implements WriteThroughFile {
 
   private final FileChannel channel;
 
-  private RealWriteThroughFile(FileChannel channel) {
+  /**
+   * Whether {@code O_DSYNC} is not known to flush the drive's cache. On macOS only {@code
+   * F_FULLFSYNC} does, which the JDK uses for a force.
+   */
+  private final boolean forcesEachWrite;
+
+  private RealWriteThroughFile(FileChannel channel, boolean forcesEachWrite) {
+    this.forcesEachWrite = forcesEachWrite;
     this.channel = channel;
   }
 
@@ -64,7 +71,12 @@ final class RealWriteThroughFile implements WriteThroughFile {
    * Opens a file for direct writes, or for synchronous ones where its file system has no others.
    */
   static WriteThroughFile open(Path path) throws IOException {
-    return new RealWriteThroughFile(channel(path));
+    return open(path, System.getProperty("os.name", ""));
+  }
+
+  /** The same on an operating system of this name. */
+  static WriteThroughFile open(Path path, String system) throws IOException {
+    return new RealWriteThroughFile(channel(path), !system.equals("Linux"));
   }
 
   private static FileChannel channel(Path path) throws IOException {
@@ -96,6 +108,9 @@ final class RealWriteThroughFile implements WriteThroughFile {
     long at = position;
     while (source.hasRemaining()) {
       at += channel.write(source, at);
+    }
+    if (forcesEachWrite) {
+      channel.force(false);
     }
   }
 

@@ -1,6 +1,8 @@
 package io.barnabas.world;
 
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +13,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * Combines concurrent forces of one directory: all callers that wait during a force share the next
  * one. Without this, creating thousands of directories in one parent from several threads would
  * spend most of its time on forces. Thread-safe.
+ *
+ * <p>After a failed fsync each later one of that directory fails, too. The system reports an error
+ * only once, and perhaps not to the thread whose change was lost.
  */
 final class SharedForces {
   /** Forces a directory now. */
@@ -34,6 +39,8 @@ final class SharedForces {
 
   private final Force force;
   private final Map<Path, Forces> all = new ConcurrentHashMap<>();
+
+  private final Map<Path, IOException> failed = new ConcurrentHashMap<>();
 
   SharedForces(Force force) {
     this.force = force;
@@ -60,11 +67,27 @@ final class SharedForces {
     try {
       if (forces.succeeded <= before) {
         long number = forces.begun.incrementAndGet();
-        force.run(directory);
+        forceOnce(directory);
         forces.succeeded = number;
       }
     } finally {
       forces.lock.unlock();
+    }
+  }
+
+  private void forceOnce(Path directory) throws IOException {
+    IOException earlier = failed.get(directory);
+    if (earlier != null) {
+      throw new IOException(earlier.getMessage(), earlier);
+    }
+    try {
+      force.run(directory);
+    } catch (FileSystemException | TooManyFilesException | ClosedChannelException e) {
+      // The directory was not open, so there was no fsync.
+      throw e;
+    } catch (IOException e) {
+      failed.put(directory, e);
+      throw e;
     }
   }
 

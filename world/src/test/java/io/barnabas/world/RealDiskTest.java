@@ -14,6 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +62,27 @@ class RealDiskTest {
       assertThat(text(file, 2L * block, 1)).isEqualTo("b");
       assertThat(text(file, 4L * block - 1, 1)).isEqualTo("\0");
     }
+  }
+
+  @Test
+  void aWriteThroughIsFollowedByAnFsyncExceptOnLinux() throws IOException {
+    Path events = directory.resolve("events.jfr");
+    try (Recording recording = new Recording()) {
+      recording.enable("jdk.FileForce").withoutThreshold();
+      for (String system : List.of("Linux", "Mac OS X")) {
+        RealWriteThroughFile.create(directory.resolve(system), WriteThroughFile.BLOCK_BYTES);
+      }
+      recording.start();
+      for (String system : List.of("Linux", "Mac OS X")) {
+        try (WriteThroughFile file = RealWriteThroughFile.open(directory.resolve(system), system)) {
+          file.write(WriteThroughFile.newBuffer(WriteThroughFile.BLOCK_BYTES), 0);
+        }
+      }
+      recording.dump(events);
+    }
+    assertThat(RecordingFile.readAllEvents(events))
+        .map(event -> event.getString("path"))
+        .containsExactly(directory.resolve("Mac OS X").toString());
   }
 
   @Test

@@ -56,15 +56,29 @@ class SharedForcesTest {
   }
 
   @Test
-  void oneThatFailedServesNobody() throws IOException {
+  void aFailedFsyncIsNotRepeated() {
     SharedForces forces =
         new SharedForces(
             directory -> {
               if (forced.incrementAndGet() == 1) {
-                throw new IOException("no");
+                throw new IOException("Input/output error");
               }
             });
-    assertThatThrownBy(() -> forces.force(DIRECTORY)).hasMessage("no");
+    assertThatThrownBy(() -> forces.force(DIRECTORY)).hasMessage("Input/output error");
+    assertThatThrownBy(() -> forces.force(DIRECTORY)).hasMessage("Input/output error");
+    assertThat(forced).hasValue(1);
+  }
+
+  @Test
+  void aDirectoryThatCouldNotBeOpenedIsTriedAgain() throws IOException {
+    SharedForces forces =
+        new SharedForces(
+            directory -> {
+              if (forced.incrementAndGet() == 1) {
+                throw new TooManyFilesException(directory, "Too many open files", false);
+              }
+            });
+    assertThatThrownBy(() -> forces.force(DIRECTORY)).isInstanceOf(TooManyFilesException.class);
     forces.force(DIRECTORY);
     assertThat(forced).hasValue(2);
   }

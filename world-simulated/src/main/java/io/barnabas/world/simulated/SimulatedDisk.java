@@ -34,6 +34,7 @@ public final class SimulatedDisk implements Disk {
   private final Map<Path, Object> locks = new HashMap<>();
   private long totalBytes;
   private long usedBytes;
+  private boolean copiesOnWrite;
   private long operations;
   private int openFiles;
   private int mostOpenFiles = Integer.MAX_VALUE;
@@ -103,6 +104,18 @@ public final class SimulatedDisk implements Disk {
   /** Changes the size of the disk. A size below the used bytes makes the disk full. */
   public void resize(long newTotalBytes) {
     totalBytes = newTotalBytes;
+  }
+
+  /** From now on bytes that are overwritten need free space, too, as on btrfs and ZFS. */
+  public void copyOnWrite() {
+    copiesOnWrite = true;
+  }
+
+  /** Refuses to overwrite bytes if their copy does not fit. The old bytes are free at once. */
+  void checkRoomForCopy(long bytes) throws IOException {
+    if (copiesOnWrite && bytes > Math.max(0, totalBytes - usedBytes)) {
+      throw new IOException("No space left on device");
+    }
   }
 
   /** Flips bits of a byte of a file as the disk itself might, forced or not. */

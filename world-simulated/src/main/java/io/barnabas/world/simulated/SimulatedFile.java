@@ -98,6 +98,7 @@ final class SimulatedFile implements DiskFile {
   }
 
   private void overwrite(int position, byte[] bytes) throws IOException {
+    disk.checkRoomForCopy(bytes.length);
     int more = Math.max(0, position + bytes.length - node.content().size());
     if (disk.reserve(node, more) < more) {
       throw new IOException("No space left on device");
@@ -130,6 +131,7 @@ final class SimulatedFile implements DiskFile {
   @Override
   public void rewrite(long from) throws IOException {
     checkWritable();
+    disk.checkRoomForCopy(node.content().size() - from);
     beginChange();
     try {
       disk.change(
