@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.batch.Origin;
+import io.barnabas.log.inspect.FileKind;
+import io.barnabas.log.journal.JournalContent;
 import io.barnabas.log.partition.AppendContext;
+import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.RealWorld;
+import io.barnabas.world.World;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -18,6 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -103,6 +110,61 @@ class LogCommandTest {
   private String refused(int exitCode, Object... arguments) {
     assertThat(run(exitCode, arguments)).isEmpty();
     return err.toString(UTF_8).strip();
+  }
+
+  /** Leaves the two files of a journal with three rounds, as a kill does. */
+  private List<Path> leaveAJournal() throws IOException {
+    World world = RealWorld.create();
+    JournalOptions small = new JournalOptions(64 << 10, 2, 4096, 0);
+    Map<Path, byte[]> left = new TreeMap<>();
+    try (LogDirectory logs =
+        LogDirectory.open(world, directory, LogDirectoryOptions.defaults().with(small))) {
+      PartitionLog log = logs.openOrCreate(ID, LogConfig.of(Map.of()));
+      // The first records skip the journal, while its files are made.
+      while (journalFiles().size() < 2
+          || JournalContent.read(world.disk(), journalFiles().getFirst()).size() < 3) {
+        log.append(
+            MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])).buffer(),
+            AppendContext.unforced(3, Origin.CLIENT));
+        PartitionLog.makeSafe(List.of(log));
+      }
+      Path checkpoint = directory.resolve("write-ahead-checkpoint");
+      for (Path file : List.of(journalFiles().getFirst(), journalFiles().getLast(), checkpoint)) {
+        left.put(file, Files.readAllBytes(file));
+      }
+    }
+    Files.delete(directory.resolve(".kafka_cleanshutdown"));
+    for (Map.Entry<Path, byte[]> file : left.entrySet()) {
+      Files.write(file.getKey(), file.getValue());
+    }
+    return journalFiles();
+  }
+
+  private List<Path> journalFiles() throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.filter(file -> FileKind.of(file).equals(Optional.of(FileKind.JOURNAL)))
+          .sorted()
+          .toList();
+    }
+  }
+
+  @Test
+  void verifyChecksTheJournal() throws IOException {
+    List<Path> journal = leaveAJournal();
+    assertThat(run(0, "verify", directory).getLast()).endsWith("nothing is damaged.");
+    byte[] bytes = Files.readAllBytes(journal.getFirst());
+    bytes[4096 + 70] ^= 1;
+    Files.write(journal.getFirst(), bytes);
+    for (Path named : List.of(directory, journal.getLast())) {
+      List<String> lines = run(1, "verify", named);
+      assertThat(lines.getFirst()).isEqualTo(directory + "/journal.*: round 2 is missing");
+      assertThat(lines.getLast()).endsWith("1 place damaged.");
+    }
+    for (Path file : journal) {
+      Files.delete(file);
+    }
+    assertThat(run(1, "verify", "--json", directory).getFirst())
+        .contains("has a corrupt journal: 2 of its 2 files are missing or truncated");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.barnabas.log.directory.DataDirectory;
 import io.barnabas.log.directory.DirectoryFailure;
 import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.directory.DirectoryServices;
+import io.barnabas.log.directory.FailureMark;
 import io.barnabas.log.directory.Folders;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.log.disk.DiskRoom;
@@ -44,6 +45,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
   /** A file that was not used for so long, or up to twice that, is closed. */
   private static final long IDLE_FILE_MS = 5_000;
 
+  /** How long after a start disk space is reserved. The start itself has more urgent writes. */
+  private static final long RESERVE_DELAY_MS = 3_000;
+
   private final WatchedDisk disk;
   private final Path path;
   private final Closeable held;
@@ -62,16 +66,15 @@ public final class LogDirectory implements DataDirectory, Closeable {
     this.path = path;
     this.held = held;
     disk = new WatchedDisk(world.disk(), world.clock());
-    reserve = new ReservedSpace(disk, path);
+    reserve = new ReservedSpace(disk.unwatched(), path);
     reserve.open();
     // A killed process may have renamed or removed a folder and not forced that. A later power loss
     // would bring it back, and with it a partition that has moved since.
     disk.forceDirectory(path);
-    Folders folders = new Folders(disk, path);
-    JournalReplay.Outcome replay = JournalReplay.run(world, disk, path, folders::takesReplay);
+    JournalReplay.Outcome replay = replay(world);
     files = DirectoryFiles.read(disk, path);
     if (!replay.isWhole()) {
-      files.unforced().noteAll();
+      reserve.write(files.unforced()::noteAll);
     }
     JournalReplay.remove(disk, path);
     epochs = new BrokerEpochs(disk, path);
@@ -89,6 +92,19 @@ public final class LogDirectory implements DataDirectory, Closeable {
         options.cleaner().enabled()
             ? Optional.of(new Cleaner(world, options.cleaner(), logs.parts()))
             : Optional.empty();
+  }
+
+  private JournalReplay.Outcome replay(World world) throws IOException {
+    FailureMark failed = new FailureMark(disk, path);
+    try {
+      return new JournalReplay(world, disk, path, new Folders(disk, path)::takesReplay)
+          .run(reserve, failed.isFound());
+    } catch (NotWrittenException e) {
+      throw e;
+    } catch (IOException e) {
+      markAsFailed(failed);
+      throw e;
+    }
   }
 
   private Iterator<Checkpointed> checkpointed() {
@@ -132,6 +148,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     housekeeper.every(options.watermarkIntervalMs(), opened::writeWatermarks);
     housekeeper.every(IDLE_FILE_MS, opened.services.openFiles()::closeIdle);
     housekeeper.later(0, opened.logs::removeDeletedFolders);
+    housekeeper.later(RESERVE_DELAY_MS, opened::replenishReserve);
     return opened;
   }
 
@@ -302,8 +319,12 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private void afterFailure() {
     journal.end();
     logs.all().forEach(PartitionLog::failWaiters);
+    markAsFailed(files.failure());
+  }
+
+  private void markAsFailed(FailureMark mark) {
     try {
-      files.failure().set();
+      mark.set();
     } catch (IOException e) {
       LOG.error(
           "It cannot be noted that {} has failed: restart the machine before this node, or what it"
@@ -380,7 +401,11 @@ public final class LogDirectory implements DataDirectory, Closeable {
           log.makeRecoverable();
         });
     services.checkpoint();
-    if (services.room().isAmple()) {
+    replenishReserve();
+  }
+
+  private void replenishReserve() throws IOException {
+    if (failure().isEmpty() && services.room().isAmple()) {
       reserve.replenish();
     }
   }

@@ -184,6 +184,8 @@ class FlushTest {
         () -> {
           try (LogDirectory logs = open(world)) {
             PartitionLog log = flushedLog(logs);
+            // As when the reserved space is used up, too.
+            world.disk().delete(DIRECTORY.resolve("reserve"));
             long full = world.disk().totalBytes(DIRECTORY) - world.disk().usableBytes(DIRECTORY);
             world.disk().resize(full);
             assertThatThrownBy(() -> log.truncateTo(1, 100))

@@ -3,12 +3,17 @@ package io.barnabas.cli.files;
 import io.barnabas.cli.text.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.log.inspect.Damage;
+import io.barnabas.log.inspect.FileKind;
 import io.barnabas.log.inspect.Inspection;
+import io.barnabas.log.journal.JournalContent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 
 /** {@code barnabas log verify}. */
@@ -23,16 +28,26 @@ final class LogVerify extends FilesCommand {
   @Override
   boolean run(List<Path> named, Output out) throws IOException {
     Inspection inspection = new Inspection(disk(), damage -> show(damage, out));
+    Set<Path> withJournal = new LinkedHashSet<>();
     for (Path path : expanded(named)) {
       if (disk().isDirectory(path)) {
         inspection.folder(path);
+        withJournal.add(path);
       } else {
         inspection.file(path);
+        if (FileKind.of(path).equals(Optional.of(FileKind.JOURNAL))) {
+          // A journal can only be checked as a whole.
+          withJournal.add(path.resolveSibling(".").normalize());
+        }
       }
     }
     Inspection.Totals totals = inspection.totals();
+    long damaged = totals.damaged();
+    for (Path directory : withJournal) {
+      damaged += isJournalWhole(directory, out) ? 0 : 1;
+    }
     if (out.isJson()) {
-      out.json(json(totals));
+      out.json(json(totals, damaged));
     } else {
       out.line(
           "%s with %s, %s, %s of batches: %s."
@@ -41,11 +56,24 @@ final class LogVerify extends FilesCommand {
                   batches(totals.batches()),
                   Amounts.count(totals.records(), "record"),
                   Amounts.bytes(totals.bytes()),
-                  totals.damaged() == 0
+                  damaged == 0
                       ? "nothing is damaged"
-                      : Amounts.count(totals.damaged(), "place") + " damaged"));
+                      : Amounts.count(damaged, "place") + " damaged"));
     }
-    return totals.damaged() == 0;
+    return damaged == 0;
+  }
+
+  private boolean isJournalWhole(Path directory, Output out) throws IOException {
+    Optional<String> lacking = JournalContent.corruption(disk(), directory);
+    if (lacking.isPresent()) {
+      String what = "has a corrupt journal: " + lacking.get();
+      if (out.isJson()) {
+        out.json(json(new Damage(directory, 0, -1, -1, -1, what)));
+      } else {
+        out.line(directory.resolve("journal.*") + ": " + lacking.get());
+      }
+    }
+    return lacking.isEmpty();
   }
 
   private static String batches(long count) {
@@ -60,14 +88,14 @@ final class LogVerify extends FilesCommand {
     }
   }
 
-  private static Map<String, Object> json(Inspection.Totals totals) {
+  private static Map<String, Object> json(Inspection.Totals totals, long damaged) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("type", "totals");
     json.put("files", totals.files());
     json.put("batches", totals.batches());
     json.put("records", totals.records());
     json.put("bytes", totals.bytes());
-    json.put("damaged", totals.damaged());
+    json.put("damaged", damaged);
     return json;
   }
 }

@@ -17,7 +17,7 @@ public final class FailureMark {
   private final boolean found;
 
   /** Looks for the file. */
-  FailureMark(Disk disk, Path directory) {
+  public FailureMark(Disk disk, Path directory) {
     this.disk = disk;
     file = directory.resolve("failed");
     found = disk.exists(file);

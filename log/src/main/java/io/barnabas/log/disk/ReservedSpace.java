@@ -72,7 +72,7 @@ public final class ReservedSpace {
   }
 
   /** Frees the reserved space; false if that was done before. */
-  private boolean giveBack() throws IOException {
+  public boolean giveBack() throws IOException {
     lock.lock();
     try {
       if (!disk.exists(file)) {
@@ -103,14 +103,17 @@ public final class ReservedSpace {
   }
 
   private void make() throws IOException {
-    // Not zeros: some file systems take no space for them.
-    byte[] chunk = new byte[CHUNK_BYTES];
-    for (int i = 0; i < chunk.length; i++) {
-      chunk[i] = (byte) (i * 31 + (i >>> 8));
-    }
+    ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    long noise = 1;
     try (DiskFile made = disk.openForAppend(file)) {
       for (long left = bytes(); left > 0; left -= CHUNK_BYTES) {
-        made.append(ByteBuffer.wrap(chunk, 0, (int) Math.min(left, CHUNK_BYTES)));
+        // Xorshift: file systems that compress or deduplicate take little space for a pattern.
+        for (chunk.clear(); chunk.hasRemaining(); chunk.putLong(noise)) {
+          noise ^= noise << 13;
+          noise ^= noise >>> 7;
+          noise ^= noise << 17;
+        }
+        made.append(chunk.flip().limit((int) Math.min(left, CHUNK_BYTES)));
       }
       made.force();
     } catch (IOException e) {

@@ -33,6 +33,11 @@ public final class WatchedDisk implements Disk {
     return calls.nanos();
   }
 
+  /** The same disk for calls that no client waits for. */
+  public Disk unwatched() {
+    return disk;
+  }
+
   /** Runs work that waits for another call to the disk. The wait counts as a call, too. */
   public <T> T await(java.util.function.Supplier<T> waiting) {
     int begun = calls.begin();

@@ -90,7 +90,8 @@ public final class Journal {
     id = world.randomness().nextLong();
     ring = new Ring(this.options);
     files = new JournalFiles(disk, directory, this.options, id);
-    keeper = new JournalKeeper(world, options.delayMs(), files, mark, ring, this::knownLogs);
+    keeper =
+        new JournalKeeper(world, options.delayMs(), files, mark, ring, this::knownLogs, this::fail);
     monitor = world.threads().newMonitor();
     turns = new WriteTurns(world.threads().newMonitor());
   }
@@ -273,10 +274,14 @@ public final class Journal {
       write(round, place.get());
       return true;
     } catch (IOException e) {
-      end();
-      onFailure.accept(e);
+      fail(e);
       return false;
     }
+  }
+
+  private void fail(IOException cause) {
+    end();
+    onFailure.accept(cause);
   }
 
   private void write(JournalRound round, Ring.Place place) throws IOException {

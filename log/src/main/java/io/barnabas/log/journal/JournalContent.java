@@ -4,10 +4,12 @@ import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** The content of a journal's file, for people to look at. Changes nothing. */
 public final class JournalContent {
@@ -25,6 +27,25 @@ public final class JournalContent {
       long round, long oldestNeeded, String partition, long segment, int position, int bytes) {}
 
   private JournalContent() {}
+
+  /** What a start would find missing in a directory's journal; empty if nothing. */
+  public static Optional<String> corruption(Disk disk, Path directory) throws IOException {
+    try {
+      Optional<String> found = scan(disk, directory);
+      // A running node writes between the reads of two files. That gap is not there twice.
+      return found.isEmpty() || found.equals(scan(disk, directory)) ? found : Optional.empty();
+    } catch (NoSuchFileException e) {
+      // A node has removed the journal meanwhile.
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> scan(Disk disk, Path directory) throws IOException {
+    try (JournalScan journal = new JournalScan()) {
+      journal.scan(disk, directory, (_, _) -> {});
+      return journal.corruption();
+    }
+  }
 
   /** All entries of a file whose rounds are whole. */
   public static List<Entry> read(Disk disk, Path file) throws IOException {

@@ -1,5 +1,7 @@
 package io.barnabas.log.journal;
 
+import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
@@ -8,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,23 +19,29 @@ final class JournalFiles {
   private static final Pattern NAME = Pattern.compile("journal\\.([0-9a-f]{16})\\.\\d{1,9}");
   private static final Pattern UNFINISHED = Pattern.compile("journal\\..*\\.tmp");
 
+  /** Ends the name of a file that a replay has emptied. Each release removes such a file. */
+  private static final String GIVEN_UP = ".spare.tmp";
+
   /** While it exists, the journal's files are not replayed but removed. */
   private static final String SPENT = "journal.spent";
 
   /** There is another file only where there is room for so many. */
   private static final int ROOM_IN_FILES = 64;
 
-  private final Disk disk;
+  private final WatchedDisk disk;
   private final Path directory;
   private final JournalOptions options;
   private final String prefix;
+  private final long journalId;
   private int made;
+  private Optional<JournalCheckpoint> checkpointed = Optional.empty();
 
   /** The files of a new journal. */
-  JournalFiles(Disk disk, Path directory, JournalOptions options, long journalId) {
+  JournalFiles(WatchedDisk disk, Path directory, JournalOptions options, long journalId) {
     this.disk = disk;
     this.directory = directory;
     this.options = options;
+    this.journalId = journalId;
     prefix = "journal." + HexFormat.of().toHexDigits(journalId) + ".";
   }
 
@@ -49,9 +58,50 @@ final class JournalFiles {
     return new RingFile(disk.openWriteThrough(path, options.fileBytes()), options.fileBytes());
   }
 
+  /**
+   * Writes the {@link JournalCheckpoint}, if it has changed. In the background.
+   *
+   * @throws NotWrittenException if the disk is full
+   */
+  void checkpoint(int files, long newestRound) throws IOException {
+    JournalCheckpoint now =
+        new JournalCheckpoint(journalId, files, options.fileBytes(), newestRound);
+    if (!checkpointed.equals(Optional.of(now))) {
+      now.write(disk.unwatched(), directory);
+      checkpointed = Optional.of(now);
+    }
+  }
+
+  /** Whether the removal of a directory's journal has begun. */
+  static boolean isSpent(Disk disk, Path directory) {
+    return disk.exists(directory.resolve(SPENT));
+  }
+
   /** The journal's files in a directory that are to be replayed. */
   static List<Path> in(Disk disk, Path directory) throws IOException {
-    return disk.exists(directory.resolve(SPENT)) ? List.of() : all(disk, directory);
+    return isSpent(disk, directory) ? List.of() : all(disk, directory);
+  }
+
+  /** Frees the disk space of files that no replay needs. They do not count as missing. */
+  static void giveUp(Disk disk, Path directory, List<Path> spare) throws IOException {
+    for (Path file : spare) {
+      disk.rename(file, file.resolveSibling(file.getFileName() + GIVEN_UP));
+    }
+    disk.forceDirectory(directory);
+    // Also those of a start that was cut short.
+    for (Path name : givenUp(disk, directory)) {
+      try (DiskFile opened = disk.openForAppend(directory.resolve(name))) {
+        opened.truncate(0);
+        opened.force();
+      }
+    }
+  }
+
+  /** The names of the files that {@link #giveUp} has taken. */
+  static List<Path> givenUp(Disk disk, Path directory) throws IOException {
+    return disk.list(directory).stream()
+        .filter(name -> name.toString().endsWith(GIVEN_UP))
+        .toList();
   }
 
   private static List<Path> all(Disk disk, Path directory) throws IOException {
@@ -81,7 +131,9 @@ final class JournalFiles {
     }
     List<Path> gone = new ArrayList<>(all(disk, directory));
     disk.list(directory).stream()
-        .filter(name -> UNFINISHED.matcher(name.toString()).matches())
+        .map(Path::toString)
+        .filter(
+            name -> UNFINISHED.matcher(name).matches() || name.startsWith(JournalCheckpoint.FILE))
         .map(directory::resolve)
         .forEach(gone::add);
     for (Path file : gone) {
@@ -103,6 +155,15 @@ final class JournalFiles {
 
   /** Forces the files of a log that is closed. */
   void force(JournalledLog log) throws IOException {
+    force(log, disk);
+  }
+
+  /** The same when nothing waits for it, so that a slow disk does not count as hung. */
+  void forceInBackground(JournalledLog log) throws IOException {
+    force(log, disk.unwatched());
+  }
+
+  private void force(JournalledLog log, Disk disk) throws IOException {
     long newest = log.newestEntry();
     Path folder = directory.resolve(log.folder);
     List<Path> names = disk.isDirectory(folder) ? disk.list(folder) : List.of();

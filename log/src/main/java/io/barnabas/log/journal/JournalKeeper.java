@@ -1,15 +1,19 @@
 package io.barnabas.log.journal;
 
+import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
+import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +37,7 @@ final class JournalKeeper {
   private final JournalMark mark;
   private final Ring ring;
   private final Supplier<List<JournalledLog>> logs;
+  private final Consumer<IOException> onFailure;
   private final Signal work;
   private final Signal room;
   private final RareLog complaints;
@@ -50,6 +55,7 @@ final class JournalKeeper {
    *
    * @param delayMs as in {@link JournalOptions}
    * @param logs the logs that have entries, or may get some
+   * @param onFailure hears of an error of the disk, and ends the journal
    */
   JournalKeeper(
       World world,
@@ -57,7 +63,9 @@ final class JournalKeeper {
       JournalFiles files,
       JournalMark mark,
       Ring ring,
-      Supplier<List<JournalledLog>> logs) {
+      Supplier<List<JournalledLog>> logs,
+      Consumer<IOException> onFailure) {
+    this.onFailure = onFailure;
     this.world = world;
     this.delayMs = delayMs;
     this.files = files;
@@ -101,6 +109,7 @@ final class JournalKeeper {
       work.pause(Math.max(0, idleNanos - world.clock().nanoTime()));
       if (idleNanos - world.clock().nanoTime() <= 0) {
         logs.get().stream().filter(JournalledLog::isIdle).forEach(this::force);
+        checkpoint();
         idleNanos = world.clock().nanoTime() + IDLE_NANOS;
       }
       grow();
@@ -118,17 +127,35 @@ final class JournalKeeper {
   }
 
   private void force(JournalledLog log) {
+    if (work.isClosed()) {
+      return;
+    }
     JournalledLog.Owner owner = log.owner();
     if (owner != null) {
       owner.forceSoon();
       return;
     }
     try {
-      files.force(log);
+      files.forceInBackground(log);
       room.wake();
-    } catch (IOException e) {
+    } catch (NoSuchFileException | TooManyFilesException e) {
       // The log's folder may be renamed meanwhile. The journal keeps the log's entries.
       LOG.info("{} is forced later: {}", log.folder, e.getMessage());
+    } catch (IOException e) {
+      // A second fsync would succeed without writing, and free the log's entries.
+      onFailure.accept(e);
+    }
+  }
+
+  private void checkpoint() {
+    try {
+      if (!work.isClosed()) {
+        files.checkpoint(ring.size(), ring.newestRound());
+      }
+    } catch (NotWrittenException e) {
+      LOG.debug("The journal's checkpoint is written later: {}", e.getMessage());
+    } catch (IOException e) {
+      onFailure.accept(e);
     }
   }
 
@@ -138,9 +165,12 @@ final class JournalKeeper {
         mark.set();
       }
       ring.add(files.make());
-      // With only one file, no file would ever be free.
-      ready = ring.size() > 1;
       room.wake();
+      // With only one file, no file would ever be free.
+      if (ring.size() > 1) {
+        checkpoint();
+        ready = true;
+      }
       return true;
     } catch (IOException e) {
       if (complaints.isDue("")) {

@@ -1,17 +1,16 @@
 package io.barnabas.log.journal;
 
+import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.disk.ReservedSpace;
 import io.barnabas.world.Disk;
-import io.barnabas.world.DiskFile;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,12 +20,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Segments that retention removed may come back, too. They are below the log's start, and go
  * when the log is opened.
- *
- * <p>A round that was being written when the power failed is the last one, and no log was told of
- * it. A round that is missing before others is damage.
  */
 public final class JournalReplay {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
+  private static final String CORRUPT = "The journal is corrupt in {}: {}";
+  private static final String NOT_REPLAYED =
+      "The journal in {} could not be replayed, and keeps all its records. If the disk is full,"
+          + " free {} MiB on it and restart the node";
 
   /**
    * What a replay has found and done.
@@ -37,50 +37,51 @@ public final class JournalReplay {
    */
   public record Outcome(boolean isWhole, Map<Path, List<Path>> forced) {}
 
-  /**
-   * Where a round is.
-   *
-   * @param file its number in {@link #files}
-   */
-  private record Place(int file, RoundHeader round) {}
-
   /** An entry after which earlier ones of its log may not be needed. */
   private record Forgetting(long sequence, int index, JournalEntry entry) {}
 
-  private final List<DiskFile> files = new ArrayList<>();
+  private final World world;
+  private final Disk disk;
+  private final Path directory;
   private final ReplayedLogs target;
-  private final List<Place> rounds = new ArrayList<>();
   private final Map<String, List<Forgetting>> forgettings = new HashMap<>();
-  private ByteBuffer buffer = ByteBuffer.allocate(0);
-
-  /** The number of the file in the buffer. */
-  private int buffered = -1;
-
-  private JournalReplay(ReplayedLogs target) {
-    this.target = target;
-  }
 
   /**
-   * Replays the journal of a directory, if there is one.
+   * The replay of a directory's journal.
    *
    * @param owners tells which folders are still those of the logs that the journal names
    */
-  public static Outcome run(World world, Disk disk, Path directory, FolderOwners owners)
-      throws IOException {
-    List<Path> paths = JournalFiles.in(disk, directory);
-    if (paths.isEmpty()) {
-      return new Outcome(true, Map.of());
-    }
-    JournalReplay replay = new JournalReplay(new ReplayedLogs(disk, directory, owners));
-    try {
-      for (Path path : paths) {
-        replay.findRounds(disk.openForRead(path), JournalFiles.journalId(path));
+  public JournalReplay(World world, Disk disk, Path directory, FolderOwners owners) {
+    this.world = world;
+    this.disk = disk;
+    this.directory = directory;
+    target = new ReplayedLogs(disk, directory, owners);
+  }
+
+  /**
+   * Replays the journal, if there is one. Once only.
+   *
+   * @param reserve is given up if the replay may need its space
+   * @param hasFailed whether an fsync may have failed here, so that the page cache has bytes that
+   *     never reach the disk
+   * @throws NotWrittenException if the disk is too full. The journal keeps all records
+   */
+  public Outcome run(ReservedSpace reserve, boolean hasFailed) throws IOException {
+    try (JournalScan journal = new JournalScan()) {
+      journal.scan(disk, directory, this::noteForgettings);
+      journal.corruption().ifPresent(what -> LOG.error(CORRUPT, directory, what));
+      boolean isWhole = journal.corruption().isEmpty();
+      if (journal.rounds().isEmpty()) {
+        return new Outcome(isWhole, Map.of());
       }
-      boolean isWhole = replay.sortEntries();
-      return new Outcome(isWhole, replay.target.write(world, replay.files));
-    } finally {
-      for (DiskFile file : replay.files) {
-        file.close();
+      // A file system that copies on write needs new blocks even for bytes that it has already.
+      long neededBytes = sortEntries(journal) + target.edgeBytes();
+      boolean hasRoom = makeRoom(journal, reserve, neededBytes);
+      try {
+        return new Outcome(isWhole, target.write(world, journal.files(), hasRoom || hasFailed));
+      } catch (NotWrittenException e) {
+        LOG.error(NOT_REPLAYED, directory, Math.ceilDiv(neededBytes, 1 << 20));
+        throw e;
       }
     }
   }
@@ -90,51 +91,36 @@ public final class JournalReplay {
     JournalFiles.removeAll(disk, directory);
   }
 
-  /** Passes the needed entries on; returns whether no round is missing. */
-  private boolean sortEntries() throws IOException {
-    rounds.sort(Comparator.comparingLong(place -> place.round.sequence()));
-    if (rounds.isEmpty()) {
+  /** Frees disk space if there is little; returns whether there is ample for so many bytes. */
+  private boolean makeRoom(JournalScan journal, ReservedSpace reserve, long bytes)
+      throws IOException {
+    long ampleBytes = 2 * bytes;
+    if (disk.usableBytes(directory) >= ampleBytes) {
       return true;
     }
-    long oldest = rounds.getLast().round.oldest();
-    rounds.removeIf(place -> place.round.sequence() < oldest);
-    Optional<String> damage = damage(oldest);
-    damage.ifPresent(what -> LOG.error("The journal is damaged: {}", what));
-    long newest = rounds.getLast().round.sequence();
+    var _ = reserve.giveBack();
+    // Else they may be all that shows the corruption to the next start.
+    if (journal.corruption().isEmpty()) {
+      JournalFiles.giveUp(disk, directory, journal.spareFiles());
+    }
+    return disk.usableBytes(directory) >= ampleBytes;
+  }
+
+  /** Passes the needed entries on; returns the bytes of their rounds. */
+  private long sortEntries(JournalScan journal) throws IOException {
+    List<JournalScan.Place> rounds = journal.rounds();
     long bytes = 0;
     for (int i = 0; i < rounds.size(); i++) {
-      Place place = rounds.get(i);
-      long missingLater = newest - place.round.sequence() - (rounds.size() - 1 - i);
-      sortEntries(place, missingLater >= JournalEntry.FORGETTING_COPIES);
-      bytes += place.round.length();
+      JournalScan.Place place = rounds.get(i);
+      boolean isDoubtful = journal.missingAfter(i) >= JournalEntry.FORGETTING_COPIES;
+      sortEntries(place, journal.entriesOf(place), isDoubtful);
+      bytes += place.round().length();
     }
     LOG.info("Replaying {} rounds with {} bytes of the journal", rounds.size(), bytes);
-    return damage.isEmpty();
+    return bytes;
   }
 
-  private void read(int file) throws IOException {
-    if (file != buffered) {
-      int bytes = Math.toIntExact(files.get(file).size());
-      if (buffer.capacity() < bytes) {
-        buffer = ByteBuffer.allocateDirect(bytes);
-      }
-      files.get(file).read(buffer.clear().limit(bytes), 0);
-      buffer.flip();
-      buffered = file;
-    }
-  }
-
-  private void findRounds(DiskFile opened, long journalId) throws IOException {
-    files.add(opened);
-    read(files.size() - 1);
-    for (RoundHeader round : RoundHeader.all(buffer, journalId)) {
-      rounds.add(new Place(buffered, round));
-      noteForgettings(round);
-    }
-  }
-
-  private void noteForgettings(RoundHeader round) {
-    ByteBuffer entries = round.entriesOf(buffer);
+  private void noteForgettings(RoundHeader round, ByteBuffer entries) {
     for (int i = 0; i < round.entries(); i++) {
       JournalEntry entry = JournalEntry.read(entries);
       if (entry.isForgetting()) {
@@ -145,37 +131,21 @@ public final class JournalReplay {
     }
   }
 
-  /** Describes the rounds that are missing between the oldest needed round and the newest. */
-  private Optional<String> damage(long oldest) {
-    long before = rounds.getFirst().round.previous();
-    if (rounds.getFirst().round.sequence() != oldest) {
-      return Optional.of("it begins with round %s".formatted(rounds.getFirst().round.sequence()));
-    }
-    for (Place place : rounds) {
-      if (place.round.previous() != before) {
-        return Optional.of("rounds between %s and %s are gone".formatted(before, place.round));
-      }
-      before = place.round.sequence();
-    }
-    return Optional.empty();
-  }
-
   /**
    * Passes on the entries of a round that are still needed.
    *
    * @param isDoubtful whether so many later rounds are gone that an entry may be void unnoticed
    */
-  private void sortEntries(Place place, boolean isDoubtful) throws IOException {
-    read(place.file);
-    ByteBuffer entries = place.round.entriesOf(buffer);
-    int first = place.round.position() + JournalRound.HEADER_BYTES;
-    for (int i = 0; i < place.round.entries(); i++) {
+  private void sortEntries(JournalScan.Place place, ByteBuffer entries, boolean isDoubtful) {
+    int first = place.round().position() + JournalRound.HEADER_BYTES;
+    for (int i = 0; i < place.round().entries(); i++) {
       JournalEntry entry = JournalEntry.read(entries);
-      if (!entry.isForgetting() && isNeeded(entry, place.round.sequence(), i)) {
+      if (!entry.isForgetting() && isNeeded(entry, place.round().sequence(), i)) {
         int length = entry.bytes().remaining();
         int from = first + entries.position() - length;
         target.add(
-            entry, new ReplayedBytes.Piece(place.file, from, entry.position(), length, isDoubtful));
+            entry,
+            new ReplayedBytes.Piece(place.file(), from, entry.position(), length, isDoubtful));
       }
     }
   }

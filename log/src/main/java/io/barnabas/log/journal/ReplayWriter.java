@@ -1,5 +1,6 @@
 package io.barnabas.log.journal;
 
+import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
@@ -23,6 +24,13 @@ final class ReplayWriter {
   private final Disk disk;
   private final List<DiskFile> journal;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private final boolean rewrites;
+
+  /** What the segment has in place of the buffer's bytes. */
+  private final ByteBuffer present;
+
+  /** The segment that is being written. */
+  private Path path = Path.of("");
 
   /** Where the buffer's bytes belong in the segment. */
   private long bufferPosition;
@@ -30,8 +38,15 @@ final class ReplayWriter {
   /** Whether the present log has other bytes than a doubtful entry. It takes no more of those. */
   private boolean hasChanged;
 
-  /** Reads from the files of a journal, which stay open meanwhile. */
-  ReplayWriter(Disk disk, List<DiskFile> journal) {
+  /**
+   * Reads from the files of a journal, which stay open meanwhile.
+   *
+   * @param rewrites whether it also writes the bytes that a segment has already. That is safe even
+   *     after a failed fsync that left no mark, but it can take disk space
+   */
+  ReplayWriter(Disk disk, List<DiskFile> journal, boolean rewrites) {
+    this.rewrites = rewrites;
+    present = ByteBuffer.allocate(rewrites ? 0 : BUFFER_BYTES);
     this.disk = disk;
     this.journal = journal;
   }
@@ -45,8 +60,8 @@ final class ReplayWriter {
     List<Path> forced = new ArrayList<>(1);
     hasChanged = false;
     for (Map.Entry<Long, ReplayedBytes> segment : segments.entrySet()) {
-      Path path = folder.resolve(Segment.name(segment.getKey(), ".log"));
-      if (disk.exists(path) || mayMake(folder, path, segment.getKey(), segment.getValue())) {
+      path = folder.resolve(Segment.name(segment.getKey(), ".log"));
+      if (disk.exists(path) || mayMake(folder, segment.getKey(), segment.getValue())) {
         boolean isFollowed =
             segment.getValue().hasDoubtful()
                 && (Collections.max(segments.keySet()) > segment.getKey()
@@ -70,8 +85,7 @@ final class ReplayWriter {
    * too: the log would seem to begin there, and its replica would never ask for the earlier
    * records.
    */
-  private boolean mayMake(Path folder, Path path, long baseOffset, ReplayedBytes bytes)
-      throws IOException {
+  private boolean mayMake(Path folder, long baseOffset, ReplayedBytes bytes) throws IOException {
     return bytes.hasBeginning()
         && (baseOffset == 0
             || segmentNames(folder).anyMatch(name -> name.compareTo(path.getFileName()) < 0));
@@ -147,9 +161,27 @@ final class ReplayWriter {
   private void drain(DiskFile file) throws IOException {
     int length = buffer.position();
     if (length > 0) {
-      file.overwrite(buffer.flip(), bufferPosition);
+      buffer.flip().position(rewrites ? 0 : sameBytes(file));
+      if (buffer.hasRemaining()) {
+        overwrite(file);
+      }
       buffer.clear();
       bufferPosition += length;
+    }
+  }
+
+  /** How many of the buffer's first bytes the segment has already. */
+  private int sameBytes(DiskFile file) throws IOException {
+    file.read(present.clear().limit(buffer.limit()), bufferPosition);
+    int differing = buffer.mismatch(present.flip());
+    return differing < 0 ? buffer.limit() : differing;
+  }
+
+  private void overwrite(DiskFile file) throws NotWrittenException {
+    try {
+      file.overwrite(buffer, bufferPosition + buffer.position());
+    } catch (IOException e) {
+      throw new NotWrittenException(path, e);
     }
   }
 }

@@ -1,15 +1,20 @@
 package io.barnabas.log.journal;
 
+import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.WriteThroughFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -50,23 +55,33 @@ final class ReplayedLogs {
     log.segments.computeIfAbsent(entry.baseOffset(), _ -> new ReplayedBytes()).add(piece);
   }
 
+  /** What whole blocks add to the bytes of the entries, at most. */
+  long edgeBytes() {
+    long segments = logs.values().stream().mapToLong(log -> log.segments.size()).sum();
+    return 2 * segments * WriteThroughFile.BLOCK_BYTES;
+  }
+
   /**
    * Writes all entries where they were.
    *
    * @param journal the files that the pieces name
+   * @param rewrites as in {@link ReplayWriter}
    * @return by folder, the segments' files that are now on the disk
    */
-  Map<Path, List<Path>> write(World world, List<DiskFile> journal) throws IOException {
+  Map<Path, List<Path>> write(World world, List<DiskFile> journal, boolean rewrites)
+      throws IOException {
     Queue<Log> left = new ConcurrentLinkedQueue<>(logs.values());
     List<WorldThread> threads = new ArrayList<>();
     for (int i = 0; i < Math.min(MOST_THREADS, logs.size()); i++) {
-      ReplayWriter writer = new ReplayWriter(disk, journal);
+      ReplayWriter writer = new ReplayWriter(disk, journal, rewrites);
       threads.add(world.threads().startPlatform("barnabas-replay-" + i, () -> write(left, writer)));
     }
     threads.forEach(WorldThread::join);
-    IOException failure = failures.peek();
-    if (failure != null) {
-      throw failure;
+    // A full disk must not hide a failed fsync of another thread.
+    Optional<IOException> worst =
+        failures.stream().min(Comparator.comparing(each -> each instanceof NotWrittenException));
+    if (worst.isPresent()) {
+      throw worst.get();
     }
     return forced;
   }
@@ -79,6 +94,8 @@ final class ReplayedLogs {
           forced.put(folder, writer.write(folder, log.segments));
         }
       }
+    } catch (TooManyFilesException e) {
+      failures.add(new NotWrittenException(directory, e));
     } catch (IOException e) {
       failures.add(e);
     } catch (RuntimeException e) {

@@ -49,6 +49,9 @@ final class Ring {
    */
   private long oldestReplayed = Long.MAX_VALUE;
 
+  /** The newest round on the disk; 0 if there is none. */
+  private long newestRound;
+
   Ring(JournalOptions options) {
     this.options = options;
   }
@@ -129,6 +132,7 @@ final class Ring {
   void written(JournalRound round, long sequence) {
     lock.lock();
     try {
+      newestRound = sequence;
       oldestReplayed = Math.min(oldestOnDisk, announcedOldest);
       oldestOnDisk = announcedOldest;
       free.addAll(announced);
@@ -145,6 +149,11 @@ final class Ring {
   /** The round from which on a replay may read all; above all rounds if there is none. */
   long oldestRound() {
     return locked(() -> oldestReplayed);
+  }
+
+  /** The newest round on the disk; 0 if there is none. */
+  long newestRound() {
+    return locked(() -> newestRound);
   }
 
   /** How many files there are. */

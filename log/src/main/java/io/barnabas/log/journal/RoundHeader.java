@@ -11,8 +11,7 @@ record RoundHeader(
     int position, int length, int entries, long sequence, long previous, long oldest) {
   /** The round that begins at a position; empty if none does, or if it is not whole. */
   static Optional<RoundHeader> at(ByteBuffer content, int position, long journalId) {
-    if (content.getInt(position) != JournalRound.MAGIC
-        || content.getLong(position + 16) != journalId) {
+    if (!isHeader(content, position, journalId)) {
       return Optional.empty();
     }
     int length = content.getInt(position + 8);
@@ -41,6 +40,29 @@ record RoundHeader(
       position = found.map(RoundHeader::end).orElse(position + WriteThroughFile.BLOCK_BYTES);
     }
     return rounds;
+  }
+
+  /**
+   * The newest round that any header in a file's content names as the one before it; 0 if there is
+   * none. That round was whole on disk, even if the one with this header is not.
+   */
+  static long newestPrevious(ByteBuffer content, long journalId) {
+    long newest = 0;
+    int last = content.limit() - JournalRound.HEADER_BYTES;
+    for (int position = 0; position <= last; position += WriteThroughFile.BLOCK_BYTES) {
+      long previous = content.getLong(position + 32);
+      // No checksum covers the header alone, so its two numbers check each other.
+      if (isHeader(content, position, journalId)
+          && content.getLong(position + 24) == previous + 1) {
+        newest = Math.max(newest, previous);
+      }
+    }
+    return newest;
+  }
+
+  private static boolean isHeader(ByteBuffer content, int position, long journalId) {
+    return content.getInt(position) == JournalRound.MAGIC
+        && content.getLong(position + 16) == journalId;
   }
 
   /** Where the next round can begin. */

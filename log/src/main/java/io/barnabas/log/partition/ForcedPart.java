@@ -123,7 +123,7 @@ final class ForcedPart {
         segment.file.force(taken.isAwaited);
       }
       if (taken.folder) {
-        core.disk.forceDirectory(core.folder);
+        (taken.isAwaited ? core.disk : core.disk.unwatched()).forceDirectory(core.folder);
       }
     } catch (TooManyFilesException e) {
       // Only the folder had to be opened. To force a forced file again costs nothing.

@@ -1,0 +1,72 @@
+package io.barnabas.log.journal;
+
+import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.MalformedFileException;
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a journal had on disk some seconds ago. Without it, a journal that has lost its end or its
+ * files would look like a shorter one, or like none. No acknowledgement waits for this file.
+ *
+ * @param files how many there are, each of {@code fileBytes}
+ * @param newestRound 0 if there is none
+ */
+record JournalCheckpoint(long journalId, int files, int fileBytes, long newestRound) {
+  /** Does not begin like the journal's files, so that a pattern for those does not remove it. */
+  static final String FILE = "write-ahead-checkpoint";
+
+  private static final Logger LOG = LoggerFactory.getLogger(JournalCheckpoint.class);
+  private static final String CLEAN_STOP = ".kafka_cleanshutdown";
+  private static final int FIELDS = 5;
+
+  /** Empty if a directory has none that counts. */
+  static Optional<JournalCheckpoint> read(Disk disk, Path directory) throws IOException {
+    Path file = directory.resolve(FILE);
+    // After a clean stop no journal is needed. Older releases remove it and leave this file.
+    if (!disk.exists(file) || disk.exists(directory.resolve(CLEAN_STOP))) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(parse(file, Checkpoints.readEntries(disk, file, FIELDS)));
+    } catch (MalformedFileException | NumberFormatException e) {
+      LOG.warn("{} is corrupt, so a loss of the journal's end would not be noticed", file);
+      return Optional.empty();
+    }
+  }
+
+  private static JournalCheckpoint parse(Path file, List<String[]> lines) throws IOException {
+    if (lines.size() == 1) {
+      String[] fields = lines.getFirst();
+      JournalCheckpoint found =
+          new JournalCheckpoint(
+              Long.parseLong(fields[0]),
+              Integer.parseInt(fields[1]),
+              Integer.parseInt(fields[2]),
+              Long.parseLong(fields[3]));
+      if (found.line().equals(String.join(" ", fields))) {
+        return found;
+      }
+    }
+    throw new MalformedFileException(file + " does not match its checksum");
+  }
+
+  /** As {@link Checkpoints#replace}. */
+  void write(Disk disk, Path directory) throws IOException {
+    Checkpoints.replace(disk, directory.resolve(FILE), "0\n1\n" + line() + "\n");
+  }
+
+  private String line() {
+    String fields = journalId + " " + files + " " + fileBytes + " " + newestRound;
+    CRC32C crc = new CRC32C();
+    crc.update(fields.getBytes(StandardCharsets.US_ASCII));
+    return fields + " " + crc.getValue();
+  }
+}
