@@ -76,6 +76,27 @@ class CoordinatorTest {
   }
 
   @Test
+  void timersGoOnIfItsNodeIsBackInTheTurnInWhichItStoodAside() {
+    run(
+        SimulationOptions.defaults(),
+        node -> {
+          node.coordinator.submit("a", new Command.WriteLater("a", 5_000)).join();
+          node.replicas.reconcile(inSync(1, SELF, 2)).join();
+          // The coordinator's own thread refuses this client, and so runs the callback.
+          CompletableFuture<String> waits = node.coordinator.submit("a", new Command.Await("a"));
+          CompletableFuture<String> refused =
+              waits.whenComplete((_, _) -> node.replicas.standAside(false));
+          node.sleepMs(500);
+          node.replicas.standAside(true);
+          assertThatThrownBy(refused::join).hasCauseInstanceOf(NotCoordinatorException.class);
+          node.sleepMs(3_500);
+          node.replicas.reconcile(inSync(2, SELF)).join();
+          node.sleepMs(1_500);
+          assertThat(node.read("a")).isNotEmpty();
+        });
+  }
+
+  @Test
   void answersWaitUntilWhatTheySayIsReplicated() {
     run(
         SLOW_DISK,

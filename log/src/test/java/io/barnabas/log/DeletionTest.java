@@ -9,6 +9,8 @@ import static io.barnabas.log.Samples.config;
 import static io.barnabas.log.Samples.open;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.log.journal.Journal;
+import io.barnabas.log.journal.JournalledLog;
 import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -107,5 +109,23 @@ class DeletionTest {
             });
     assertThat(lost).isEqualTo(RunEnd.CRASHED);
     assertThat(disk.exists(FOLDER)).isFalse();
+  }
+
+  /** Without records the journal has no thread that would drop the entry later. */
+  @Test
+  void theJournalKeepsNothingOfADeletedPartition() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    world.run(
+        () -> {
+          try (LogDirectory logs = Samples.open(world)) {
+            var _ = logs.openOrCreate(Samples.ID, Samples.config());
+          }
+          try (LogDirectory logs = Samples.open(world)) {
+            Journal journal = logs.services().journal();
+            JournalledLog known = journal.log(Samples.ID.topicId(), "topic-0");
+            logs.delete(Samples.ID);
+            assertThat(journal.log(Samples.ID.topicId(), "topic-0")).isNotSameAs(known);
+          }
+        });
   }
 }

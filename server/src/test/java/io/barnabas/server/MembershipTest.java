@@ -7,6 +7,7 @@ import io.barnabas.metadata.Fact.Endpoint;
 import io.barnabas.metadata.PartitionImage;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -216,6 +218,26 @@ class MembershipTest {
           cluster.stop(leaving);
           cluster.await(
               "another one decides", COMMIT_MS, () -> cluster.hasOtherController(leaving));
+        });
+  }
+
+  /** Its last response is seconds old when it stops, and its next heartbeat finds no controller. */
+  @Test
+  void aBrokerWithALongHeartbeatIntervalStillHandsOver() {
+    SimulatedCluster.run(
+        1,
+        NODES,
+        Map.of("broker.heartbeat.interval.ms", "8000", "broker.session.timeout.ms", "20000"),
+        cluster -> {
+          int old = cluster.controller();
+          int leaving = cluster.other();
+          int next = 6 - old - leaving;
+          Uuid topic = cluster.createTopic("t", NODES, NODES);
+          cluster.world().threads().sleep(3_000_000_000L);
+          assertThat(partitions(cluster, next, topic)).anyMatch(each -> each.leader() == leaving);
+          cluster.kill(old);
+          cluster.stop(leaving);
+          assertThat(partitions(cluster, next, topic)).noneMatch(each -> each.leader() == leaving);
         });
   }
 
