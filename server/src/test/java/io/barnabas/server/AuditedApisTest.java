@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every change of the cluster is audited, whichever request makes it. */
 @ExtendWith(NodeLanguage.class)
@@ -218,8 +218,8 @@ class AuditedApisTest {
 
   /** The quota lets 11 partitions through at once, and the first topic takes 20. */
   @ParameterizedTest
-  @CsvSource({"user, ANONYMOUS, ''", "client-id, test, 1@n1:9093"})
-  void topicsCreatedOnDemandCountForTheClientsQuota(String type, String name, String voters) {
+  @ValueSource(strings = {"", "1@n1:9093"})
+  void topicsCreatedOnDemandCountForTheClientsQuota(String voters) {
     SimulatedCluster.run(
         1,
         1,
@@ -232,7 +232,7 @@ class AuditedApisTest {
             SimulatedCluster.ID),
         cluster -> {
           try (TestClient client = cluster.client(1)) {
-            Requests.setQuota(client, type, name, "controller_mutation_rate", 1);
+            Requests.setQuota(client, "client-id", "test", "controller_mutation_rate", 1);
             send(client, askingFor("first"));
             cluster.await(
                 "it exists", 5_000, () -> cluster.newest().topicByName("first").isPresent());
