@@ -45,11 +45,16 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Real clusters from files as Apache Kafka has them: a controller's only listener is CONTROLLER,
@@ -151,7 +156,21 @@ class ControllerListenerTest {
     controller.putAll(trusting);
     controller.put("ssl.endpoint.identification.algorithm", "");
     start(1, "SSL", controller, trusting);
-    createTopic("first");
+
+    // One entry of the metadata log that takes many writes.
+    List<ClientQuotaAlteration> quotas =
+        IntStream.range(0, 2_000)
+            .mapToObj(i -> new ClientQuotaEntity(Map.of("user", "u".repeat(150) + i)))
+            .map(
+                user ->
+                    new ClientQuotaAlteration(
+                        user, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6))))
+            .toList();
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(BROKER)))) {
+      admin.alterClientQuotas(quotas).all().get();
+      assertThat(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get().size())
+          .isEqualTo(quotas.size());
+    }
   }
 
   /** Files of earlier releases have no ssl.client.auth, and rely on the certificates. */
@@ -168,10 +187,17 @@ class ControllerListenerTest {
     assertThatThrownBy(() -> handOver(withTls(trusting))).isInstanceOf(IOException.class);
   }
 
-  @Test
-  void aControllerWritesItsAuditRecordsOverTheBrokersConnection() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aControllerWritesItsAuditRecordsOverTheBrokersConnection(boolean brokerHasListener)
+      throws Exception {
     Map<String, String> all = Map.of("barnabas.audit.topic", "audit");
-    start(1, "PLAINTEXT", all, all);
+    Map<String, String> ofBroker = new HashMap<>(all);
+    if (brokerHasListener) {
+      ofBroker.put(
+          "listeners", "INSIDE://%s,CONTROLLER://%s".formatted(address(BROKER), address(2)));
+    }
+    start(1, "PLAINTEXT", all, ofBroker);
     assertThat(takesBareGrpc(1)).isTrue();
     try (Admin broker = Admin.create(Map.of("bootstrap.servers", address(BROKER)));
         Admin controller = atControllers(Map.of());
