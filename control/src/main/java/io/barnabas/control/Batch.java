@@ -27,6 +27,7 @@ final class Batch {
   private final long nowMs;
   private final long beganNanos;
   private final World world;
+  private final ImageMemory memory;
   private final List<Fact> facts = new ArrayList<>();
   private final List<Runnable> answers = new ArrayList<>();
   private final List<Request<?>> requests = new ArrayList<>();
@@ -34,7 +35,8 @@ final class Batch {
   private int bytes;
   private int uncleanElections;
 
-  private Batch(World world, ClusterImage image, int maxBytes) {
+  private Batch(World world, ImageMemory memory, ClusterImage image, int maxBytes) {
+    this.memory = memory;
     this.image = image;
     this.maxBytes = maxBytes;
     this.world = world;
@@ -47,8 +49,13 @@ final class Batch {
    *
    * @param maxBytes the limit for all encoded facts
    */
-  static Batch decide(World world, ClusterImage image, List<Request<?>> requests, int maxBytes) {
-    Batch batch = new Batch(world, image, maxBytes);
+  static Batch decide(
+      World world,
+      ImageMemory memory,
+      ClusterImage image,
+      List<Request<?>> requests,
+      int maxBytes) {
+    Batch batch = new Batch(world, memory, image, maxBytes);
     for (Request<?> request : requests) {
       if (!batch.take(request)) {
         break;
@@ -73,10 +80,14 @@ final class Batch {
         if (bytes + more > maxBytes) {
           return false;
         }
+        ClusterImage changed = image.apply(decided.facts());
+        if (request.kind() == Request.Kind.CLIENT) {
+          memory.take(image, decided.facts(), changed);
+        }
         if (!request.isOfLeader()) {
           uncleanElections += UncleanElections.among(decided.facts(), image);
         }
-        image = image.apply(decided.facts());
+        image = changed;
         bytes += more;
         facts.addAll(decided.facts());
       }

@@ -5,6 +5,7 @@ import io.barnabas.metadata.Fact;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.NotAppendedException;
 import io.barnabas.quorum.Quorum;
+import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -80,6 +81,7 @@ final class ControlLoop {
   private volatile Optional<Proof> proof = Optional.empty();
 
   // Only the loop uses these.
+  private final ImageMemory memory;
   private boolean pausing;
   private long pausedUntilNanos;
 
@@ -101,6 +103,7 @@ final class ControlLoop {
     this.activation = activation;
     this.listeners = listeners;
     this.onFailure = onFailure;
+    memory = new ImageMemory(world.clock(), HeapShare::bytes);
   }
 
   /** As {@link Controller#leadership}. */
@@ -308,8 +311,7 @@ final class ControlLoop {
 
   private void decide(ClusterImage base, int epoch) {
     List<Request<?>> requests = locked(waiting::next);
-    int mostBytes = MAX_ENTRY_BYTES - Entry.HEAD_BYTES;
-    Batch batch = Batch.decide(world, base, requests, mostBytes);
+    Batch batch = Batch.decide(world, memory, base, requests, MAX_ENTRY_BYTES - Entry.HEAD_BYTES);
     List<Request<?>> decided = requests.subList(0, batch.requests());
     locked(
         () -> {

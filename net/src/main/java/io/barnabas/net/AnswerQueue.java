@@ -356,6 +356,7 @@ final class AnswerQueue {
       MessageSizeAccumulator size = new MessageSizeAccumulator();
       response.addSize(size, new ObjectSerializationCache(), call.version());
       call.waitingBytes = size.sizeExcludingZeroCopy();
+      call.holdResponse(call.waitingBytes);
     }
   }
 

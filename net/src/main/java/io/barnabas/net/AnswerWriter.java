@@ -63,6 +63,7 @@ final class AnswerWriter implements Writable {
     ObjectSerializationCache cache = new ObjectSerializationCache();
     MessageSizeAccumulator size = new MessageSizeAccumulator();
     message.addSize(size, cache, call.version());
+    call.holdResponse(size.sizeExcludingZeroCopy());
     boolean flexible = call.api().responseHeaderVersion(call.version()) >= 1;
     int length = Math.addExact(size.totalSize(), flexible ? 5 : 4);
     long begin = streamedBytes + out.position();
@@ -76,6 +77,7 @@ final class AnswerWriter implements Writable {
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
+    call.holdResponse(0);
     long written = streamedBytes + out.position() - begin;
     if (written != length + (long) Integer.BYTES) {
       throw new IllegalStateException(

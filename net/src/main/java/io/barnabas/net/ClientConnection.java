@@ -29,6 +29,7 @@ final class ClientConnection {
   private final AnswerWriter writer;
   private final AnswerQueue answers;
   private final Holds holds;
+  private final WaitingMemory.Account memory;
 
   /** Null if the listener expects no login. */
   private final @Nullable Login login;
@@ -56,6 +57,7 @@ final class ClientConnection {
     writer = new AnswerWriter(connection, shared.pool());
     answers = new AnswerQueue(shared.world().threads().newMonitor(), writer, new Answering());
     holds = new Holds(shared.world());
+    memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
     login = serving.newLogin(shared, this::loginFailed).orElse(null);
     session = new Session(client, answers, holds, shared.admission(), shared.counters());
     frames =
@@ -145,6 +147,7 @@ final class ClientConnection {
       return;
     }
     connection.close();
+    memory.close();
     holds.endPauses();
     frames.wake();
     tell(actions);
@@ -302,7 +305,7 @@ final class ClientConnection {
     boolean handled;
     try (HeavyRequests.Share share = shared.heavy().take(frame)) {
       incoming = requests.read(frame, session, receivedNanos);
-      incoming.call().queuedNanos = share.waitedNanos();
+      incoming.call().enter(memory, share.waitedNanos());
       if (incoming.request() instanceof ApiVersionsRequestData about) {
         ClientSoftware.of(about).ifPresent(software -> session = session.with(software));
       }

@@ -1,6 +1,7 @@
 package io.barnabas.net;
 
 import io.barnabas.world.Connection;
+import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.RecentValues;
 import io.barnabas.world.TokenBucket;
@@ -86,6 +87,7 @@ public final class ClientServer implements Closeable {
             pool,
             new RequestMemory(world, pool, limits),
             new HeavyRequests(world),
+            new WaitingMemory(HeapShare.WAITING_CLIENTS.bytes(), HeapShare.QUEUED_REQUESTS.bytes()),
             new LongTokens(world),
             new RefusalPace(world),
             new FailedHandshakes(world.clock()),

@@ -43,6 +43,10 @@ public record EnclosedRequest(
     int correlationId = in.getInt();
     String clientId = Requests.readClientId(in);
     return new EnclosedRequest(
-        api, version, correlationId, clientId, Requests.readBody(api, version, in));
+        api,
+        version,
+        correlationId,
+        clientId,
+        Requests.readBody(api, version, new RequestBytes(in)));
   }
 }

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * A call in the answer queue, with its state. The queue's monitor guards the fields that change.
  */
 final class PendingCall implements Call {
+  /** A response's objects, and the copies of its texts, take so many times its length. */
+  private static final int RESPONSE_FACTOR = 3;
+
   private final Session session;
   private final ApiKeys api;
   private final short version;
@@ -40,12 +43,23 @@ final class PendingCall implements Call {
   private long readyNanos;
 
   /** The request's wait in {@link HeavyRequests}. Set before the handler runs. */
-  long queuedNanos;
+  private long queuedNanos;
 
   /**
    * The length of an answer that was ready when the call was queued, without records; 0 for others.
    */
   int waitingBytes;
+
+  /** The heap that the parsed request takes. Set before the handler runs. */
+  long requestBytes;
+
+  /** Null until {@link #enter}. */
+  private WaitingMemory.@Nullable Account memory;
+
+  /** This call's part of the connection's account. One thread at a time has the call. */
+  private long heldBytes;
+
+  private volatile boolean hasLeft;
 
   PendingCall(
       Session session,
@@ -64,14 +78,67 @@ final class PendingCall implements Call {
     session.counters().received(api, version);
   }
 
+  /** Begins to count the call. Called before its handler runs. */
+  void enter(WaitingMemory.Account account, long waitedNanos) {
+    queuedNanos = waitedNanos;
+    memory = account;
+    if (api == ApiKeys.FETCH) {
+      hold(requestBytes);
+    }
+  }
+
+  boolean hasRoomToWait() {
+    return !countsInQueue() || memory == null || memory.mayEnqueue();
+  }
+
+  /**
+   * Produce has its records outside the heap, and the coordinator counts the members of groups.
+   * These requests can wait for minutes, and must not keep others out.
+   */
+  private boolean countsInQueue() {
+    return requestBytes > WaitingMemory.LIGHT_BYTES
+        && switch (api) {
+          case FETCH, PRODUCE, JOIN_GROUP, SYNC_GROUP -> false;
+          default -> true;
+        };
+  }
+
+  /** Notes that the handler is done with the request. */
+  private void leave() {
+    if (countsInQueue() && memory != null) {
+      hasLeft = true;
+      memory.dequeue(this);
+    }
+  }
+
+  /** Counts the response in place of the request; 0 once it is written. */
+  void holdResponse(int length) {
+    hold((long) RESPONSE_FACTOR * length);
+  }
+
+  private void hold(long bytes) {
+    long counted = bytes <= WaitingMemory.LIGHT_BYTES ? 0 : bytes;
+    if (counted != heldBytes && memory != null) {
+      memory.hold(counted - heldBytes);
+      heldBytes = counted;
+    }
+  }
+
   /** Notes that another node fetches for its replicas. */
   void setOfFollower() {
     isOfFollower = true;
   }
 
-  /** Notes that the handler has returned. */
+  /** Notes that the handler has returned. A long request without a response is queued now. */
   void handled() {
     handledNanos = session.counters().nanoTime();
+    if (countsInQueue() && memory != null && !hasLeft) {
+      memory.enqueue(this, requestBytes);
+      // Another thread may have answered meanwhile.
+      if (hasLeft) {
+        memory.dequeue(this);
+      }
+    }
   }
 
   /** Takes the handler's answer, or none. Called under the queue's monitor. */
@@ -138,32 +205,45 @@ final class PendingCall implements Call {
 
   @Override
   public void answer(ApiMessage message) {
+    leave();
     session.answers().done(this, message, null);
   }
 
   @Override
   public void answerHere(ApiMessage message) {
+    leave();
     session.answers().answerHere(this, message);
   }
 
   @Override
   public void answerNothing() {
+    leave();
     session.answers().done(this, null, null);
   }
 
   @Override
   public void close(String reason) {
+    leave();
     session.answers().done(this, null, reason);
   }
 
   /** Answers, then closes the connection. */
   void answerAndClose(ApiMessage message, String reason) {
+    leave();
     session.answers().done(this, message, reason);
   }
 
   @Override
   public void onDisconnect(Runnable action) {
-    session.answers().onDisconnect(this, action);
+    // A handler that hears of the disconnect need not answer.
+    session
+        .answers()
+        .onDisconnect(
+            this,
+            () -> {
+              leave();
+              action.run();
+            });
   }
 
   @Override

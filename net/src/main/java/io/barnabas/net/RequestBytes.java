@@ -1,5 +1,6 @@
 package io.barnabas.net;
 
+import io.barnabas.world.HeapShare;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -10,18 +11,25 @@ import org.apache.kafka.common.protocol.Readable;
  * slices of the receive buffer.
  *
  * <p>Bounds the memory that a request makes the parsers allocate: each object takes at least one
- * read, and the number of reads is limited. So a request takes at most some 80 MB of heap, whatever
- * its length. A fetch of 250,000 partitions still passes. Every fault throws a {@code
- * RuntimeException}. Invalid UTF-8 is a fault, because an answer could not repeat such a name.
+ * read, and the number of reads is limited. So are the bytes of its texts and arrays, by a share of
+ * the heap. With a heap of 1 GiB, a fetch of 250,000 partitions still passes. Every fault throws a
+ * {@code RuntimeException}. Invalid UTF-8 is a fault, because an answer could not repeat such a
+ * name.
  */
 final class RequestBytes implements Readable {
-  static final int MAX_READS = 2_000_000;
+  private static final long MAX_HEAP_BYTES = HeapShare.REQUEST.bytes();
+
+  /** The most heap for the objects that one read leads to. */
+  private static final int READ_BYTES = 40;
+
+  static final int MAX_READS = (int) Math.min(2_000_000, MAX_HEAP_BYTES / READ_BYTES);
 
   private static final int VARINT_BITS = 35;
   private static final int VARLONG_BITS = 70;
 
   private final ByteBuffer bytes;
   private int readsLeft = MAX_READS;
+  private long copiedBytes;
 
   /**
    * Reads from the buffer's position to its limit. The caller must not use the buffer meanwhile.
@@ -33,6 +41,20 @@ final class RequestBytes implements Readable {
   private void count() {
     if (--readsLeft < 0) {
       throw new IllegalArgumentException("more than " + MAX_READS + " values");
+    }
+  }
+
+  /** An upper estimate of the heap for all that was parsed. */
+  long heapBytes() {
+    return (long) (MAX_READS - readsLeft) * READ_BYTES + copiedBytes;
+  }
+
+  private void countCopy(int length) {
+    copiedBytes += length;
+    if (heapBytes() > MAX_HEAP_BYTES) {
+      throw new IllegalArgumentException(
+          "more than the %s MiB of the heap that a request may take"
+              .formatted(MAX_HEAP_BYTES >> 20));
     }
   }
 
@@ -70,6 +92,7 @@ final class RequestBytes implements Readable {
   public byte[] readArray(int length) {
     count();
     check(length);
+    countCopy(length);
     byte[] array = new byte[length];
     bytes.get(array);
     return array;
@@ -87,6 +110,8 @@ final class RequestBytes implements Readable {
   @Override
   public String readString(int length) {
     byte[] utf8 = readArray(length);
+    // A character may take two bytes.
+    countCopy(length);
     String text = new String(utf8, StandardCharsets.UTF_8);
     // Decoding replaces invalid bytes by U+FFFD. Searching for that is quick, and valid text rarely
     // has it.
@@ -153,6 +178,7 @@ final class RequestBytes implements Readable {
   public Readable slice() {
     RequestBytes slice = new RequestBytes(bytes.slice());
     slice.readsLeft = readsLeft;
+    slice.copiedBytes = copiedBytes;
     return slice;
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.net;
 
+import io.barnabas.world.HeapShare;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
@@ -76,7 +77,9 @@ final class Requests {
       if (!served) {
         return new UnknownVersion(handler, call);
       }
-      ApiMessage request = readBody(handler.api(), version, frame);
+      RequestBytes body = new RequestBytes(frame);
+      ApiMessage request = readBody(handler.api(), version, body);
+      call.requestBytes = body.heapBytes() + HeapShare.bytesOf(clientId);
       if (request instanceof FetchRequestData fetch && FetchRequest.replicaId(fetch) >= 0) {
         call.setOfFollower();
       }
@@ -100,8 +103,7 @@ final class Requests {
     return new RequestBytes(frame).readString(length);
   }
 
-  static ApiMessage readBody(ApiKeys api, short version, ByteBuffer frame) {
-    RequestBytes bytes = new RequestBytes(frame);
+  static ApiMessage readBody(ApiKeys api, short version, RequestBytes bytes) {
     if (api.requestHeaderVersion(version) >= 2) {
       int taggedFields = bytes.readUnsignedVarint();
       for (int i = 0; i < taggedFields; i++) {
@@ -133,7 +135,11 @@ final class Requests {
       implements Incoming {
     @Override
     public void handle() {
-      handler.handle(request, call);
+      if (call.hasRoomToWait()) {
+        handler.handle(request, call);
+      } else {
+        call.close("too many long requests wait in the heap");
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
  * The objects that all connections of a server share.
  *
  * @param heavy bounds the heap of long requests
+ * @param waiting bounds the heap of long requests and responses that wait
  * @param admission checks each request before its handler runs
  * @param whenGone called when the last thread of a connection has released all its memory
  */
@@ -16,6 +17,7 @@ record Shared(
     SlabPool pool,
     RequestMemory memory,
     HeavyRequests heavy,
+    WaitingMemory waiting,
     LongTokens longTokens,
     RefusalPace refusals,
     FailedHandshakes failedHandshakes,

@@ -57,6 +57,7 @@ class ConnectionEndsTest {
             pool,
             memory,
             new HeavyRequests(world),
+            new WaitingMemory(Long.MAX_VALUE, Long.MAX_VALUE),
             new LongTokens(world),
             new RefusalPace(world),
             new FailedHandshakes(world.clock()),

@@ -22,7 +22,8 @@ final class RefusalLog {
   /** Further lines within the period share one. */
   private static final int MAX_LINES = 100;
 
-  private static final int MAX_KNOWN = 10_000;
+  /** With the longest names, these take less than 2 MiB. */
+  private static final int MAX_KNOWN = 2_000;
 
   /** Only names of topics have a limit in the protocol, which is lower. */
   private static final int MAX_NAME_LENGTH = 250;

@@ -7,19 +7,19 @@ package io.barnabas.world;
  */
 public enum HeapShare {
   /** Groups with their members, and their committed and pending offsets. */
-  GROUPS(20),
+  GROUPS(14),
   /** Transactional ids, with the partitions of their transactions. */
-  TRANSACTIONS(8),
+  TRANSACTIONS(5),
   /** Topics and partitions in the metadata image, and the node's own replicas. */
-  PARTITIONS(25),
+  PARTITIONS(20),
   /** Configs, ACLs, SCRAM credentials and quotas in the metadata image. */
-  CONFIGS(5),
+  CONFIGS(3),
   /** Delegation tokens. Users need no ACL to create them, so they must not displace ACLs. */
-  DELEGATION_TOKENS(2),
+  DELEGATION_TOKENS(1),
   /** The fetch sessions of consumers. */
-  FETCH_SESSIONS(4),
+  FETCH_SESSIONS(3),
   /** The metrics that clients push. */
-  CLIENT_METRICS(2),
+  CLIENT_METRICS(1),
   /** The sequences and open transactions of producers, in all logs. */
   PRODUCERS(10),
   /** The segments of all logs, without their index entries. */
@@ -27,7 +27,11 @@ public enum HeapShare {
   /** The index entries of the segments that are being written. */
   INDEXES(4),
   /** One parsed request. */
-  REQUEST(12);
+  REQUEST(8),
+  /** Long requests that wait for a coordinator, the controller or another node. */
+  QUEUED_REQUESTS(3),
+  /** Long fetches that wait for records, and long responses that wait for their client. */
+  WAITING_CLIENTS(6);
 
   /** A string's own fields and the header of its array. */
   private static final int STRING_BYTES = 40;

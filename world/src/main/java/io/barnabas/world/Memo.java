@@ -2,6 +2,7 @@ package io.barnabas.world;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ public final class Memo<S, K, V> {
   /** One more key makes the memo begin anew. */
   static final int MAX_KEYS = 10_000;
 
+  /** So does a key beyond this length of all keys together. */
+  static final int MAX_CHARACTERS = 500_000;
+
   /** The result for a longer key is computed each time. */
   static final int MAX_KEY_CHARACTERS = 500;
 
@@ -27,7 +31,7 @@ public final class Memo<S, K, V> {
   private volatile @Nullable Results<S, K, V> results;
 
   /** A thread with an older source cannot put its result among those of a newer one. */
-  private record Results<S, K, V>(S source, Map<K, V> byKey) {}
+  private record Results<S, K, V>(S source, Map<K, V> byKey, AtomicInteger characters) {}
 
   /**
    * Remembers nothing yet.
@@ -43,7 +47,7 @@ public final class Memo<S, K, V> {
   public V get(S source, K key) {
     Results<S, K, V> known = results;
     if (known == null || known.source() != source) {
-      known = new Results<>(source, new ConcurrentHashMap<>());
+      known = new Results<>(source, new ConcurrentHashMap<>(), new AtomicInteger());
       results = known;
     }
     V result = known.byKey().get(key);
@@ -52,9 +56,12 @@ public final class Memo<S, K, V> {
 
   private V compute(Results<S, K, V> known, K key) {
     V result = function.apply(known.source(), key);
-    if (characters.applyAsInt(key) <= MAX_KEY_CHARACTERS) {
-      if (known.byKey().size() >= MAX_KEYS) {
+    int length = characters.applyAsInt(key);
+    if (length <= MAX_KEY_CHARACTERS) {
+      if (known.characters().addAndGet(length) > MAX_CHARACTERS
+          || known.byKey().size() >= MAX_KEYS) {
         known.byKey().clear();
+        known.characters().set(length);
       }
       known.byKey().put(key, result);
     }

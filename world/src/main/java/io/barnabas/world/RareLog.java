@@ -9,6 +9,9 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class RareLog {
   private static final String OTHERS = "";
 
+  /** Clients choose some subjects. A hash stands for the rest of a longer one. */
+  private static final int MAX_KEY_CHARACTERS = 256;
+
   /** When all places are taken, a source gets more until it has this many. */
   private static final int RESERVED_SUBJECTS = 5;
 
@@ -69,7 +72,7 @@ public final class RareLog {
     lock.lock();
     try {
       long now = clock.nanoTime();
-      Written written = find(source, subject, now);
+      Written written = find(key(source), key(subject), now);
       if (now - written.atNanos < pauseNanos && written.passedOver >= 0) {
         written.passedOver++;
         return OptionalLong.empty();
@@ -81,6 +84,12 @@ public final class RareLog {
     } finally {
       lock.unlock();
     }
+  }
+
+  private static String key(String text) {
+    return text.length() <= MAX_KEY_CHARACTERS
+        ? text
+        : text.substring(0, MAX_KEY_CHARACTERS) + text.hashCode();
   }
 
   private Written find(String source, String subject, long now) {

@@ -43,4 +43,16 @@ class MemoTest {
     var _ = memo.get("", "key 0");
     assertThat(computed).containsExactly("key 0");
   }
+
+  @Test
+  void longKeysMakeRoomEarlier() {
+    String first = "x".repeat(Memo.MAX_KEY_CHARACTERS);
+    var _ = memo.get("", first);
+    for (int i = 0; i < 2 * Memo.MAX_CHARACTERS / Memo.MAX_KEY_CHARACTERS; i++) {
+      var _ = memo.get("", (i + first).substring(0, first.length()));
+    }
+    computed.clear();
+    var _ = memo.get("", first);
+    assertThat(computed).containsExactly(first);
+  }
 }

@@ -5,6 +5,7 @@ import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import java.util.LinkedHashSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
@@ -32,7 +33,7 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
   @Override
   public void handle(ConsumerGroupDescribeRequestData request, Call call) {
     ConsumerGroupDescribeResponseData answer = new ConsumerGroupDescribeResponseData();
-    for (String group : request.groupIds()) {
+    for (String group : new LinkedHashSet<>(request.groupIds())) {
       DescribedGroup described =
           Rights.allowsGroup(call, AclOperation.DESCRIBE, group)
               ? withVisibleTopics(describe(group), call.access())

@@ -55,15 +55,15 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
             Optional.of(new CreateAcls.Result(Errors.INVALID_REQUEST, Optional.of(reason))));
       }
     }
-    Later.answer(
+    Later.answerWithReason(
         call,
         context.alter(new CreateAcls(bindings, this::newId)),
         results -> answer(refused, results),
-        error ->
+        (error, reason) ->
             answer(
                 refused,
                 Collections.nCopies(
-                    bindings.size(), new CreateAcls.Result(error, Optional.of(error.message())))));
+                    bindings.size(), new CreateAcls.Result(error, Optional.of(reason)))));
   }
 
   private Uuid newId() {

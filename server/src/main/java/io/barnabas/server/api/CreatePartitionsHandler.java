@@ -48,7 +48,7 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
       }
     }
     MutationQuota quota = new MutationQuota(context.quotas(), call, STRICT_SINCE);
-    Later.answer(
+    Later.answerWithReason(
         call,
         context.change(
             new CreatePartitions(topics, request.validateOnly(), quota),
@@ -56,7 +56,7 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
             CreatePartitions.TopicResult::error,
             request.timeoutMs()),
         results -> with(forbidden, answer(results)).setThrottleTimeMs(quota.throttleTimeMs()),
-        error -> with(forbidden, refusal(topics, error)));
+        (error, reason) -> with(forbidden, refusal(topics, error, reason)));
   }
 
   private static CreatePartitionsResponseData with(
@@ -73,7 +73,8 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
     return new Growth(topic.name(), topic.count(), assignments);
   }
 
-  private static CreatePartitionsResponseData refusal(List<Growth> topics, Errors error) {
+  private static CreatePartitionsResponseData refusal(
+      List<Growth> topics, Errors error, String reason) {
     return new CreatePartitionsResponseData()
         .setResults(
             topics.stream()
@@ -84,7 +85,7 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
                         new CreatePartitionsTopicResult()
                             .setName(name)
                             .setErrorCode(error.code())
-                            .setErrorMessage(error.message()))
+                            .setErrorMessage(reason))
                 .toList());
   }
 

@@ -57,13 +57,13 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
     }
     MutationQuota quota = new MutationQuota(context.quotas(), call, STRICT_SINCE);
     CreateTopics command = creator.command(topics, request.validateOnly(), quota);
-    Later.answer(
+    Later.answerWithReason(
         call,
         context.change(
             command, request.validateOnly(), CreateTopics.TopicResult::error, request.timeoutMs()),
         results ->
             with(forbidden, answer(results, access)).setThrottleTimeMs(quota.throttleTimeMs()),
-        error -> with(forbidden, refusal(topics, error)));
+        (error, reason) -> with(forbidden, refusal(topics, error, reason)));
   }
 
   private static CreatableTopicResult forbidden(String topic) {
@@ -94,7 +94,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
   }
 
   private static CreateTopicsResponseData refusal(
-      List<CreateTopics.NewTopic> topics, Errors error) {
+      List<CreateTopics.NewTopic> topics, Errors error, String reason) {
     CreateTopicsResponseData answer = new CreateTopicsResponseData();
     topics.stream()
         .map(CreateTopics.NewTopic::name)
@@ -107,7 +107,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
                         new CreatableTopicResult()
                             .setName(name)
                             .setErrorCode(error.code())
-                            .setErrorMessage(error.message())));
+                            .setErrorMessage(reason)));
     return answer;
   }
 

@@ -2,6 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.net.Call;
+import java.util.LinkedHashSet;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -35,7 +36,7 @@ final class DescribeGroupsHandler extends Handler<DescribeGroupsRequestData> {
   @Override
   public void handle(DescribeGroupsRequestData request, Call call) {
     DescribeGroupsResponseData answer = new DescribeGroupsResponseData();
-    for (String group : request.groups()) {
+    for (String group : new LinkedHashSet<>(request.groups())) {
       DescribedGroup described =
           Rights.allowsGroup(call, AclOperation.DESCRIBE, group)
               ? describe(group, call.version())

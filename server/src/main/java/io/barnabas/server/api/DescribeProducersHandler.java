@@ -5,7 +5,9 @@ import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Replicas;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
@@ -34,10 +36,14 @@ final class DescribeProducersHandler extends Handler<DescribeProducersRequestDat
   @Override
   public void handle(DescribeProducersRequestData request, Call call) {
     DescribeProducersResponseData response = new DescribeProducersResponseData();
+    Set<TopicPartition> described = new HashSet<>();
     for (TopicRequest topic : request.topics()) {
       List<PartitionResponse> partitions = new ArrayList<>(topic.partitionIndexes().size());
-      for (int partition : topic.partitionIndexes()) {
-        partitions.add(describe(new TopicPartition(topic.name(), partition), call.access()));
+      for (int number : topic.partitionIndexes()) {
+        TopicPartition partition = new TopicPartition(topic.name(), number);
+        if (described.add(partition)) {
+          partitions.add(describe(partition, call.access()));
+        }
       }
       response.topics().add(new TopicResponse().setName(topic.name()).setPartitions(partitions));
     }

@@ -28,7 +28,9 @@ final class DescribeTransactionsHandler extends Handler<DescribeTransactionsRequ
   public void handle(DescribeTransactionsRequestData request, Call call) {
     DescribeTransactionsResponseData answer = new DescribeTransactionsResponseData();
     Access access = TransactionUpkeep.isNode(call) ? Access.UNLIMITED : call.access();
-    request.transactionalIds().forEach(id -> answer.transactionStates().add(describe(id, access)));
+    request.transactionalIds().stream()
+        .distinct()
+        .forEach(id -> answer.transactionStates().add(describe(id, access)));
     call.answer(answer);
   }
 

@@ -53,19 +53,21 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
             call.version() >= FIRST_WITHOUT_ASSIGNING,
             new UUID(drawn.getMostSignificantBits(), drawn.getLeastSignificantBits()).toString(),
             context.image());
+    // A member may wait for minutes, so the refusal must not keep the whole request.
+    String memberId = request.memberId();
     groups.<JoinGroupResponseData>decide(
         call,
         AclOperation.READ,
         request.groupId(),
         join,
         answer -> forVersion(answer, call.version()),
-        error -> forVersion(refusal(request, error), call.version()));
+        error -> forVersion(refusal(memberId, error), call.version()));
   }
 
-  private static JoinGroupResponseData refusal(JoinGroupRequestData request, Errors error) {
+  private static JoinGroupResponseData refusal(String memberId, Errors error) {
     return new JoinGroupResponseData()
         .setErrorCode(error.code())
-        .setMemberId(request.memberId())
+        .setMemberId(memberId)
         .setGenerationId(-1)
         .setProtocolName(null)
         .setLeader("");

@@ -1,12 +1,15 @@
 package io.barnabas.server.api;
 
 import io.barnabas.control.Failures;
+import io.barnabas.metadata.Refusal;
 import io.barnabas.net.Call;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,14 +59,39 @@ final class Later {
       CompletableFuture<A> future,
       Function<A, ApiMessage> answer,
       Function<Errors, ApiMessage> refusal) {
+    answerOrFail(call, future, answer, failure -> refusal.apply(Failures.error(failure)));
+  }
+
+  /** The same for the controller's decisions, where a refusal by policy has its own sentence. */
+  static <A> void answerWithReason(
+      Call call,
+      CompletableFuture<A> future,
+      Function<A, ApiMessage> answer,
+      BiFunction<Errors, String, ApiMessage> refusal) {
+    answerOrFail(
+        call,
+        future,
+        answer,
+        failure -> {
+          Errors error = Failures.error(failure);
+          return refusal.apply(
+              error,
+              Failures.cause(failure) instanceof PolicyViolationException violation
+                  ? Refusal.messageOf(violation)
+                  : error.message());
+        });
+  }
+
+  private static <A> void answerOrFail(
+      Call call,
+      CompletableFuture<A> future,
+      Function<A, ApiMessage> answer,
+      Function<Throwable, ApiMessage> refusal) {
     CompletableFuture<A> _ =
         future.whenComplete(
             (result, failure) -> {
               try {
-                call.answer(
-                    failure == null
-                        ? answer.apply(result)
-                        : refusal.apply(Failures.error(failure)));
+                call.answer(failure == null ? answer.apply(result) : refusal.apply(failure));
               } catch (RuntimeException | LinkageError | StackOverflowError e) {
                 LOG.error("A defect: an answer could not be made", e);
                 call.close("The answer could not be made");

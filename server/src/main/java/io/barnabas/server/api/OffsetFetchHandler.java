@@ -85,7 +85,12 @@ final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
             ? leadership.confirm(call, groups.coordinator().image(), allowed)
             : _ -> true;
     List<OffsetFetchResponseGroup> answers = new ArrayList<>();
+    Set<String> askedWhole = new HashSet<>();
     for (OffsetFetchRequestGroup group : asked) {
+      if (group.topics() == null && !askedWhole.add(group.groupId())) {
+        // Repeated, a short request could have a response of any size.
+        continue;
+      }
       if (!allowed.contains(group.groupId())) {
         answers.add(
             OffsetFetchResponse.groupError(

@@ -1,0 +1,172 @@
+package io.barnabas.control;
+
+import static io.barnabas.world.HeapShare.CONFIGS;
+import static io.barnabas.world.HeapShare.DELEGATION_TOKENS;
+import static io.barnabas.world.HeapShare.PARTITIONS;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.DelegationTokenImage;
+import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.SecurityImage;
+import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.world.HeapShare;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToLongBiFunction;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+
+/** Estimates of the heap that the metadata image takes on the active controller's node. */
+final class ImageBytes {
+  /** A partition, a config or the like with its entries in maps, without its texts. */
+  private static final int ENTRY_BYTES = 400;
+
+  /** An open replica with one segment, as measured. */
+  private static final int REPLICA_BYTES = 4_500;
+
+  /** The paths of a replica's files repeat the name of its topic. */
+  private static final int COPIES_OF_NAME = 8;
+
+  private static final int SHORT_VALUE = 32;
+
+  private ImageBytes() {}
+
+  /** The bytes of all that counts against one share. */
+  static long of(HeapShare share, ClusterImage image) {
+    SecurityImage security = image.security();
+    return switch (share) {
+      case PARTITIONS -> sum(image.topics(), (_, topic) -> ofTopic(topic, image));
+      case DELEGATION_TOKENS -> sum(security.delegationTokens(), (_, token) -> ofToken(token));
+      case CONFIGS ->
+          sum(image.configs(), ImageBytes::ofConfigs)
+              + sum(security.acls(), (_, acl) -> ofAcl(acl))
+              + sum(security.quotas(), (entity, values) -> values.size() * ofQuota(entity))
+              + sum(security.scramCredentials(), ImageBytes::ofCredential);
+      default -> throw new IllegalArgumentException("The image has no " + share);
+    };
+  }
+
+  /** The bytes that some facts add to each share. Some deletions are not subtracted. */
+  static Map<HeapShare, Long> growth(ClusterImage before, List<Fact> facts, ClusterImage after) {
+    Map<HeapShare, Long> growth = new EnumMap<>(HeapShare.class);
+    for (Fact fact : facts) {
+      HeapShare share =
+          switch (fact) {
+            case Fact.TopicCreated _, Fact.PartitionAdded _ -> PARTITIONS;
+            case Fact.DelegationTokenChanged _ -> DELEGATION_TOKENS;
+            default -> CONFIGS;
+          };
+      growth.merge(share, ofSubject(fact, after) - ofSubject(fact, before), Long::sum);
+    }
+    return growth;
+  }
+
+  /** The bytes that an image has for the one entry that a fact is about. */
+  private static long ofSubject(Fact fact, ClusterImage image) {
+    SecurityImage security = image.security();
+    return switch (fact) {
+      case Fact.TopicCreated topic ->
+          ofEntry(image.topics(), topic.id(), (_, known) -> ofName(known));
+      case Fact.PartitionAdded added ->
+          image
+              .topicById(added.topicId())
+              .map(
+                  topic ->
+                      ofEntry(
+                          topic.partitions(),
+                          added.partition(),
+                          (_, partition) -> ofPartition(topic, partition, image)))
+              .orElse(0L);
+      case Fact.ConfigChanged config ->
+          ofEntry(
+              image.configsOf(config.resource()),
+              config.name(),
+              (name, value) -> ofConfig(config.resource(), name, value));
+      case Fact.AclAdded acl -> ofEntry(security.acls(), acl.id(), (_, known) -> ofAcl(known));
+      case Fact.QuotaChanged quota ->
+          ofEntry(
+              security.quotas(),
+              quota.entity(),
+              (entity, values) -> values.containsKey(quota.key()) ? ofQuota(entity) : 0);
+      case Fact.ScramCredentialChanged changed ->
+          ofEntry(security.scramCredentials(), changed.user(), ImageBytes::ofCredential);
+      case Fact.DelegationTokenChanged token ->
+          ofEntry(security.delegationTokens(), token.id(), (_, known) -> ofToken(known));
+      default -> 0;
+    };
+  }
+
+  private static long ofTopic(TopicImage topic, ClusterImage image) {
+    return ofName(topic) + sum(topic.partitions(), (_, each) -> ofPartition(topic, each, image));
+  }
+
+  private static long ofName(TopicImage topic) {
+    return ENTRY_BYTES + ofText(topic.name());
+  }
+
+  private static long ofPartition(TopicImage topic, PartitionImage partition, ClusterImage image) {
+    boolean isHere = partition.replicas().contains(image.activeController().id());
+    return ENTRY_BYTES
+        + (isHere ? REPLICA_BYTES + (long) COPIES_OF_NAME * topic.name().length() : 0);
+  }
+
+  private static long ofConfigs(ConfigResource resource, Map<String, String> configs) {
+    return sum(configs, (name, value) -> ofConfig(resource, name, value));
+  }
+
+  private static long ofConfig(ConfigResource resource, String name, String value) {
+    return ENTRY_BYTES / 2 + ofText(resource.name()) + ofText(name) + ofValue(value.length());
+  }
+
+  private static long ofAcl(AclBinding acl) {
+    return ENTRY_BYTES
+        + ofText(acl.pattern().name())
+        + ofText(acl.entry().principal())
+        + ofText(acl.entry().host());
+  }
+
+  private static long ofQuota(ClientQuotaEntity entity) {
+    return ENTRY_BYTES
+        + entity.entries().values().stream()
+            .filter(Objects::nonNull)
+            .mapToLong(ImageBytes::ofText)
+            .sum();
+  }
+
+  private static long ofCredential(Fact.ScramUser user, StoredScramCredential credential) {
+    return ENTRY_BYTES + ofText(user.name()) + ofValue(credential.salt().length);
+  }
+
+  private static long ofToken(DelegationTokenImage token) {
+    return ENTRY_BYTES
+        + ofText(token.owner())
+        + ofText(token.requester())
+        + token.renewers().stream().mapToLong(ImageBytes::ofText).sum();
+  }
+
+  /** Short values count the same, so that a config or a password can always be changed. */
+  private static long ofValue(int length) {
+    return 4L * Math.max(length, SHORT_VALUE);
+  }
+
+  /** A snapshot of the image has several copies of each text while it is written or read. */
+  private static long ofText(String text) {
+    return HeapShare.bytesOf(text) + 2L * text.length();
+  }
+
+  private static <K, V> long ofEntry(Map<K, V> map, K key, ToLongBiFunction<K, V> bytes) {
+    V value = map.get(key);
+    return value == null ? 0 : bytes.applyAsLong(key, value);
+  }
+
+  private static <K, V> long sum(Map<K, V> map, ToLongBiFunction<K, V> bytes) {
+    return map.entrySet().stream()
+        .mapToLong(each -> bytes.applyAsLong(each.getKey(), each.getValue()))
+        .sum();
+  }
+}

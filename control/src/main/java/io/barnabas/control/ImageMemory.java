@@ -1,0 +1,98 @@
+package io.barnabas.control;
+
+import static io.barnabas.world.HeapShare.CONFIGS;
+import static io.barnabas.world.HeapShare.DELEGATION_TOKENS;
+import static io.barnabas.world.HeapShare.PARTITIONS;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Fact;
+import io.barnabas.world.Clock;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.RareLog;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.internals.Topic;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps clients from growing the metadata image beyond the active controller's heap. Only growth is
+ * refused, so a larger image loads, and can be changed and shrunk. For the control thread.
+ */
+final class ImageMemory {
+  private static final Logger LOG = LoggerFactory.getLogger(ImageMemory.class);
+
+  /** Groups and transactions need their topics, however full the image is. */
+  private static final long INTERNAL_TOPIC_BYTES = 1 << 20;
+
+  private static final Map<HeapShare, String> CONTENTS =
+      Map.of(
+          PARTITIONS, "topics and partitions",
+          CONFIGS, "configs, ACLs, SCRAM credentials and quotas",
+          DELEGATION_TOKENS, "delegation tokens");
+
+  private final ToLongFunction<HeapShare> maxBytes;
+  private final RareLog refusals;
+
+  /** The last count, plus all growth since. Only a count notices what was deleted. */
+  private final Map<HeapShare, Long> usedBytes = new EnumMap<>(HeapShare.class);
+
+  private ClusterImage.ActiveController countedUnder = ClusterImage.ActiveController.NONE;
+
+  ImageMemory(Clock clock, ToLongFunction<HeapShare> maxBytes) {
+    this.maxBytes = maxBytes;
+    refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), CONTENTS.size());
+  }
+
+  /**
+   * Counts a client's change.
+   *
+   * @throws PolicyViolationException if the heap has no room for it
+   */
+  void take(ClusterImage before, List<Fact> facts, ClusterImage after) {
+    if (!before.activeController().equals(countedUnder)) {
+      countedUnder = before.activeController();
+      usedBytes.clear();
+    }
+    boolean isInternal = createsInternalTopicsOnly(facts);
+    ImageBytes.growth(before, facts, after)
+        .forEach(
+            (share, bytes) -> {
+              if (bytes > 0) {
+                take(share, bytes, before, isInternal && bytes <= INTERNAL_TOPIC_BYTES);
+              }
+            });
+  }
+
+  private void take(HeapShare share, long bytes, ClusterImage before, boolean isNeeded) {
+    long limit = maxBytes.applyAsLong(share);
+    if (!usedBytes.containsKey(share) || usedBytes.get(share) + bytes > limit) {
+      usedBytes.put(share, ImageBytes.of(share, before));
+    }
+    long used = usedBytes.getOrDefault(share, 0L);
+    if (used + bytes > limit && !isNeeded) {
+      String reason =
+          ("The cluster's %s would take %s KiB of the active controller's heap, and may take %s"
+                  + " KiB. Delete some, or give the nodes a larger heap (-Xmx).")
+              .formatted(CONTENTS.get(share), (used + bytes) >> 10, limit >> 10);
+      if (refusals.isDue(share.name())) {
+        LOG.warn("A request is refused with POLICY_VIOLATION. {}", reason);
+      }
+      throw new PolicyViolationException(reason);
+    }
+    usedBytes.put(share, used + bytes);
+  }
+
+  private static boolean createsInternalTopicsOnly(List<Fact> facts) {
+    List<String> created =
+        facts.stream()
+            .filter(Fact.TopicCreated.class::isInstance)
+            .map(fact -> ((Fact.TopicCreated) fact).name())
+            .toList();
+    return !created.isEmpty() && created.stream().allMatch(Topic::isInternal);
+  }
+}

@@ -1,0 +1,107 @@
+package io.barnabas.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.DelegationTokenImage;
+import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.internals.Topic;
+import org.junit.jupiter.api.Test;
+
+/** The bounds on the heap for the metadata image. */
+class ImageMemoryTest {
+  private static final int CONTROLLER = 1;
+  private static final int OTHER_BROKER = 2;
+
+  private final ImageMemory memory =
+      new ImageMemory(new SimulatedWorld(1, SimulationOptions.defaults()).clock(), _ -> 100_000);
+  private ClusterImage image =
+      ClusterImage.empty("c").apply(List.of(new Fact.ControllerActivated(CONTROLLER, 1)));
+
+  private void change(List<Fact> facts) {
+    ClusterImage after = image.apply(facts);
+    memory.take(image, facts, after);
+    image = after;
+  }
+
+  private void assertRefused(List<Fact> facts, String contents) {
+    assertThatThrownBy(() -> change(facts))
+        .isInstanceOf(PolicyViolationException.class)
+        .hasMessageContaining(contents);
+  }
+
+  private static Uuid id(String topic) {
+    return new Uuid(1, topic.hashCode());
+  }
+
+  private static List<Fact> topic(String name, int partitions, int broker) {
+    List<Fact> facts = new ArrayList<>(List.of(new Fact.TopicCreated(name, id(name))));
+    for (int i = 0; i < partitions; i++) {
+      PartitionImage state = new PartitionImage(List.of(broker), List.of(broker), broker, 0, 0);
+      facts.add(new Fact.PartitionAdded(id(name), i, state));
+    }
+    return facts;
+  }
+
+  private static List<Fact> config(String group, String value) {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    return List.of(new Fact.ConfigChanged(resource, "c", Optional.of(value)));
+  }
+
+  private static List<Fact> token(int number, long expiryMs) {
+    List<String> renewers = Collections.nCopies(10, "r".repeat(512));
+    DelegationTokenImage token = new DelegationTokenImage("o", "o", renewers, 0, expiryMs, 9);
+    return List.of(new Fact.DelegationTokenChanged("t" + number, Optional.of(token)));
+  }
+
+  @Test
+  void replicasCountOnlyOnTheControllersOwnNodeAndDeletionsMakeRoom() {
+    change(topic("elsewhere", 100, OTHER_BROKER));
+    change(topic("a", 10, CONTROLLER));
+    assertRefused(topic("b", 10, CONTROLLER), "topics and partitions");
+
+    change(List.of(new Fact.TopicDeleted(id("a"))));
+    change(topic("b", 10, CONTROLLER));
+  }
+
+  @Test
+  void aStoredImageBeyondTheBoundsCanBeChangedAndGetsItsInternalTopics() {
+    image = image.apply(topic("a", 100, CONTROLLER)).apply(config("g".repeat(32_000), "1"));
+    assertRefused(topic("b", 1, CONTROLLER), "topics and partitions");
+    assertRefused(config("h", "1"), "configs");
+
+    change(config("g".repeat(32_000), "86400000"));
+    change(topic(Topic.GROUP_METADATA_TOPIC_NAME, 50, CONTROLLER));
+    assertThat(image.topicIds()).containsOnlyKeys("a", Topic.GROUP_METADATA_TOPIC_NAME);
+  }
+
+  @Test
+  void tokensDisplaceNothingElseAndCanBeRenewed() {
+    for (int i = 0; i < 4; i++) {
+      change(token(i, 1));
+    }
+    assertRefused(token(4, 1), "delegation tokens");
+
+    change(token(0, 2));
+    change(config("g".repeat(20_000), "1"));
+  }
+
+  @Test
+  void theChangesOfAnotherControllerCount() {
+    change(topic("a", 1, CONTROLLER));
+    image = image.apply(topic("b", 100, CONTROLLER));
+    image = image.apply(List.of(new Fact.ControllerActivated(CONTROLLER, 3)));
+    assertRefused(topic("c", 1, CONTROLLER), "topics and partitions");
+  }
+}

@@ -1,0 +1,132 @@
+package io.barnabas.net;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Bounds the heap for long requests and responses that wait, over all connections. Thread-safe.
+ *
+ * <p>A client decides how long its fetch or its response waits, and the end of its connection frees
+ * both. So the connections that have waited longest are closed to make room. A request in the queue
+ * of a coordinator or the controller stays there without its connection. So further such requests
+ * are refused instead.
+ */
+final class WaitingMemory {
+  /** Less is not counted. The number of calls of a connection bounds it. */
+  static final int LIGHT_BYTES = 8 * 1024;
+
+  private final long maxHeldBytes;
+  private final long maxQueuedBytes;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  /** The connections that hold any bytes, the one that has held them longest first. */
+  private final Map<Account, Long> held = new LinkedHashMap<>();
+
+  private final Map<Object, Long> queued = new HashMap<>();
+  private long heldBytes;
+  private long queuedBytes;
+
+  WaitingMemory(long maxHeldBytes, long maxQueuedBytes) {
+    this.maxHeldBytes = maxHeldBytes;
+    this.maxQueuedBytes = maxQueuedBytes;
+  }
+
+  /**
+   * The part of one connection.
+   *
+   * @param evict closes the connection
+   */
+  Account open(Runnable evict) {
+    return new Account(evict);
+  }
+
+  /** The bytes of one connection. */
+  final class Account {
+    private final Runnable evict;
+
+    /** Under the lock. */
+    private boolean closed;
+
+    private Account(Runnable evict) {
+      this.evict = evict;
+    }
+
+    /** Counts more or fewer bytes. Closes other connections, if the sum exceeds the bound. */
+    void hold(long moreBytes) {
+      List<Account> evicted = new ArrayList<>(0);
+      lock.lock();
+      try {
+        if (closed) {
+          return;
+        }
+        heldBytes += moreBytes;
+        if (held.merge(this, moreBytes, Long::sum) == 0) {
+          held.remove(this);
+        }
+        Iterator<Map.Entry<Account, Long>> oldest = held.entrySet().iterator();
+        while (moreBytes > 0 && heldBytes > maxHeldBytes && oldest.hasNext()) {
+          Map.Entry<Account, Long> next = oldest.next();
+          if (!next.getKey().equals(this)) {
+            next.getKey().closed = true;
+            evicted.add(next.getKey());
+            heldBytes -= next.getValue();
+            oldest.remove();
+          }
+        }
+      } finally {
+        lock.unlock();
+      }
+      evicted.forEach(account -> account.evict.run());
+    }
+
+    /** Whether the queued requests leave room for more. */
+    boolean mayEnqueue() {
+      lock.lock();
+      try {
+        return queuedBytes < maxQueuedBytes;
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    /** Counts a call until {@link #dequeue}. */
+    void enqueue(Object call, long bytes) {
+      lock.lock();
+      try {
+        queued.put(call, bytes);
+        queuedBytes += bytes;
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    /** The call's handler is done with it. Safe to repeat. */
+    void dequeue(Object call) {
+      lock.lock();
+      try {
+        queuedBytes -= queued.getOrDefault(call, 0L);
+        queued.remove(call);
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    /** The connection has ended, and holds nothing from now on. Its queued calls still count. */
+    void close() {
+      lock.lock();
+      try {
+        closed = true;
+        heldBytes -= held.getOrDefault(this, 0L);
+        held.remove(this);
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+}
