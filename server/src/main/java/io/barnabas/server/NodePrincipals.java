@@ -1,6 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.net.Client;
+import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsSettings;
@@ -23,15 +24,16 @@ import org.slf4j.LoggerFactory;
  * The principals that may send the requests between nodes where ACLs are enforced. Such requests
  * act in the name of any user and change the ISR, so they need a super user.
  *
- * @param listenerWithAcls the inter-broker listener, if this node's own certificate is not that of
- *     a super user. The nodes of such a cluster depend on the operation CLUSTER_ACTION, so it is
- *     enough at this listener
+ * @param listenerWithAcls the inter-broker listener, if this node's own principal is not a super
+ *     user. The nodes of such a cluster depend on the operation CLUSTER_ACTION, so it is enough at
+ *     this listener
  */
 record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls) {
   private static final Logger LOG = LoggerFactory.getLogger(NodePrincipals.class);
 
   /**
-   * Without TLS, and with SASL, the settings already ensure that the nodes are super users.
+   * Without TLS, and with SASL, the settings already ensure that the nodes are super users, except
+   * on brokers with allow.everyone.if.no.acl.found.
    *
    * @throws StartupException if the keys of the inter-broker listener cannot be read
    */
@@ -39,13 +41,16 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
     Set<String> superUsers = settings.authorizer().superUsers();
     String listener = settings.cluster().interBrokerListener();
     Optional<TlsSettings> tls = settings.tls(listener);
+    boolean isByCertificate = tls.isPresent() && settings.sasl(listener).isEmpty();
     if (!settings.enforcesAcls()
         || !settings.cluster().hasQuorum()
-        || settings.sasl(listener).isPresent()
-        || tls.isEmpty()) {
+        || !(isByCertificate || settings.cluster().isBroker())) {
       return new NodePrincipals(superUsers, Optional.empty());
     }
-    List<String> own = ownPrincipals(tls.get());
+    List<String> own =
+        isByCertificate
+            ? ownPrincipals(tls.orElseThrow())
+            : List.of("User:" + settings.nodesUser().map(SaslUser::name).orElse("ANONYMOUS"));
     if (own.stream().anyMatch(superUsers::contains)) {
       return new NodePrincipals(superUsers, Optional.empty());
     }

@@ -18,7 +18,6 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.apache.kafka.common.config.types.Password;
 
 /** The keys and certificates for the quorum's connections. They follow their files. */
 final class QuorumTls {
@@ -104,7 +103,7 @@ final class QuorumTls {
     try {
       X509ExtendedTrustManager trusted = trusted(stores.trusted());
       return new Loaded(
-          keys(stores.keys(), password(settings)),
+          keys(stores.keys(), settings.keyPassword()),
           node.cluster().admitsOnlyNodes()
               ? new NodesOnly(trusted, stores.keys(), node, world.clock())
               : trusted,
@@ -115,15 +114,6 @@ final class QuorumTls {
               .formatted(settings.listener(), e.getMessage()),
           e);
     }
-  }
-
-  private static char[] password(TlsSettings settings) {
-    for (String name : new String[] {"ssl.key.password", "ssl.keystore.password"}) {
-      if (settings.configs().get(name) instanceof Password password) {
-        return password.value().toCharArray();
-      }
-    }
-    return new char[0];
   }
 
   private static X509ExtendedKeyManager keys(KeyStore store, char[] password)

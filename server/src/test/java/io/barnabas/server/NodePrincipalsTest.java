@@ -142,6 +142,13 @@ class NodePrincipalsTest {
   }
 
   @Test
+  void aClusterThatAllowsEveryoneNeedsNoSuperUser() {
+    Map<String, String> settings =
+        Map.of("authorizer.class.name", AUTHORIZER, "allow.everyone.if.no.acl.found", "true");
+    SimulatedCluster.run(1, 2, true, settings, NodeListenerTest::replicate);
+  }
+
+  @Test
   void otherCertificatesAreNoNodesIfTheNodesAreSuperUsers() throws Exception {
     Certificates certificates = new Certificates(directory);
     Map<String, String> settings = withCertificates("User:CN=node");

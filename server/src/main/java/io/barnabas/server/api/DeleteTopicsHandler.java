@@ -27,6 +27,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * message beside the error, and refuses topics beyond the client's quota; 6 can ask by topic id.
  */
 final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
+  private static final int DISABLED_SINCE = 3;
   private static final int STRICT_SINCE = 5;
 
   /** What the client's rights make of a topic that it has named. */
@@ -55,6 +56,12 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
                 .map(topic -> new Named(Optional.ofNullable(topic.name()), topic.topicId()))
                 .toList()
             : request.topicNames().stream().map(Named::byName).toList();
+    if (!context.atStart().deletesTopics()) {
+      boolean knowsTheError = call.version() >= DISABLED_SINCE;
+      call.answer(
+          refusal(topics, knowsTheError ? Errors.TOPIC_DELETION_DISABLED : Errors.INVALID_REQUEST));
+      return;
+    }
     List<Named> allowed = new ArrayList<>();
     List<DeletableTopicResult> forbidden = new ArrayList<>();
     List<Named> unknown = new ArrayList<>();

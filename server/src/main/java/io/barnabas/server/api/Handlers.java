@@ -114,7 +114,9 @@ public record Handlers(
     handlers.add(
         new AuditedHandler<>(
             new LoggerLevelsHandler(
-                alwaysForwarding(context, configs), context.nodeId(), LoggerLevels.ofProgram()),
+                new KeyStoreReloadHandler(alwaysForwarding(context, configs), settings),
+                context.nodeId(),
+                LoggerLevels.ofProgram()),
             context));
     List<ApiHandler<?>> all = new ArrayList<>(handlers);
     all.addAll(ofNodes(context, parts.members(), decided));

@@ -19,6 +19,7 @@ final class AccessDefinitions {
   static final String AUTHORIZER = "authorizer.class.name";
   static final String SUPER_USERS = "super.users";
   static final String OPEN = "allow.everyone.if.no.acl.found";
+  static final String DELETION = "delete.topic.enable";
   static final String AUDIT_TOPIC = "barnabas.audit.topic";
 
   /** The authorizers of Apache Kafka's releases, which all have the same rules. */
@@ -57,6 +58,13 @@ final class AccessDefinitions {
         MEDIUM,
         "Whether each client may use topics, groups and the like for which there are no access"
             + " rules.");
+    d.define(
+        DELETION,
+        BOOLEAN,
+        true,
+        MEDIUM,
+        "Whether topics can be deleted. The active controller decides, so give all controllers the"
+            + " same value.");
     d.define(
         AUDIT_TOPIC,
         STRING,

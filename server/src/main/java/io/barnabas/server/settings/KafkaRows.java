@@ -265,12 +265,6 @@ final class KafkaRows {
       remote.log.storage.system.enable BOOLEAN false *
       """;
 
-  /** Protection of topics. */
-  private static final String DELETION =
-      """
-      delete.topic.enable BOOLEAN true *
-      """;
-
   /** Classes that encrypt. */
   private static final String CRYPTO =
       """
@@ -291,7 +285,6 @@ final class KafkaRows {
         new Section(true, Missing.POLICIES, POLICIES),
         new Section(true, Missing.METRICS, METRICS),
         new Section(true, Missing.TIERS, TIERS),
-        new Section(true, Missing.DELETION, DELETION),
         new Section(true, Missing.CRYPTO, CRYPTO));
   }
 

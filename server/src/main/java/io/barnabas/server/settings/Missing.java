@@ -14,7 +14,6 @@ final class Missing {
       "No other classes are loaded. Read the metrics at http.listener, or your monitoring stays"
           + " empty.";
   static final String TIERS = "There is no tiered storage: all records stay in log.dirs.";
-  static final String DELETION = "Each client can delete topics: that cannot be switched off.";
   static final String CRYPTO = "No other classes are loaded: the JDK encrypts.";
 
   private Missing() {}

@@ -1,7 +1,5 @@
 package io.barnabas.server.settings;
 
-import static io.barnabas.server.settings.TokenDefinitions.type;
-
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.HeapLimits;
 import io.barnabas.log.settings.JournalOptions;
@@ -16,13 +14,13 @@ import io.barnabas.net.tls.TlsSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.types.Password;
 
@@ -347,6 +345,11 @@ public final class NodeSettings {
         : Optional.empty();
   }
 
+  /** Whether clients can delete topics. */
+  public boolean deletesTopics() {
+    return values.isOn(AccessDefinitions.DELETION);
+  }
+
   /** Whether a missing topic is created when a client asks for it. */
   public boolean createsTopicsWhenAsked() {
     return values.isOn("auto.create.topics.enable");
@@ -419,65 +422,31 @@ public final class NodeSettings {
 
   /** All settings by name. Programs also look for those that only Apache Kafka has. */
   public List<Setting> all() {
-    return Stream.of(
-            Definitions.all().names().stream(),
-            GivenSettings.OTHER_NAMES.keySet().stream(),
-            KafkaOnly.settings().definitions().configKeys().values().stream()
-                .filter(key -> !key.internalConfig || kafkaOnly.containsKey(key.name))
-                .map(key -> key.name))
-        .flatMap(names -> names)
-        .sorted()
-        .flatMap(name -> setting(name).stream())
-        .toList();
+    return descriptions().all();
   }
 
   /** The setting of this name. */
   public Optional<Setting> setting(String name) {
-    return Optional.ofNullable(Definitions.all().configKeys().get(name))
-        .map(
-            key ->
-                shown(
-                    key, type(key), Optional.ofNullable(values.get(name)), given.containsKey(name)))
-        .or(
-            () ->
-                Optional.ofNullable(GivenSettings.OTHER_NAMES.get(name))
-                    .map(o -> otherName(name, o)))
-        .or(() -> settingOfKafka(name));
+    return descriptions().setting(name);
   }
 
-  private Optional<Setting> settingOfKafka(String name) {
-    KafkaOnly others = KafkaOnly.settings();
-    return Optional.ofNullable(others.definitions().configKeys().get(name))
-        .map(key -> shown(key, others.type(key), ofKafka(key), kafkaOnly.containsKey(name)));
+  private SettingDescriptions descriptions() {
+    return new SettingDescriptions(
+        given,
+        kafkaOnly,
+        values,
+        Optional.ofNullable(listeners.protocols().get(cluster.interBrokerListener())));
   }
 
-  private Optional<Object> ofKafka(ConfigDef.ConfigKey key) {
-    return Optional.ofNullable(
-        kafkaOnly.containsKey(key.name)
-            ? ConfigDef.parseType(key.name, kafkaOnly.get(key.name), key.type)
-            : key.defaultValue);
-  }
-
-  private static Setting shown(
-      ConfigDef.ConfigKey key, ConfigDef.Type type, Optional<Object> value, boolean isGiven) {
-    return new Setting(
-        key.name,
-        key.type == ConfigDef.Type.PASSWORD ? Optional.empty() : value.map(Values::string),
-        Optional.ofNullable(key.defaultValue).map(Values::string),
-        isGiven,
-        type,
-        String.valueOf(key.documentation));
-  }
-
-  private Setting otherName(String name, String here) {
-    Setting same = setting(here).orElseThrow();
-    // Kafka's setting names the protocol, not the listener.
-    Optional<String> value =
-        name.equals(GivenSettings.PROTOCOL_AMONG_NODES)
-            ? Optional.ofNullable(listeners.protocols().get(cluster.interBrokerListener()))
-            : same.value();
-    return new Setting(
-        name, value, value, same.isGiven(), same.type(), "Another name of " + here + ".");
+  /** Whether a listener's own setting for TLS has this value, given for it or for all listeners. */
+  public boolean hasTlsValue(String name, String value) {
+    return ListenerSetting.parse(name)
+        .filter(ListenerSetting::isOfTls)
+        .filter(one -> listeners.isProtected(one.listener().toUpperCase(Locale.ROOT)))
+        .map(one -> ListenerSetting.values(given, one.listener()).get(one.setting()))
+        .map(own -> own instanceof Password password ? password.value() : Values.string(own))
+        .filter(value.trim()::equals)
+        .isPresent();
   }
 
   /**

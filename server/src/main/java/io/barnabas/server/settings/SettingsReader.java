@@ -19,6 +19,8 @@ import org.apache.kafka.common.config.types.Password;
 final class SettingsReader {
   private static final String INTER_BROKER = "inter.broker.listener.name";
   private static final String PLAINTEXT = "PLAINTEXT";
+  private static final String SESSION_TIMEOUT = "broker.session.timeout.ms";
+  private static final int KAFKAS_SESSION_TIMEOUT_MS = 9_000;
 
   private static final Set<String> FOR_LISTENERS =
       Set.of(
@@ -35,14 +37,19 @@ final class SettingsReader {
           "controller.quorum.bootstrap.servers",
           INTER_BROKER,
           "broker.heartbeat.interval.ms",
-          "broker.session.timeout.ms");
+          SESSION_TIMEOUT);
 
   private final GivenSettings given;
   private final Values values;
 
   SettingsReader(Map<String, String> settings) {
     given = resolved(settings);
-    values = new Values(Definitions.all().parse(given.own()));
+    Values read = new Values(Definitions.all().parse(given.own()));
+    // A file for Kafka may set a heartbeat interval that suits only Kafka's default timeout.
+    boolean isKafkasTimeout =
+        !given.own().containsKey(SESSION_TIMEOUT)
+            && 2 * read.number("broker.heartbeat.interval.ms") > read.number(SESSION_TIMEOUT);
+    values = isKafkasTimeout ? read.with(SESSION_TIMEOUT, KAFKAS_SESSION_TIMEOUT_MS) : read;
   }
 
   private static GivenSettings resolved(Map<String, String> settings) {
@@ -202,7 +209,8 @@ final class SettingsReader {
       throws SettingsException {
     Optional<SaslUser> atControllers = cluster.security().user();
     boolean hasOthers = !listeners.listeners().isEmpty();
-    if (hasOthers) {
+    // As in Kafka, a cluster without ACLs may allow everyone. The node warns of that.
+    if (hasOthers && !(cluster.isBroker() && values.isOn(AccessDefinitions.OPEN))) {
       checkNodes(listeners, cluster, cluster.interBrokerListener(), self);
     }
     // Without SASL, only Kafka requests need a super user there.

@@ -184,7 +184,7 @@ class ClusterSettingsTest {
         "listeners=CONTROLLER://one:9093                         | no address but that of CON",
         "inter.broker.listener.name=OTHER                        | listeners does not name",
         "inter.broker.listener.name=CONTROLLER                   | must not both name",
-        "broker.heartbeat.interval.ms=2000                       | at least twice",
+        "broker.heartbeat.interval.ms=2000;broker.session.timeout.ms=3000 | at least twice",
         "controller.quorum.voters=1@one:9093;listeners=PLAINTEXT://one:1,CONTROLLER://one:0 | can",
         "controller.quorum.voters=1@one:9093;listener.security.protocol.map=PLAINTEXT:PLAINTEXT"
             + " | CONTROLLER needs one of the security protocols",

@@ -158,6 +158,23 @@ class KafkaFilesTest {
     assertThat(settings.given().getFirst().sentence()).contains(used);
   }
 
+  @Test
+  void aHeartbeatIntervalAloneComesWithKafkasTimeout() throws SettingsException {
+    assertThat(parse("broker.heartbeat.interval.ms=2000").cluster().sessionTimeoutMs())
+        .isEqualTo(9_000);
+  }
+
+  @Test
+  void aListenersOwnSettingsAreDescribedWithoutPasswords() throws SettingsException {
+    NodeSettings settings =
+        parse(TLS + "listener.name.ssl.ssl.keystore.type=PEM listener.name.ssl.ssl.key.password=p");
+    assertThat(settings.all())
+        .filteredOn(one -> one.name().startsWith("listener.name."))
+        .map(one -> one.name() + "=" + one.value().orElse("hidden"))
+        .containsExactly(
+            "listener.name.ssl.ssl.key.password=hidden", "listener.name.ssl.ssl.keystore.type=PEM");
+  }
+
   /** Tools write back what they have read. */
   @Test
   void aTuningValueOfAFeatureThatIsOffCanBeChanged() {

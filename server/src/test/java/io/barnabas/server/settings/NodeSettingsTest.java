@@ -97,7 +97,6 @@ class NodeSettingsTest {
         "authorizer.class.name          | Own                     | StandardAuthorizer",
         "listeners                      | SASL_PLAINTEXT://h:9092 | set sasl.enabled.mechanisms",
         "authorizer.class               | Standard                | No other classes",
-        "delete.topic.enable            | false                   | delete topics",
         "controller.quorum.bootstrap.servers | 1@one:9093 | must be like host:port",
         "node.id                        | '7\u00A0'              | an invisible character",
         "node.id                        | '\"7\"'                 | quotation marks",
@@ -228,7 +227,7 @@ class NodeSettingsTest {
         .doesNotContainKeys(Use.WRONG, Use.UNKNOWN)
         .containsEntry(Use.OTHER_NAME, List.of("broker.id"))
         .containsEntry(Use.NOT_HERE, List.of("metric.reporters"));
-    assertThat(sorted.get(Use.LEFT_OVER)).contains("zookeeper.connect", "delete.topic.enable");
+    assertThat(sorted.get(Use.LEFT_OVER)).contains("zookeeper.connect", "quota.producer.default");
     assertThat(sorted.get(Use.WITHOUT_EFFECT)).contains("num.io.threads", "queued.max.requests");
   }
 
