@@ -118,6 +118,19 @@ class ReleasedDataTest {
     }
   }
 
+  /** The voters have other ports than when the archives were made. */
+  @ParameterizedTest
+  @ValueSource(strings = {"29b5937/three-nodes", "29b5937/three-nodes-killed"})
+  void ofThreeNodesAfterAStopOrAKill(String name) throws Exception {
+    for (int id = 1; id <= 3; id++) {
+      unpack(name + "-" + id + ".zip", directory.resolve("node-" + id));
+      loseWhatOnlyTheJournalHad(name, directory.resolve("node-" + id));
+    }
+    try (ClusterProcess cluster = ClusterProcess.barnabas(launcher(), directory, 3, Map.of())) {
+      assertHasEverything(name, cluster.ids().stream().map(cluster::node).toList());
+    }
+  }
+
   /** The page cache survives a kill. Without this step no record would depend on the replay. */
   private static void loseWhatOnlyTheJournalHad(String name, Path home) throws IOException {
     if (name.startsWith("29b5937/") && name.endsWith("-killed")) {
