@@ -91,8 +91,7 @@ public final class Node implements AutoCloseable {
     LiveSettings live = new LiveSettings(settings);
     SecurityGaps.find(settings).forEach(LOG::warn);
     // Comes first, so that a node without certificates or ports leaves new directories empty.
-    Networks networks = Networks.of(world, settings, quorums.port(world, settings));
-    networks.port().ifPresent(port -> stopping.add("The controller listener", port));
+    Networks networks = networks(world, quorums);
     World amongNodes = networks.amongNodes();
     stopping.add(
         "The look at certificates", new CertificateFiles(world, settings, networks, quorums));
@@ -113,8 +112,7 @@ public final class Node implements AutoCloseable {
         stopping.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
     controller = stopping.add("The controller", startController(world, opened.quorum()));
     controller.onLeadership(missingVoters::heard);
-    admission.follow(controller::image);
-    networks.port().ifPresent(port -> port.follow(controller::image));
+    followImages(networks);
     CatchUp.await(world, opened.quorum(), controller, ended);
     data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
@@ -152,6 +150,17 @@ public final class Node implements AutoCloseable {
     data.logHowTheyWereLeft();
     watch.serves(ready);
     progress.logEnd(ready, replicas);
+  }
+
+  private Networks networks(World world, QuorumFactory quorums) throws StartupException {
+    Optional<ControllerPort> port = quorums.port(world, settings);
+    port.ifPresent(each -> stopping.add("The controller listener", each));
+    return Networks.of(world, settings, port);
+  }
+
+  private void followImages(Networks networks) {
+    admission.follow(controller::image);
+    networks.port().ifPresent(port -> port.follow(controller::image));
   }
 
   private ControlContext context(
