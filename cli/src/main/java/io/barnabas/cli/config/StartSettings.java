@@ -106,7 +106,7 @@ public final class StartSettings {
       return Optional.empty();
     }
     String warning =
-        nothing.isEmpty() ? "" : "These settings change nothing here: " + nothing + ".";
+        nothing.isEmpty() ? "" : " These settings change nothing here: " + nothing + ".";
     return Optional.of(
         (unknown + warning + others + file.map(path -> " See " + advice(path) + ".").orElse(""))
             .trim());
@@ -123,15 +123,15 @@ public final class StartSettings {
                     one -> one.shownName().equals(one.name()) || !lines.containsKey(one.name())));
     String named =
         isShown.getOrDefault(true, List.of()).stream()
-            .map(one -> place(one.name()) + one.sentence() + " ")
+            .map(one -> " " + place(one.name()) + one.sentence())
             .collect(Collectors.joining());
     String numbers =
         isShown.getOrDefault(false, List.of()).stream()
             .map(one -> String.valueOf(lines.get(one.name())))
             .collect(Collectors.joining(", "));
     String all =
-        numbers.isEmpty() ? named : named + "These lines are no settings: " + numbers + ". ";
-    return all.isEmpty() ? "" : "Unknown settings are ignored. " + all;
+        numbers.isEmpty() ? named : named + " These lines are no settings: " + numbers + ".";
+    return all.isEmpty() ? "" : "Unknown settings are ignored." + all;
   }
 
   private static boolean isSurprising(GivenSetting setting) {
