@@ -33,7 +33,7 @@ class ProducerExpiryTest {
 
   private final SimulatedDisk disk = new SimulatedDisk(1L << 30);
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults(), disk);
-  private LogConfig config = config();
+  private LogConfig config = config("retention.ms", "-1");
 
   private interface Step {
     void run(PartitionLog log) throws Exception;
@@ -57,7 +57,7 @@ class ProducerExpiryTest {
   @ParameterizedTest
   @ValueSource(strings = {"150", "1000000"})
   void restartsRenewNoLifetime(String segmentBytes) {
-    config = config("segment.bytes", segmentBytes);
+    config = config("retention.ms", "-1", "segment.bytes", segmentBytes);
     RunEnd end =
         world.run(
             () -> {
