@@ -146,7 +146,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     housekeeper.every(options.retentionCheckIntervalMs(), opened::clean);
     housekeeper.every(options.checkpointIntervalMs(), opened::makeRecoverable);
     housekeeper.every(options.watermarkIntervalMs(), opened::writeWatermarks);
-    housekeeper.every(IDLE_FILE_MS, opened.services.openFiles()::closeIdle);
+    housekeeper.every(IDLE_FILE_MS, opened::freeResources);
     housekeeper.later(0, opened.logs::removeDeletedFolders);
     housekeeper.later(RESERVE_DELAY_MS, opened::replenishReserve);
     return opened;
@@ -413,6 +413,18 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private void writeWatermarks() throws IOException {
     if (failure().isEmpty()) {
       files.watermarks().write(logs.checkpointed());
+    }
+  }
+
+  /** Closes idle files. On a full disk, deleted records do not wait for the retention check. */
+  private void freeResources() throws IOException {
+    services.openFiles().closeIdle();
+    if (services.room().isFull()) {
+      LogRounds.retain(
+          services,
+          logs.all().stream()
+              .filter(log -> log.parts().core().state().hasDeletedRecords())
+              .toList());
     }
   }
 

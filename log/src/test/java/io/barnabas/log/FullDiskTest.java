@@ -156,6 +156,25 @@ class FullDiskTest {
   }
 
   @Test
+  void deletedRecordsFreeAFullDiskBeforeTheNextRetentionCheck() {
+    run(
+        world -> {
+          try (LogDirectory logs = openWithoutJournal(world)) {
+            PartitionLog log = logs.openOrCreate(ID, config("retention.ms", "-1"));
+            disk.resize(256_000);
+            while (tryToAppend(log)) {
+              flushed(log);
+            }
+            log.deleteRecordsBefore(log.acknowledgedEnd());
+            // The files stay for file.delete.delay.ms, and the disk counts as full for ten more.
+            sleepSeconds(world, 90);
+            assertThat(logs.room().isFull()).isFalse();
+            assertThat(disk.usableBytes(DIRECTORY)).isGreaterThan(200_000);
+          }
+        });
+  }
+
+  @Test
   void recordsAreRefusedALittleBeforeTheEndAndTakenWhenThereIsRoom() {
     run(
         world -> {

@@ -51,4 +51,9 @@ public record LogState(List<Segment> segments, long startOffset, long endOffset,
   LogState withStart(long offset) {
     return new LogState(segments, offset, endOffset, activeBytes);
   }
+
+  /** Whether the segments still have records below the start offset. */
+  public boolean hasDeletedRecords() {
+    return segments.getFirst().baseOffset < startOffset;
+  }
 }
