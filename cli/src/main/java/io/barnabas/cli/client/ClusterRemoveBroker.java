@@ -47,7 +47,7 @@ final class ClusterRemoveBroker extends ClusterCommand.WithAdmin {
     BalanceExecution.of(admin, throttle, out).move(moves, input.moving(), AT_ONCE);
     if (Voters.remove(admin, id)) {
       say(out, "Node %s has no vote any more.".formatted(id));
-      say(out, Voters.tolerance(Voters.count(admin)));
+      say(out, Voters.tolerance(Voters.countWithout(admin, id)));
     }
     if (Brokers.runs(admin, id)) {
       say(out, "Stop node %s now. This command waits for that.".formatted(id));

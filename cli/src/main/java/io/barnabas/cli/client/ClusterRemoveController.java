@@ -20,7 +20,7 @@ final class ClusterRemoveController extends ClusterCommand.WithAdmin {
       out.json(Voters.json(id, isChanged));
     } else {
       out.line("Node %s has no vote%s.".formatted(id, isChanged ? " any more" : ""));
-      out.line(Voters.tolerance(Voters.count(admin)));
+      out.line(Voters.tolerance(Voters.countWithout(admin, id)));
     }
   }
 }

@@ -84,9 +84,10 @@ final class Voters {
         .isPresent();
   }
 
-  /** How many voters the quorum has. */
-  static int count(Admin admin) {
-    return Cluster.await(admin.describeMetadataQuorum().quorumInfo()).voters().size();
+  /** How many other voters there are. The quorum may still list one that was just removed. */
+  static int countWithout(Admin admin, int removed) {
+    QuorumInfo quorum = Cluster.await(admin.describeMetadataQuorum().quorumInfo());
+    return (int) quorum.voters().stream().filter(each -> each.replicaId() != removed).count();
   }
 
   /** Says how many voters there are, and how many of them may fail. */
