@@ -12,6 +12,8 @@ import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.LogConfig;
+import io.barnabas.world.simulated.DelayRange;
+import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -70,6 +72,47 @@ class CleanerTest {
                     assertThat(contents(good)).contains("7 a=v7").hasSizeLessThan(8);
                     assertThat(bad.view()).isEqualTo(new LogView(0, 9, 9));
                     assertThat(Compacted.batches(bad)).hasSize(9);
+                  }
+                }))
+        .isEqualTo(RunEnd.FINISHED);
+  }
+
+  @Test
+  void aLogWhosePassFailedIsTriedAgainWhileAnotherLogKeepsTheCleanerBusy() {
+    // The busy log fills a segment during each of its passes.
+    DelayRange slowForces = DelayRange.ofMicros(10_000, 20_000);
+    SimulatedWorld world =
+        new SimulatedWorld(
+            1,
+            SimulationOptions.defaults().withDiskDelays(DelayRange.ofMicros(0, 100), slowForces));
+    assertThat(
+            world.run(
+                () -> {
+                  try (LogDirectory logs = Compacted.open(world, ALWAYS)) {
+                    LogConfig config =
+                        config(
+                            "cleanup.policy",
+                            "compact",
+                            "segment.bytes",
+                            "230",
+                            "min.cleanable.dirty.ratio",
+                            "0");
+                    PartitionLog busy = Compacted.log(logs, ID, config);
+                    PartitionLog idle = Compacted.log(logs, OTHER, config);
+                    for (int i = 0; i < 8; i++) {
+                      idle.append(batch("a", "v" + i), CLIENT);
+                    }
+                    flushed(idle);
+                    world
+                        .disk()
+                        .failNext(
+                            DiskOperation.CREATE,
+                            path -> path.toString().matches(".*/other-0/.*cleaned"));
+                    for (int i = 0; i < 300; i++) {
+                      busy.append(batch("a", "v" + i), CLIENT);
+                      world.threads().sleep(TimeUnit.MILLISECONDS.toNanos(50));
+                    }
+                    assertThat(contents(idle)).contains("7 a=v7").hasSizeLessThan(8);
                   }
                 }))
         .isEqualTo(RunEnd.FINISHED);

@@ -46,8 +46,10 @@ public final class Cleaner {
   /** The logs that could not be compacted, with the options at that time. */
   private final Map<LogParts, CleanerOptions> aside = new HashMap<>();
 
-  /** The logs that were tried since the last pause, so that none is tried again and again. */
+  /** The logs that were tried in this round, so that none is tried again and again. */
   private final Set<LogParts> tried = new HashSet<>();
+
+  private long roundBeganNanos;
 
   public Cleaner(World world, CleanerOptions options, Iterable<LogParts> logs) {
     this.world = world;
@@ -59,7 +61,7 @@ public final class Cleaner {
 
   private void run() {
     while (pace.await(world.clock().nanoTime() + pauseNanos())) {
-      tried.clear();
+      beginRound();
       Optional<Candidate> next = dirtiest();
       while (next.isPresent()) {
         tried.add(next.get().log);
@@ -68,6 +70,11 @@ public final class Cleaner {
       }
       aside.keySet().removeIf(log -> !log.core().isUsable());
     }
+  }
+
+  private void beginRound() {
+    tried.clear();
+    roundBeganNanos = world.clock().nanoTime();
   }
 
   private long pauseNanos() {
@@ -136,6 +143,10 @@ public final class Cleaner {
       if (CleaningPass.run(log, now, pace)) {
         // More may be left if not all keys had room.
         tried.remove(log);
+        // A busy log may never let the cleaner pause. The others must get their turn anyway.
+        if (world.clock().nanoTime() - roundBeganNanos >= pauseNanos()) {
+          beginRound();
+        }
       }
     } catch (CleaningAbortedException e) {
       LOG.debug("{} is not compacted now: {}", log.core().id(), e.getMessage());
