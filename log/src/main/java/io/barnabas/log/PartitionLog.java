@@ -407,11 +407,11 @@ public final class PartitionLog {
   }
 
   /**
-   * Sets the source of the offset below which all replicas are compacted. Compaction keeps the
-   * tombstones and markers from that offset on.
+   * Sets the source of the offset below which all other replicas are compacted. Compaction keeps
+   * the tombstones and markers from that offset on.
    */
-  public void watchCompactedEverywhere(LongSupplier offset) {
-    parts.compaction().watchCompactedEverywhere(offset);
+  public void watchCompactedByOthers(LongSupplier offset) {
+    parts.compaction().watchCompactedByOthers(offset);
   }
 
   /** The high watermark, but at most the log end; empty while it has no source. */

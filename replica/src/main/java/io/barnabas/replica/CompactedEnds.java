@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /**
  * How far all replicas of a partition have compacted their logs. A replica removes tombstones and
- * transaction markers only below that offset. Otherwise a follower that is away would miss a
+ * transaction markers only where all others have. Otherwise a follower that is away would miss a
  * tombstone, keep the deleted record, and serve it as the leader. It is not enough that all
  * replicas have the tombstone: a new replica could copy the record from one leader, and go on with
  * another leader that has removed both.
@@ -45,20 +45,23 @@ public final class CompactedEnds {
     ofFollowers.put(broker, new Report(leaderEpoch, offset));
   }
 
-  /** Takes the leader's {@link #lowest}. */
+  /** Takes the leader's {@link #ofOthers} for this node. */
   void takeFromLeader(int leaderEpoch, long offset) {
     ofLeader = offset == NONE ? Report.MISSING : new Report(leaderEpoch, offset);
   }
 
-  /** The offset below which all assigned replicas are known to be compacted, in the ISR or not. */
-  public long lowest() {
+  /**
+   * The offset below which all assigned replicas but one are known to be compacted, in the ISR or
+   * not. A follower knows that only for itself.
+   */
+  public long ofOthers(int broker) {
     Role now = role.get();
-    long lowest = log.compactedEnd().orElse(0);
     if (!(now instanceof Role.Leader leader)) {
-      return Math.min(lowest, ofLeader.in(now));
+      return broker == nodeId ? ofLeader.in(now) : 0;
     }
+    long lowest = broker == nodeId ? Long.MAX_VALUE : log.compactedEnd().orElse(0);
     for (int replica : leader.replicas()) {
-      if (replica != nodeId) {
+      if (replica != nodeId && replica != broker) {
         lowest = Math.min(lowest, ofFollowers.getOrDefault(replica, Report.MISSING).in(now));
       }
     }

@@ -196,7 +196,7 @@ final class FollowedPartition {
       return;
     }
     append(batches, leadersStart);
-    replica.compactedEnds().takeFromLeader(leaderEpoch, fetched.compactedEverywhere());
+    replica.compactedEnds().takeFromLeader(leaderEpoch, fetched.compactedByOthers());
     if (fetched.highWatermark() >= 0) {
       lagRecords = Math.max(0, fetched.highWatermark() - log.view().logEndOffset());
       caughtUp = lagRecords == 0;

@@ -80,7 +80,7 @@ public interface LeaderFetch {
    * @param logStartOffset the leader's; -1 if missing
    * @param divergingEpoch set if the follower must cut its log: the newest epoch that both logs may
    *     have, with its end in the leader's log
-   * @param compactedEverywhere the leader's {@link CompactedEnds#lowest}; -1 if missing
+   * @param compactedByOthers the leader's {@link CompactedEnds#ofOthers}; -1 if missing
    */
   record Fetched(
       TopicIdPartition id,
@@ -89,5 +89,5 @@ public interface LeaderFetch {
       long highWatermark,
       long logStartOffset,
       Optional<EpochEnd> divergingEpoch,
-      long compactedEverywhere) {}
+      long compactedByOthers) {}
 }

@@ -61,7 +61,7 @@ public final class Replica {
     reads = new RoleReads(log, replication);
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // Before the high watermark, which lets compaction begin.
-    log.watchCompactedEverywhere(compactedEnds::lowest);
+    log.watchCompactedByOthers(() -> compactedEnds.ofOthers(context.nodeId()));
     log.watchHighWatermark(replication::highWatermark);
     // The listener comes first: a flush between the two steps would go unnoticed.
     log.onFlushed(end -> replication.advance());

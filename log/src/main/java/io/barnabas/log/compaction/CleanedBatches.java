@@ -31,13 +31,22 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
   /**
    * When tombstones and markers go.
    *
-   * @param belowOffset those from this offset on stay, however old they are
+   * @param byOthers the offset below which all other replicas are compacted
+   * @param here the offset below which earlier passes have compacted this log
    */
-  record Expiry(long nowMs, long deleteRetentionMs, long belowOffset) {
+  record Expiry(long nowMs, long deleteRetentionMs, long byOthers, long here) {
     boolean isReached(RecordBatch batch) {
       return batch.deleteHorizonMs().isPresent()
           && batch.deleteHorizonMs().getAsLong() <= nowMs
-          && batch.lastOffset() < belowOffset;
+          && batch.lastOffset() < byOthers;
+    }
+
+    /**
+     * A tombstone does not go in the same pass as its key's records, even with a horizon that was
+     * copied from a leader. A new replica may be copying these records during the pass.
+     */
+    boolean isReachedByTombstone(RecordBatch batch) {
+      return isReached(batch) && batch.lastOffset() < here;
     }
   }
 
@@ -164,7 +173,7 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
       return false;
     }
     return record.offset() >= newest.get(record.key())
-        && (record.hasValue() || !expiry.isReached(batch));
+        && (record.hasValue() || !expiry.isReachedByTombstone(batch));
   }
 
   private void hold(Record record) {

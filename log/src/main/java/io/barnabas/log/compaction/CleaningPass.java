@@ -159,7 +159,10 @@ public final class CleaningPass {
             newest,
             new CleanedTransactions(transactions),
             new CleanedBatches.Expiry(
-                log.core().nowMs(), config.deleteRetentionMs(), compaction.compactedEverywhere()),
+                log.core().nowMs(),
+                config.deleteRetentionMs(),
+                compaction.compactedByOthers(),
+                compaction.compactedEnd()),
             Math.max(LEAST_BATCH_BYTES, options.dedupeBufferBytes()));
     long before = 0;
     long after = 0;

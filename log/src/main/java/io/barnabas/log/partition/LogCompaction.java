@@ -37,7 +37,7 @@ public final class LogCompaction {
    */
   private volatile Optional<LogCore> copy = Optional.empty();
 
-  private volatile LongSupplier compactedEverywhere = () -> Long.MAX_VALUE;
+  private volatile LongSupplier compactedByOthers = () -> Long.MAX_VALUE;
 
   LogCompaction(LogCore core, LogFlushes flushes, LogMaintenance maintenance) {
     this.core = core;
@@ -88,14 +88,14 @@ public final class LogCompaction {
     return Cleanable.firstDirty(now, known);
   }
 
-  /** As {@code PartitionLog.watchCompactedEverywhere}. */
-  public void watchCompactedEverywhere(LongSupplier offset) {
-    compactedEverywhere = offset;
+  /** As {@code PartitionLog.watchCompactedByOthers}. */
+  public void watchCompactedByOthers(LongSupplier offset) {
+    compactedByOthers = offset;
   }
 
   /** The offset from which on other replicas may still need the tombstones and markers. */
-  public long compactedEverywhere() {
-    return compactedEverywhere.getAsLong();
+  public long compactedByOthers() {
+    return compactedByOthers.getAsLong();
   }
 
   /** The offset below which all records are replicated and no transaction is open. */

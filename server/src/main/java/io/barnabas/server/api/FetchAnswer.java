@@ -5,7 +5,6 @@ import io.barnabas.metadata.Fact;
 import io.barnabas.net.Call;
 import io.barnabas.net.StoredRecords;
 import io.barnabas.replica.CompactedEndField;
-import io.barnabas.replica.Replica;
 import io.barnabas.replica.ReplicaRead;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -139,10 +138,7 @@ final class FetchAnswer {
     } else {
       fill(data, read);
       data.setPreferredReadReplica(result.nearerReplica(place));
-      Replica replica = result.replica(place);
-      if (replica != null && result.partition(place).hasCompactedEnd()) {
-        CompactedEndField.add(data, replica.compactedEnds().lowest());
-      }
+      CompactedEndField.add(data, result.partition(place).compactedByOthers());
     }
     topic(key).partitions().add(data);
   }

@@ -50,6 +50,9 @@ final class FetchedPartition {
   private final long logStart;
   private final long compactedEnd;
 
+  /** The follower whose compacted end the leader has taken; -1 until then. */
+  private volatile int reporter = -1;
+
   /** Cached until it cannot be read, so that a session looks up each partition only once. */
   private volatile @Nullable Replica replica;
 
@@ -81,16 +84,20 @@ final class FetchedPartition {
     return maxBytes;
   }
 
-  /** Whether a follower has said how far it has compacted, and wants to hear of all replicas. */
-  boolean hasCompactedEnd() {
-    return compactedEnd != CompactedEnds.NONE;
-  }
-
   /** Tells the leader how far the follower has compacted, if it has said so. */
   void reportCompactedEnd(Replica leader, int follower) {
-    if (hasCompactedEnd()) {
+    if (compactedEnd != CompactedEnds.NONE) {
       leader.compactedEnds().takeFromFollower(follower, currentLeaderEpoch, compactedEnd);
+      reporter = follower;
     }
+  }
+
+  /** How far the other replicas have compacted, for a follower that has reported its own end. */
+  long compactedByOthers() {
+    Replica known = replica;
+    return reporter < 0 || known == null
+        ? CompactedEnds.NONE
+        : known.compactedEnds().ofOthers(reporter);
   }
 
   /**
