@@ -147,6 +147,16 @@ abstract class ClusterRun {
   /** Whether a topic's records are acknowledged before they are forced to disk. */
   abstract boolean isUnforced(String topic);
 
+  /** Whether compaction changes a topic during the run, on each replica in its own time. */
+  boolean isCompacted(String topic) {
+    return false;
+  }
+
+  /** The settings that a topic gets beside the usual ones. */
+  Map<String, String> topicSettings(String topic) {
+    return Map.of();
+  }
+
   int below(int bound) {
     return world.randomness().nextInt(bound);
   }

@@ -2,17 +2,20 @@ package io.barnabas.server.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.server.simulation.Client.Route;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.server.simulation.TransactionHistory.Read;
 import io.barnabas.server.simulation.TransactionHistory.Seen;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -20,77 +23,89 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Reads the committed records of a partition, in the way of Kafka's consumers. */
+/**
+ * Reads committed records at leaders and followers, in the way of Kafka's consumers. Every read
+ * goes into the history.
+ */
 final class CommittedReader {
+  /** More than any partition of a run has. */
+  static final int ALL_BYTES = 1 << 19;
+
   private static final byte READ_COMMITTED = 1;
-  private static final int MOST_BYTES = 4_000;
 
+  private final TransactionsRun run;
   private final Client client;
-  private final TopicPartition partition;
-  private long next;
 
-  CommittedReader(Client client, TopicPartition partition) {
+  CommittedReader(TransactionsRun run, Client client) {
+    this.run = run;
     this.client = client;
-    this.partition = partition;
   }
 
-  /**
-   * One answer.
-   *
-   * @param isAtEnd whether nothing is behind them, not even records of open transactions
-   */
-  record Read(List<Seen> records, boolean isAtEnd) {}
-
-  /** Reads on; empty if the leader did not answer. */
-  Optional<Read> read() {
-    Optional<Route> route =
-        client.route(partition.topic(), partition.partition()).filter(each -> each.leader() >= 0);
-    if (route.isEmpty()) {
-      client.refresh(partition.topic());
-      return Optional.empty();
+  /** One response. */
+  record Response(Read read, long highWatermark) {
+    /** Whether nothing is behind its records, not even records of open transactions. */
+    boolean isAtEnd() {
+      return read.to() >= highWatermark;
     }
-    Optional<PartitionData> answer = fetch(route.get());
+  }
+
+  /** Reads a whole partition in one response; empty if the node does not serve it. */
+  Optional<Response> readAll(int node, TopicPartition partition) {
+    return read(node, partition, 0, ALL_BYTES);
+  }
+
+  /** Empty if the node does not serve this offset. */
+  Optional<Response> read(int node, TopicPartition partition, long from, int mostBytes) {
+    Optional<PartitionData> answer =
+        run.nodes()
+            .newest()
+            .topicByName(partition.topic())
+            .filter(_ -> node >= 0)
+            .map(TopicImage::id)
+            .flatMap(topic -> fetch(node, topic, partition.partition(), from, mostBytes));
     Errors error = answer.map(each -> Errors.forCode(each.errorCode())).orElse(Errors.NONE);
-    client.note(ApiKeys.FETCH, error);
+    // A follower may not have the offset yet.
+    if (error != Errors.OFFSET_OUT_OF_RANGE || from == 0) {
+      client.note(ApiKeys.FETCH, error);
+    }
     if (answer.isEmpty() || error != Errors.NONE) {
-      client.refresh(partition.topic());
       return Optional.empty();
     }
-    List<Seen> seen = take(answer.get());
-    return Optional.of(new Read(seen, next >= answer.get().highWatermark()));
+    Read read = take(node, partition, from, answer.get());
+    run.transactions().saw(read);
+    return Optional.of(new Response(read, answer.get().highWatermark()));
   }
 
-  private Optional<PartitionData> fetch(Route route) {
+  private Optional<PartitionData> fetch(
+      int node, Uuid topic, int partition, long from, int mostBytes) {
     FetchPartition wanted =
         new FetchPartition()
-            .setPartition(partition.partition())
-            .setFetchOffset(next)
-            .setCurrentLeaderEpoch(route.leaderEpoch())
-            .setPartitionMaxBytes(MOST_BYTES);
+            .setPartition(partition)
+            .setFetchOffset(from)
+            .setPartitionMaxBytes(mostBytes);
     FetchRequestData request =
         new FetchRequestData()
             .setMaxWaitMs(50)
             .setMinBytes(1)
-            .setMaxBytes(MOST_BYTES)
+            .setMaxBytes(mostBytes)
             .setIsolationLevel(READ_COMMITTED)
             .setSessionEpoch(-1)
-            .setTopics(
-                List.of(new FetchTopic().setTopicId(route.topic()).setPartitions(List.of(wanted))));
-    Optional<ApiMessage> answer = client.ask(route.leader(), ApiKeys.FETCH, 13, request);
-    return answer
+            .setTopics(List.of(new FetchTopic().setTopicId(topic).setPartitions(List.of(wanted))));
+    return client
+        .ask(node, ApiKeys.FETCH, 13, request)
         .map(message -> (FetchResponseData) message)
         .filter(message -> !message.responses().isEmpty())
         .map(message -> message.responses().getFirst().partitions().getFirst());
   }
 
-  private List<Seen> take(PartitionData data) {
+  /** What a consumer makes of a response. */
+  static Read take(int node, TopicPartition partition, long from, PartitionData data) {
     Deque<AbortedTransaction> aborted = new ArrayDeque<>();
     if (data.abortedTransactions() != null) {
       data.abortedTransactions().stream()
@@ -99,23 +114,31 @@ final class CommittedReader {
     }
     Set<Long> hidden = new HashSet<>();
     List<Seen> seen = new ArrayList<>();
+    long next = from;
     for (RecordBatch batch : ((MemoryRecords) data.records()).batches()) {
       while (!aborted.isEmpty() && aborted.getFirst().firstOffset() <= batch.lastOffset()) {
         hidden.add(aborted.removeFirst().producerId());
       }
       if (batch.isControlBatch()) {
-        if (ControlRecordType.parse(batch.iterator().next().key()) == ControlRecordType.ABORT) {
+        if (isAbort(batch)) {
           hidden.remove(batch.producerId());
         }
       } else if (!batch.isTransactional() || !hidden.contains(batch.producerId())) {
         for (Record record : batch) {
-          if (record.offset() >= next) {
-            seen.add(new Seen(partition, record.offset(), UTF_8.decode(record.value()).toString()));
+          if (record.offset() >= from) {
+            seen.add(new Seen(record.offset(), new String(record.headers()[0].value(), UTF_8)));
           }
         }
       }
       next = batch.nextOffset();
     }
-    return seen;
+    return new Read(node, partition, from, next, seen);
+  }
+
+  /** A marker that compaction has emptied ends nothing for a consumer. */
+  private static boolean isAbort(RecordBatch marker) {
+    Iterator<Record> records = marker.iterator();
+    return records.hasNext()
+        && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;
   }
 }

@@ -1,11 +1,11 @@
 package io.barnabas.server.simulation;
 
 import io.barnabas.world.simulated.SeedRange;
-import java.util.function.LongConsumer;
 
 /**
  * Runs many seeds: {@code java ... ManySeeds first count}, of the whole cluster, or with {@code
- * groups} or {@code transactions} after that of these.
+ * groups} or {@code transactions} after that of these. Each seed of {@code transactions} also
+ * compacts.
  */
 final class ManySeeds {
   private ManySeeds() {}
@@ -14,12 +14,15 @@ final class ManySeeds {
   @SuppressWarnings("SystemOut")
   public static void main(String[] args) {
     String what = args.length > 2 ? args[2] : "";
-    LongConsumer run =
-        switch (what) {
-          case "groups" -> GroupsRun::run;
-          case "transactions" -> TransactionsRun::run;
-          default -> WholeClusterRun::run;
-        };
-    new SeedRange(args).run(run, System.out);
+    SeedRange seeds = new SeedRange(args);
+    switch (what) {
+      case "groups" -> seeds.run(GroupsRun::run, System.out);
+      case "transactions" -> {
+        TransactionTotals totals = new TransactionTotals();
+        seeds.run(seed -> totals.add(TransactionsRun.run(seed)), System.out);
+        System.out.println(totals);
+      }
+      default -> seeds.run(WholeClusterRun::run, System.out);
+    }
   }
 }

@@ -64,6 +64,8 @@ final class Nodes {
 
   private final Map<String, String> special;
 
+  private final Map<Integer, FileChange> beforeStart = new HashMap<>();
+
   private IntConsumer onEntry = id -> {};
   private boolean powerLost;
   private boolean healed;
@@ -156,6 +158,7 @@ final class Nodes {
         (w, given, identity) ->
             new QuorumFactory.Opened(
                 ToldQuorum.of(quorum.open(machine, member(id)), () -> onEntry.accept(id)), CLUSTER);
+    changeFilesIfDue(id, machine);
     try {
       Node node = Node.start(machine, settings(id), quorums);
       life.node = node;
@@ -188,6 +191,23 @@ final class Nodes {
     void make(int id, SimulatedMachine machine) throws IOException;
   }
 
+  /** Changes the files of a node just before it starts the next time. */
+  void changeFilesAtNextStart(int id, FileChange change) {
+    beforeStart.put(id, change);
+  }
+
+  private void changeFilesIfDue(int id, SimulatedMachine machine) {
+    FileChange change = beforeStart.remove(id);
+    try {
+      if (change != null) {
+        change.make(id, machine);
+      }
+    } catch (IOException e) {
+      // A fault of the disk has hit the change, which stays half done.
+      failures.add("%s: %s: %s".formatted(id, change, e));
+    }
+  }
+
   /** Ends all nodes at once, and starts each one when its files are changed. Waits for nothing. */
   void changeFiles(FileChange change) {
     for (int id : ids) {
@@ -215,10 +235,15 @@ final class Nodes {
   }
 
   void crash(int id, CrashMode mode, int absenceMs) {
+    kill(id, mode);
+    later(absenceMs, () -> start(id));
+  }
+
+  /** Ends a node without warning, until it is started. */
+  void kill(int id, CrashMode mode) {
     powerLost |= mode != CrashMode.KEEP_ALL;
     lives.remove(id);
     on(id).crash(mode);
-    later(absenceMs, () -> start(id));
   }
 
   /** Ends a node in the middle of what it does to its disk, if that is soon; it comes back. */

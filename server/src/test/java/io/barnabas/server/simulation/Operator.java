@@ -8,6 +8,7 @@ import io.barnabas.server.simulation.History.InSyncChange;
 import io.barnabas.server.simulation.History.Part;
 import io.barnabas.server.simulation.History.Trim;
 import io.barnabas.server.simulation.History.Trimmed;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,8 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -42,6 +45,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.Altera
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /** What people ask of a cluster; whether it is done is chance when things go wrong. */
 final class Operator {
@@ -116,6 +120,10 @@ final class Operator {
                   .setName("flush.messages")
                   .setValue(Long.toString(Long.MAX_VALUE)));
     }
+    new TreeMap<>(run.topicSettings(name))
+        .forEach(
+            (key, value) ->
+                topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(Client.TIMEOUT_MS);
     request.topics().add(topic);
     var _ = client.ask(client.anyNode(), ApiKeys.CREATE_TOPICS, 7, request);
@@ -199,18 +207,54 @@ final class Operator {
       replicas.add(all.remove(client.below(all.size())));
     }
     boolean cancels = chosen.get().state().isReassigning() && client.below(2) == 0;
+    TopicPartition partition =
+        new TopicPartition(chosen.get().topic().name(), chosen.get().number());
+    if (cancels || !revivesOldFiles(partition, chosen.get().state(), replicas)) {
+      reassign(partition, cancels ? null : replicas);
+    }
+  }
+
+  /**
+   * Whether a compacted partition would return to a node that still has its files from before. No
+   * tombstone has waited for these; docs/transactions.md tells operators to avoid that.
+   */
+  private boolean revivesOldFiles(
+      TopicPartition partition, PartitionImage state, List<Integer> replicas) {
+    Path folder = Path.of(Nodes.DATA, partition.toString());
+    return run.isCompacted(partition.topic())
+        && replicas.stream()
+            .anyMatch(
+                id -> !state.replicas().contains(id) && run.nodes().on(id).disk().exists(folder));
+  }
+
+  /** Makes a replica of the main topic the preferred one, and asks for its election. */
+  void makeLeader(TopicPartition partition, int node) {
+    run.nodes()
+        .newest()
+        .topicByName(partition.topic())
+        .map(topic -> topic.partitions().get(partition.partition()))
+        .filter(state -> state.replicas().contains(node) && !state.isReassigning())
+        .ifPresent(
+            state ->
+                reassign(
+                    partition,
+                    Stream.concat(Stream.of(node), state.replicas().stream()).distinct().toList()));
+    electPreferred();
+  }
+
+  private void reassign(TopicPartition partition, @Nullable List<Integer> replicas) {
     AlterPartitionReassignmentsRequestData request =
         new AlterPartitionReassignmentsRequestData()
             .setTimeoutMs(Client.TIMEOUT_MS)
             .setTopics(
                 List.of(
                     new ReassignableTopic()
-                        .setName(chosen.get().topic().name())
+                        .setName(partition.topic())
                         .setPartitions(
                             List.of(
                                 new ReassignablePartition()
-                                    .setPartitionIndex(chosen.get().number())
-                                    .setReplicas(cancels ? null : replicas)))));
+                                    .setPartitionIndex(partition.partition())
+                                    .setReplicas(replicas)))));
     var _ = client.ask(client.anyNode(), ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, request);
   }
 

@@ -88,7 +88,14 @@ final class SafetyRules {
 
   static List<SafetyRule> all() {
     return Stream.of(
-            highWatermark(), replication(), inSync(), epochs(), restore(), groups(), transactions())
+            highWatermark(),
+            replication(),
+            inSync(),
+            epochs(),
+            restore(),
+            groups(),
+            transactions(),
+            CompactionRules.all())
         .flatMap(List::stream)
         .toList();
   }
@@ -332,7 +339,7 @@ final class SafetyRules {
             "The marker of one transaction never ends the next one",
             TransactionsRun.class,
             seed -> Moment.of(seed) == Moment.NONE,
-            "lost write|aborted read|torn|seen and not",
+            "lost write|aborted read|torn|duplicate",
             Mutation.body(PRODUCERS, "checkMarker", returning(0))),
         ofTransactions(
             "A coordinator may repeat a marker",
@@ -340,7 +347,7 @@ final class SafetyRules {
             refusedRepetition()),
         ofTransactions(
             "A transaction begins in a partition only with the word of its coordinator",
-            "holds up|lost write|aborted read|torn|seen and not",
+            "holds up|lost write|aborted read|torn|duplicate",
             unaskedCoordinator()),
         ofTransactions(
             "The offsets of a committed transaction count",

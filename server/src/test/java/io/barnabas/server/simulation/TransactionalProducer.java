@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.barnabas.server.simulation.Client.Route;
 import io.barnabas.server.simulation.TransactionHistory.Outcome;
 import io.barnabas.server.simulation.TransactionHistory.Transaction;
+import io.barnabas.server.simulation.TransactionHistory.Write;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -27,6 +30,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,8 +44,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * another one that of the version before.
  */
 final class TransactionalProducer implements Runnable {
-  private static final long TIMESTAMP = 1_799_980_000_000L;
   private static final int MOST_VALUES = 4;
+  private static final int SHARED_KEYS = 2;
 
   /** How often a transaction writes. */
   private static final int MOST_ROUNDS = 2;
@@ -73,14 +77,20 @@ final class TransactionalProducer implements Runnable {
           Errors.INVALID_PRODUCER_ID_MAPPING,
           Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
 
-  /** A value on its way to a partition. */
-  private record Batch(String value, int sequence) {}
+  /** A record on its way to a partition. */
+  private record Batch(Write write, int sequence) {}
 
   private final TransactionsRun run;
   private final Client client;
   private final boolean hasOwnEpochs;
   private final CoordinatorRequests coordinator;
   private final Map<TopicPartition, Integer> sequences = new HashMap<>();
+
+  /** Its committed records with keys of their own, which it may delete. */
+  private final List<Write> deletable = new ArrayList<>();
+
+  /** Whether all batches of the present transaction were acknowledged. */
+  private boolean isWritten;
 
   private long producerId = -1;
   private short epoch = -1;
@@ -109,7 +119,7 @@ final class TransactionalProducer implements Runnable {
   public void run() {
     try (client) {
       while (!run.isOver()) {
-        if (epoch >= 0 || initialise()) {
+        if (!run.hasEnoughOf(this) && (epoch >= 0 || initialise())) {
           carryOut();
         }
         client.rest(60);
@@ -151,11 +161,9 @@ final class TransactionalProducer implements Runnable {
   private void carryOut() {
     Transaction transaction = run.transactions().begin(client.name(), number++);
     long begunNanos = client.now();
-    boolean isWritten = true;
+    isWritten = true;
     for (int more = client.below(MOST_ROUNDS); isWritten && more >= 0; more--) {
-      Map<TopicPartition, Batch> pending = batches(transaction);
-      isWritten =
-          (hasOwnEpochs || coordinator.add(producerId, epoch, pending.keySet())) && write(pending);
+      isWritten = addAndWrite(batches(transaction));
     }
     if (isWritten && client.below(2) == 0) {
       isWritten = coordinator.commitOffset(producerId, epoch, transaction.number);
@@ -167,12 +175,40 @@ final class TransactionalProducer implements Runnable {
     }
     if (!run.nodes().isHealed() && client.below(15) == 0) {
       leaveBehind(transaction);
-    } else if (isWritten && client.below(4) > 0) {
-      if (end(true, transaction)) {
-        committedNanos = begunNanos;
-      }
     } else {
-      var _ = end(false, transaction);
+      finish(transaction, client.below(4) > 0);
+      if (transaction.outcome == Outcome.COMMITTED) {
+        committedNanos = begunNanos;
+        transaction.writes.stream()
+            .filter(each -> each.key.equals(each.name))
+            .forEach(deletable::add);
+      }
+    }
+  }
+
+  private boolean addAndWrite(Map<TopicPartition, Batch> pending) {
+    return (hasOwnEpochs || coordinator.add(producerId, epoch, pending.keySet())) && write(pending);
+  }
+
+  /** Begins a transaction that writes or deletes one key. Only before {@link #run}. */
+  Transaction open(TopicPartition partition, String key, boolean deletes) {
+    run.await("a producer begins", () -> epoch >= 0 || initialise());
+    Transaction transaction = run.transactions().begin(client.name(), number++);
+    TopicPartition other = TransactionsRun.UNCOMPACTED;
+    Map<TopicPartition, Batch> pending = new LinkedHashMap<>();
+    pending.put(other, batch(transaction.add(other, transaction.nextName(), false)));
+    pending.put(partition, batch(transaction.add(partition, key, deletes)));
+    isWritten = addAndWrite(pending);
+    return transaction;
+  }
+
+  /** Ends the present transaction. It aborts in any case if a batch is missing. */
+  void finish(Transaction transaction, boolean commits) {
+    if (isWritten && commits) {
+      run.transactions().asksToCommit(transaction);
+      end(true, transaction);
+    } else {
+      end(false, transaction);
       // A batch may be missing, and the sequence goes on only in an epoch of its own.
       epoch = isWritten || hasOwnEpochs ? epoch : -1;
     }
@@ -184,22 +220,35 @@ final class TransactionalProducer implements Runnable {
     for (int i = client.below(MOST_VALUES); i >= 0; i--) {
       TopicPartition partition = run.anyPartition();
       if (!batches.containsKey(partition)) {
-        String value =
-            "%s-%s-%s".formatted(transaction.client, transaction.number, transaction.values.size());
-        transaction.values.put(value, partition);
-        batches.put(partition, new Batch(value, nextSequence(partition)));
+        batches.put(partition, batch(anyWrite(transaction, partition)));
       }
     }
     if (client.below(5) == 0) {
       // Of a topic that comes and goes only its transactions matter.
       TopicPartition passing = new TopicPartition(WholeClusterRun.RECREATED, 0);
-      batches.put(passing, new Batch("passing", nextSequence(passing)));
+      batches.put(passing, batch(transaction.add(passing, "passing", false)));
     }
     return batches;
   }
 
-  private int nextSequence(TopicPartition partition) {
-    return sequences.merge(partition, 1, Integer::sum) - 1;
+  /** A key of its own, a key that all producers write and delete, or the end of an old key. */
+  private Write anyWrite(Transaction transaction, TopicPartition partition) {
+    int kind =
+        transaction.writes.isEmpty() || !run.isCompacted(partition.topic()) ? 0 : client.below(4);
+    Optional<Write> old =
+        deletable.stream().filter(each -> each.partition.equals(partition)).findFirst();
+    if (kind == 0) {
+      return transaction.add(partition, transaction.nextName(), false);
+    } else if (kind == 1 || old.isEmpty()) {
+      return transaction.add(
+          partition, "shared-" + client.below(SHARED_KEYS), client.below(3) == 0);
+    }
+    deletable.remove(old.get());
+    return transaction.add(partition, old.get().key, true);
+  }
+
+  private Batch batch(Write write) {
+    return new Batch(write, sequences.merge(write.partition, 1, Integer::sum) - 1);
   }
 
   /** Writes everything, or returns false if the transaction has to be aborted. */
@@ -209,12 +258,13 @@ final class TransactionalProducer implements Runnable {
         Optional<ProduceResponseData> answer =
             Client.await(sent.answer()).map(ProduceResponseData.class::cast);
         for (Map.Entry<TopicPartition, Route> each : sent.routes().entrySet()) {
+          Optional<PartitionProduceResponse> part =
+              answer.map(all -> part(all, each.getKey(), each.getValue()));
           Errors error =
-              answer
-                  .map(all -> error(all, each.getKey(), each.getValue()))
-                  .orElse(Errors.NETWORK_EXCEPTION);
-          if (error == Errors.NONE || error == Errors.DUPLICATE_SEQUENCE_NUMBER) {
-            pending.remove(each.getKey());
+              part.map(one -> Errors.forCode(one.errorCode())).orElse(Errors.NETWORK_EXCEPTION);
+          if (error == Errors.NONE) {
+            requireNonNull(pending.remove(each.getKey())).write().offset =
+                part.orElseThrow().baseOffset();
           } else if (!goesOn(ApiKeys.PRODUCE, error)) {
             return false;
           }
@@ -228,14 +278,13 @@ final class TransactionalProducer implements Runnable {
     return pending.isEmpty();
   }
 
-  private Errors error(ProduceResponseData answer, TopicPartition partition, Route route) {
+  private PartitionProduceResponse part(
+      ProduceResponseData answer, TopicPartition partition, Route route) {
     TopicProduceData topic = topic(partition, route);
-    return Errors.forCode(
-        answer.responses().find(topic.name(), topic.topicId()).partitionResponses().stream()
-            .filter(each -> each.index() == partition.partition())
-            .findFirst()
-            .orElseThrow()
-            .errorCode());
+    return answer.responses().find(topic.name(), topic.topicId()).partitionResponses().stream()
+        .filter(each -> each.index() == partition.partition())
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Whether a request may be repeated after an error; the transaction is to be aborted if not. */
@@ -306,32 +355,30 @@ final class TransactionalProducer implements Runnable {
   }
 
   private PartitionProduceData data(TopicPartition partition, Batch batch) {
+    Write write = batch.write();
+    byte[] name = write.name.getBytes(UTF_8);
+    SimpleRecord record =
+        new SimpleRecord(
+            client.machine().clock().wallTimeMillis(),
+            write.key.getBytes(UTF_8),
+            write.isTombstone ? null : name,
+            new Header[] {new RecordHeader("name", name)});
     return new PartitionProduceData()
         .setIndex(partition.partition())
         .setRecords(
             MemoryRecords.withTransactionalRecords(
-                Compression.NONE,
-                producerId,
-                epoch,
-                batch.sequence(),
-                new SimpleRecord(TIMESTAMP, batch.value().getBytes(UTF_8))));
+                Compression.NONE, producerId, epoch, batch.sequence(), record));
   }
 
   /** Writes once more without an answer, and starts anew at once: the transaction is aborted. */
   private void leaveBehind(Transaction transaction) {
     TopicPartition partition = run.anyPartition();
-    String value = "%s-%s-late".formatted(transaction.client, transaction.number);
-    transaction.values.put(value, partition);
-    List<Sent> _ = send(Map.of(partition, new Batch(value, nextSequence(partition))));
+    List<Sent> _ = send(Map.of(partition, batch(anyWrite(transaction, partition))));
     epoch = -1;
   }
 
-  /**
-   * Ends the transaction, and notes what becomes of it.
-   *
-   * @return whether it is certain that the coordinator has done so
-   */
-  private boolean end(boolean commits, Transaction transaction) {
+  /** Ends the transaction, and notes what becomes of it. */
+  private void end(boolean commits, Transaction transaction) {
     boolean isUncertain = false;
     for (int tries = 0; tries < PATIENCE || run.nodes().isHealed(); tries++) {
       Optional<ApiMessage> answer =
@@ -353,7 +400,7 @@ final class TransactionalProducer implements Runnable {
           EndTxnResponseData data = (EndTxnResponseData) answer.orElseThrow();
           begin(data.producerId(), data.producerEpoch());
         }
-        return true;
+        return;
       } else if (!goesOn(ApiKeys.END_TXN, error)) {
         break;
       }
@@ -362,6 +409,5 @@ final class TransactionalProducer implements Runnable {
     }
     transaction.outcome = commits && isUncertain ? Outcome.UNKNOWN : Outcome.ABORTED;
     epoch = -1;
-    return false;
   }
 }

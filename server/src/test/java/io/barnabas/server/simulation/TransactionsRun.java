@@ -4,14 +4,17 @@ import io.barnabas.coordinator.Coordinator;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.server.simulation.AimedFaults.Moment;
+import io.barnabas.server.simulation.CommittedReader.Response;
 import io.barnabas.server.simulation.TransactionHistory.Outcome;
-import io.barnabas.server.simulation.TransactionHistory.Seen;
+import io.barnabas.server.simulation.TransactionHistory.Write;
 import io.barnabas.world.WorldThread;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -30,8 +33,9 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * One seed: a cluster with transactional producers, while things go wrong. All records and offsets
  * of a transaction count if it commits, and none if it aborts; readers of committed records never
- * see others. Then all faults end, and within a bounded time producers commit again, and no
- * transaction holds readers up.
+ * see others. In every seed all replicas of a topic are compacted meanwhile: readers see the last
+ * committed record of each key at every replica, and no deleted key comes back. Then all faults
+ * end, and within a bounded time producers commit again, and no transaction holds readers up.
  */
 public final class TransactionsRun extends ClusterRun {
   /** How long a transaction may be open. */
@@ -39,6 +43,15 @@ public final class TransactionsRun extends ClusterRun {
 
   /** The partition of which producers commit offsets. */
   static final TopicPartition READ = new TopicPartition(WholeClusterRun.MAIN, 0);
+
+  /** The partition that every seed compacts on all its replicas. */
+  static final TopicPartition COMPACTED = new TopicPartition(WholeClusterRun.MAIN, 0);
+
+  /** Its aborted records stay, in segments with transaction indexes. */
+  static final TopicPartition UNCOMPACTED = new TopicPartition(WholeClusterRun.SPARSE, 0);
+
+  /** The age at which a segment of a compacted topic is full. */
+  static final int SEGMENT_MS = 200;
 
   private static final int MOST_FAULTS = 5;
   private static final int PRODUCERS = 3;
@@ -48,22 +61,57 @@ public final class TransactionsRun extends ClusterRun {
       Map.of(
           "offsets.topic.num.partitions", "2",
           "offsets.commit.timeout.ms", "600",
-          "transaction.state.log.num.partitions", "2");
+          "transaction.state.log.num.partitions", "2",
+          "log.cleaner.backoff.ms", "100",
+          "log.cleaner.min.cleanable.ratio", "0",
+          "log.cleaner.delete.retention.ms", "100");
 
-  private final TransactionHistory transactions = new TransactionHistory();
+  private final TransactionHistory transactions = new TransactionHistory(this::isCompacted);
+  private final long seed;
+  private final List<Write> removed = new ArrayList<>();
   private final List<TransactionalProducer> producers = new ArrayList<>();
   private final List<WorldThread> clients = new ArrayList<>();
   private final List<String> clientNames = new ArrayList<>();
   private final Client observer = new Client(this, "observer");
   private boolean hasCoordinators;
+  private long peaceNanos;
   private boolean over;
 
   private TransactionsRun(long seed) {
-    super(seed, SETTINGS);
+    super(seed, settings(seed));
+    this.seed = seed;
   }
 
-  /** What a run was about. */
-  public record Result(long committed, long aborted, long unknown, long traceHash) {}
+  private static Map<String, String> settings(long seed) {
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    if (compactsInternalTopics(seed)) {
+      settings.put("log.roll.ms", Integer.toString(2 * SEGMENT_MS));
+    }
+    return settings;
+  }
+
+  private static boolean compactsInternalTopics(long seed) {
+    return Math.floorMod(seed, 9L) == 1;
+  }
+
+  /** Whether a seed begins with {@link LongAbsence#aim}. */
+  static boolean aimsAbsence(long seed) {
+    return Math.floorMod(seed, 3L) == 0;
+  }
+
+  /**
+   * What a run was about.
+   *
+   * @param removedValues the committed values that compaction has removed at the last leaders
+   * @param removedTombstones the same for tombstones
+   */
+  public record Result(
+      long committed,
+      long aborted,
+      long unknown,
+      long removedValues,
+      long removedTombstones,
+      long traceHash) {}
 
   /**
    * Runs a seed.
@@ -77,6 +125,8 @@ public final class TransactionsRun extends ClusterRun {
         run.transactions.count(Outcome.COMMITTED),
         run.transactions.count(Outcome.ABORTED),
         run.transactions.count(Outcome.UNKNOWN),
+        run.removed.stream().filter(each -> !each.isTombstone).count(),
+        run.removed.stream().filter(each -> each.isTombstone).count(),
         run.world().traceHash());
   }
 
@@ -94,11 +144,17 @@ public final class TransactionsRun extends ClusterRun {
     operator.createTopics();
     await("there are coordinators", () -> areCoordinated(client));
     hasCoordinators = true;
+    for (int i = 0; i < PRODUCERS; i++) {
+      producers.add(new TransactionalProducer(this, "t" + i, below(3) > 0));
+    }
+    if (aimsAbsence(seed)) {
+      new LongAbsence(this, operator).aim(producers.get(0), producers.get(1));
+    }
     startClients();
     sleep(below(600));
     Faults faults = new Faults(this, operator, faults(operator), clientNames);
     AimedFaults aimed = new AimedFaults(this, moment());
-    int count = 1 + below(MOST_FAULTS);
+    int count = aimsAbsence(seed) ? 1 : 1 + below(MOST_FAULTS);
     for (int i = 0; i < count; i++) {
       sleep(below(400));
       faults.next();
@@ -106,10 +162,11 @@ public final class TransactionsRun extends ClusterRun {
     aimed.hitRecovery(clientNames);
     sleep(below(500));
     Wholeness wholeness = new Wholeness(this, operator::restoreTopics);
+    peaceNanos = now();
     nodes().heal(clientNames);
-    long peace = now();
     await("the cluster is whole again", wholeness::isWhole, () -> wholeness + " " + nodes());
-    await("producers commit", () -> haveCommittedSince(peace), this::states);
+    await("producers commit", this::haveCommittedInPeace, this::states);
+    await("all replicas have compacted", this::haveAllCompacted, wholeness::toString);
     over = true;
     await("clients end", () -> clients.stream().noneMatch(WorldThread::isAlive), this::states);
     check();
@@ -124,7 +181,33 @@ public final class TransactionsRun extends ClusterRun {
         operator::reassign,
         operator::deleteAndCreate,
         this::crashCoordinator,
-        this::crashCoordinator);
+        this::crashCoordinator,
+        this::loseIndexes,
+        this::loseIndexes,
+        () -> beAbsent(operator),
+        () -> beAbsent(operator));
+  }
+
+  private void beAbsent(Operator operator) {
+    if (state(COMPACTED).isPresent()) {
+      new LongAbsence(this, operator).happen();
+    }
+  }
+
+  private void loseIndexes() {
+    int node = observer.anyNode();
+    nodes().changeFilesAtNextStart(node, LostIndexes.any(this));
+    if (below(2) == 0) {
+      nodes().stop(node);
+    } else {
+      nodes().crash(node, Faults.anyMode(this));
+    }
+  }
+
+  private boolean haveAllCompacted() {
+    return state(COMPACTED).isPresent()
+        && replicas(COMPACTED).stream()
+            .allMatch(node -> Wholeness.compactedEnd(nodes(), node, COMPACTED) > 0);
   }
 
   private void crashCoordinator() {
@@ -153,9 +236,7 @@ public final class TransactionsRun extends ClusterRun {
 
   private void startClients() {
     for (int i = 0; i < PRODUCERS; i++) {
-      TransactionalProducer producer = new TransactionalProducer(this, "t" + i, below(3) > 0);
-      producers.add(producer);
-      start("t" + i, producer);
+      start("t" + i, producers.get(i));
     }
     start("reader", this::readOn);
   }
@@ -165,8 +246,8 @@ public final class TransactionsRun extends ClusterRun {
     clients.add(world().machine(name).threads().startVirtual(name, client));
   }
 
-  private boolean haveCommittedSince(long nanos) {
-    return producers.stream().allMatch(producer -> producer.hasCommittedSince(nanos));
+  private boolean haveCommittedInPeace() {
+    return producers.stream().allMatch(producer -> producer.hasCommittedSince(peaceNanos));
   }
 
   private String states() {
@@ -185,39 +266,54 @@ public final class TransactionsRun extends ClusterRun {
         // The observer of another run aims its faults.
         world().observe(markers::see);
       }
-      Map<TopicPartition, CommittedReader> readers = new HashMap<>();
+      CommittedReader reader = new CommittedReader(this, client);
+      Map<TopicPartition, Long> positions = new HashMap<>();
       while (!over) {
         TopicPartition partition = anyPartition();
-        readers
-            .computeIfAbsent(partition, each -> new CommittedReader(client, each))
-            .read()
-            .ifPresent(read -> transactions.saw(read.records()));
+        int node = below(2) == 0 ? leader(partition) : client.anyNode();
+        if (below(4) == 0) {
+          var _ = reader.readAll(node, partition);
+        } else {
+          reader
+              .read(node, partition, positions.getOrDefault(partition, 0L), 1 + below(2_000))
+              .ifPresent(response -> positions.put(partition, response.read().to()));
+        }
         markers.deliver();
-        client.rest(40);
+        client.rest(60);
       }
     }
   }
 
-  /** All committed records of a partition, once no transaction is open there. */
-  private List<Seen> readAll(TopicPartition partition) {
-    CommittedReader reader = new CommittedReader(observer, partition);
-    List<Seen> all = new ArrayList<>();
+  /** All committed records at a node, once it has reached an offset and no transaction is open. */
+  private Response readAll(TopicPartition partition, IntSupplier node, long leastEnd) {
+    CommittedReader reader = new CommittedReader(this, observer);
+    List<Response> whole = new ArrayList<>();
     await(
-        "no transaction holds up " + partition,
+        "no transaction holds up %s at node %s".formatted(partition, node.getAsInt()),
         () -> {
-          Optional<CommittedReader.Read> read = reader.read();
-          read.ifPresent(some -> all.addAll(some.records()));
-          return read.isPresent() && read.get().isAtEnd();
+          reader
+              .readAll(node.getAsInt(), partition)
+              .filter(response -> response.isAtEnd() && response.highWatermark() >= leastEnd)
+              .ifPresent(whole::add);
+          return !whole.isEmpty();
         },
         this::states);
-    return all;
+    return whole.getFirst();
   }
 
   private void check() {
-    List<Seen> committed = new ArrayList<>();
-    partitions().forEach(partition -> committed.addAll(readAll(partition)));
+    Map<TopicPartition, Long> ends = new LinkedHashMap<>();
+    for (TopicPartition partition : partitions()) {
+      Response last = readAll(partition, () -> leader(partition), 0);
+      ends.put(partition, last.highWatermark());
+      removed.addAll(transactions.missingIn(last.read()));
+      for (int node : replicas(partition)) {
+        var _ = readAll(partition, () -> node, last.highWatermark());
+      }
+    }
     // Its records come and go, but no transaction may stay open there.
-    var _ = readAll(new TopicPartition(WholeClusterRun.RECREATED, 0));
+    TopicPartition passing = new TopicPartition(WholeClusterRun.RECREATED, 0);
+    var _ = readAll(passing, () -> leader(passing), 0);
     Map<String, Long> offsets = new HashMap<>();
     for (int i = 0; i < PRODUCERS; i++) {
       String group = "t" + i;
@@ -230,7 +326,7 @@ public final class TransactionsRun extends ClusterRun {
           },
           this::states);
     }
-    List<String> anomalies = new ArrayList<>(transactions.anomalies(committed, offsets));
+    List<String> anomalies = new ArrayList<>(transactions.anomalies(ends, offsets));
     HistoryChecker.check(history().events(), Map.of())
         .forEach(anomaly -> anomalies.add(anomaly.toString()));
     if (!anomalies.isEmpty()) {
@@ -274,6 +370,11 @@ public final class TransactionsRun extends ClusterRun {
     return transactions;
   }
 
+  /** Whether the end of the run needs no more transactions of a producer, as far as is known. */
+  boolean hasEnoughOf(TransactionalProducer producer) {
+    return nodes().isHealed() && producer.hasCommittedSince(peaceNanos) && haveAllCompacted();
+  }
+
   /** Whether clients are to come to an end. */
   boolean isOver() {
     return over;
@@ -284,13 +385,33 @@ public final class TransactionsRun extends ClusterRun {
     for (int i = 0; i < PARTITIONS; i++) {
       all.add(new TopicPartition(WholeClusterRun.MAIN, i));
     }
-    all.add(new TopicPartition(WholeClusterRun.SPARSE, 0));
+    all.add(UNCOMPACTED);
     return all;
   }
 
   TopicPartition anyPartition() {
     List<TopicPartition> all = partitions();
     return all.get(below(all.size()));
+  }
+
+  /** A partition in the newest image; empty while no running node knows it. */
+  private Optional<PartitionImage> state(TopicPartition partition) {
+    return nodes()
+        .newest()
+        .topicByName(partition.topic())
+        .map(topic -> topic.partitions().get(partition.partition()));
+  }
+
+  int leader(TopicPartition partition) {
+    return state(partition).map(PartitionImage::leader).orElse(PartitionImage.NO_LEADER);
+  }
+
+  List<Integer> replicas(TopicPartition partition) {
+    return state(partition).map(PartitionImage::replicas).orElse(List.of());
+  }
+
+  List<Integer> isr(TopicPartition partition) {
+    return state(partition).map(PartitionImage::isr).orElse(List.of());
   }
 
   /** The node that coordinates a name by an internal topic, as the newest image says. */
@@ -313,6 +434,28 @@ public final class TransactionsRun extends ClusterRun {
                 Stream.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME))
             .toList()
         : written;
+  }
+
+  @Override
+  boolean isCompacted(String topic) {
+    return topic.equals(COMPACTED.topic())
+        || (Topic.isInternal(topic) && compactsInternalTopics(seed));
+  }
+
+  @Override
+  Map<String, String> topicSettings(String topic) {
+    // A small index ends a segment whose age does not grow, because a clock has jumped.
+    return isCompacted(topic)
+        ? Map.of(
+            "cleanup.policy",
+            "compact",
+            "segment.ms",
+            Integer.toString(SEGMENT_MS),
+            "segment.index.bytes",
+            "96",
+            "index.interval.bytes",
+            "512")
+        : Map.of("segment.ms", Integer.toString(4 * SEGMENT_MS));
   }
 
   @Override

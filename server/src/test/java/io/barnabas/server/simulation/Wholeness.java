@@ -1,5 +1,7 @@
 package io.barnabas.server.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Fact.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
@@ -8,6 +10,7 @@ import io.barnabas.server.simulation.History.Part;
 import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,6 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 
 /** How a cluster must be once all faults have ended. */
@@ -63,7 +69,34 @@ final class Wholeness {
 
   private boolean isTheSame(TopicImage topic) {
     return topic.partitions().keySet().stream()
-        .allMatch(number -> bytes(topic, number).isPresent());
+        .allMatch(
+            number ->
+                run.isCompacted(topic.name())
+                    ? endsAlike(topic, number)
+                    : bytes(topic, number).isPresent());
+  }
+
+  /** Replicas compact in their own time, so only readers can compare their records. */
+  private boolean endsAlike(TopicImage topic, int number) {
+    List<Optional<Long>> ends =
+        requireNonNull(topic.partitions().get(number)).replicas().stream()
+            .map(replica -> stored(replica, topic, number).map(Stored::end))
+            .distinct()
+            .toList();
+    return ends.size() == 1 && ends.getFirst().isPresent();
+  }
+
+  /** The offset below which a node has compacted a partition, as its checkpoint says. */
+  static long compactedEnd(Nodes nodes, int node, TopicPartition partition) {
+    SimulatedDisk disk = nodes.on(node).disk();
+    Path file = Path.of(Nodes.DATA, "cleaner-offset-checkpoint");
+    try {
+      return disk.exists(file)
+          ? noted(disk.content(file), partition.topic() + " " + partition.partition())
+          : 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** What all replicas of a partition have from where all have it; empty as long as they differ. */
@@ -92,6 +125,15 @@ final class Wholeness {
    * @param start the first offset that it may have
    */
   private record Stored(long start, ByteBuffer batches) {
+    /** The offset after the last batch. */
+    long end() {
+      long end = start;
+      for (RecordBatch batch : MemoryRecords.readableRecords(batches.duplicate()).batches()) {
+        end = batch.nextOffset();
+      }
+      return end;
+    }
+
     /** The batches from an offset on, that one's batch included. */
     ByteBuffer from(long offset) {
       int at = 0;

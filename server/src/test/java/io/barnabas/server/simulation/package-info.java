@@ -7,6 +7,7 @@
  * as wrong is in {@code HistoryChecker}. Faults come at random times ({@code Faults}), and between
  * a decision and its news ({@code AimedFaults}). Groups have runs of their own on the same nodes
  * with the same faults: {@code GroupsSimulationTest}, {@code GroupsRun}, and {@code GroupHistory}.
+ * So have transactions, with compaction: {@code TransactionsRun} and {@code TransactionHistory}.
  * Which rules all that guards is in {@code SafetyRules}.
  */
 @NullMarked
