@@ -18,7 +18,7 @@ final class CompactionRules {
     return List.of(
         ofAbsences(
             "An abort leaves the transaction index before its marker is emptied",
-            "lost write",
+            SafetyRules.WRONG_READ,
             entryOfEmptiedMarker()),
         ofAbsences(
             "A tombstone stays until all replicas have compacted past it",
@@ -31,7 +31,7 @@ final class CompactionRules {
             "A lost transaction index is rebuilt from the batches",
             TransactionsRun.class,
             seed -> true,
-            "aborted read",
+            "aborted read|torn",
             Mutation.body(
                 "io.barnabas.log.producer.TransactionIndexLoader", "scan", CodeBuilder::return_)));
   }

@@ -1,5 +1,6 @@
 package io.barnabas.server.simulation;
 
+import io.barnabas.server.simulation.CommittedReader.Response;
 import io.barnabas.server.simulation.TransactionHistory.Transaction;
 import io.barnabas.world.simulated.CrashMode;
 import java.util.List;
@@ -43,15 +44,26 @@ final class LongAbsence {
   }
 
   /**
-   * Before other clients run. The follower leaves with a key that is deleted next, and with an open
-   * transaction that ends next. That transaction's producer writes again only when the follower has
-   * compacted past the marker, which is the producer's last batch until then.
+   * Before other clients run. The follower leaves with a key that is deleted next, and perhaps with
+   * an open transaction that ends next. That transaction's producer writes again only when the
+   * follower has compacted past the marker, which is the producer's last batch until then.
+   *
+   * @param leavesOpen a follower with an open transaction may copy the log anew, which would hide a
+   *     missed tombstone
    */
-  void aim(TransactionalProducer silent, TransactionalProducer busy) {
+  void aim(TransactionalProducer silent, TransactionalProducer busy, boolean leavesOpen) {
     Transaction open = silent.open(partition, "silent", false);
     busy.finish(busy.open(partition, "deleted", false), true);
-    run.nodes().kill(follower, CrashMode.KEEP_ALL);
-    silent.finish(open, run.below(4) == 0);
+    if (leavesOpen) {
+      run.nodes().kill(follower, CrashMode.KEEP_ALL);
+      silent.finish(open, run.below(4) == 0);
+    } else {
+      silent.finish(open, run.below(4) == 0);
+      await(
+          () -> reader.readAll(follower, partition).filter(Response::isAtEnd).isPresent(),
+          this::pause);
+      run.nodes().kill(follower, CrashMode.KEEP_ALL);
+    }
     busy.finish(busy.open(partition, "deleted", true), true);
     Runnable fill =
         () -> {

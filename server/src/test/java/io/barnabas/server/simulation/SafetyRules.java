@@ -55,6 +55,9 @@ final class SafetyRules {
           // A consumer that read what is lost asks behind the log's end.
           + "|out-of-range";
 
+  /** A reader of committed records saw too much or too little. */
+  static final String WRONG_READ = "lost write|aborted read|torn|duplicate|deleted key";
+
   /** Not that a cluster cannot even begin. */
   private static final String ANY =
       "anomalies|is whole again|producers go on|replicas are the same";
@@ -339,15 +342,15 @@ final class SafetyRules {
             "The marker of one transaction never ends the next one",
             TransactionsRun.class,
             seed -> Moment.of(seed) == Moment.NONE,
-            "lost write|aborted read|torn|duplicate",
+            WRONG_READ,
             Mutation.body(PRODUCERS, "checkMarker", returning(0))),
         ofTransactions(
             "A coordinator may repeat a marker",
-            "producers commit|clients end|holds up|are stable",
+            "a producer begins|producers commit|have compacted|clients end|holds up|are stable",
             refusedRepetition()),
         ofTransactions(
             "A transaction begins in a partition only with the word of its coordinator",
-            "holds up|lost write|aborted read|torn|duplicate",
+            "holds up|have compacted|" + WRONG_READ,
             unaskedCoordinator()),
         ofTransactions(
             "The offsets of a committed transaction count",

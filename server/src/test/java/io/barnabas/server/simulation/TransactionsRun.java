@@ -148,7 +148,8 @@ public final class TransactionsRun extends ClusterRun {
       producers.add(new TransactionalProducer(this, "t" + i, below(3) > 0));
     }
     if (aimsAbsence(seed)) {
-      new LongAbsence(this, operator).aim(producers.get(0), producers.get(1));
+      new LongAbsence(this, operator)
+          .aim(producers.get(0), producers.get(1), Math.floorMod(seed, 4L) < 2);
     }
     startClients();
     sleep(below(600));
