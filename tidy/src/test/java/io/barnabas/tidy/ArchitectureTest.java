@@ -180,6 +180,7 @@ class ArchitectureTest {
           "log.segment.LeaderEpoch",
           "log.segment.LogSlice",
           "log.settings.CleanerOptions",
+          "log.settings.HeapLimits",
           "log.settings.JournalOptions",
           "log.settings.LogConfig",
           "log.settings.LogDirectoryOptions");
