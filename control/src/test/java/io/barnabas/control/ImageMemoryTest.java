@@ -60,7 +60,7 @@ class ImageMemoryTest {
   }
 
   private static List<Fact> token(int number, long expiryMs) {
-    List<String> renewers = Collections.nCopies(10, "r".repeat(512));
+    List<String> renewers = Collections.nCopies(10, "\u0100" + "r".repeat(510));
     DelegationTokenImage token = new DelegationTokenImage("o", "o", renewers, 0, expiryMs, 9);
     return List.of(new Fact.DelegationTokenChanged("t" + number, Optional.of(token)));
   }
@@ -77,11 +77,11 @@ class ImageMemoryTest {
 
   @Test
   void aStoredImageBeyondTheBoundsCanBeChangedAndGetsItsInternalTopics() {
-    image = image.apply(topic("a", 100, CONTROLLER)).apply(config("g".repeat(32_000), "1"));
+    image = image.apply(topic("a", 100, CONTROLLER)).apply(config("\u0100".repeat(32_000), "1"));
     assertRefused(topic("b", 1, CONTROLLER), "topics and partitions");
     assertRefused(config("h", "1"), "configs");
 
-    change(config("g".repeat(32_000), "86400000"));
+    change(config("\u0100".repeat(32_000), "86400000"));
     change(topic(Topic.GROUP_METADATA_TOPIC_NAME, 50, CONTROLLER));
     assertThat(image.topicIds()).containsOnlyKeys("a", Topic.GROUP_METADATA_TOPIC_NAME);
   }
@@ -94,7 +94,7 @@ class ImageMemoryTest {
     assertRefused(token(4, 1), "delegation tokens");
 
     change(token(0, 2));
-    change(config("g".repeat(20_000), "1"));
+    change(config("\u0100".repeat(20_000), "1"));
   }
 
   @Test

@@ -36,6 +36,9 @@ public enum HeapShare {
   /** A string's own fields and the header of its array. */
   private static final int STRING_BYTES = 40;
 
+  /** Up to this length, a look at the characters is not worth its time. */
+  private static final int SHORT_TEXT = 256;
+
   private final int percent;
 
   HeapShare(int percent) {
@@ -49,6 +52,7 @@ public enum HeapShare {
 
   /** The most heap that a text takes. One character beyond Latin-1 doubles the size of all. */
   public static long bytesOf(String text) {
-    return STRING_BYTES + 2L * text.length();
+    boolean isNarrow = text.length() > SHORT_TEXT && text.chars().allMatch(each -> each <= 0xff);
+    return STRING_BYTES + (isNarrow ? 1L : 2L) * text.length();
   }
 }

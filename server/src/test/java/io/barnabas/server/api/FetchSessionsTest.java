@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** The bound on the bytes of all fetch sessions. */
 class FetchSessionsTest {
-  private static final String LONGEST = "t".repeat(Short.MAX_VALUE);
+  private static final String LONGEST = "\u0100" + "t".repeat(Short.MAX_VALUE - 2);
 
   private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
   private final FetchSessions sessions = new FetchSessions(world, 1_000, 200_000);

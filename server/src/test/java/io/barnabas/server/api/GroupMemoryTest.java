@@ -86,7 +86,8 @@ class GroupMemoryTest {
 
   private static void fillWithOffsets(DataNode node, Groups groups) {
     assertThat(commit(node, groups, "known", 0)).isEqualTo(Errors.NONE);
-    assertThat(taken(i -> commit(node, groups, i + "g".repeat(32_000), 0))).isBetween(5, 15);
+    assertThat(taken(i -> commit(node, groups, i + "\u0100" + "g".repeat(32_000), 0)))
+        .isBetween(5, 15);
     assertThat(taken(i -> commit(node, groups, "known", i))).isBetween(100, 400);
     assertThat(commit(node, groups, "known", 0)).isEqualTo(Errors.NONE);
   }
@@ -123,7 +124,7 @@ class GroupMemoryTest {
                 List.of(
                     new OffsetCommitRequestPartition()
                         .setPartitionIndex(partition)
-                        .setCommittedMetadata("m".repeat(700))));
+                        .setCommittedMetadata("\u0100".repeat(700))));
     OffsetCommitRequestData request =
         new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
     return outcome(groups, group, new GroupCommand.Commit(request, 9));
