@@ -55,9 +55,14 @@ final class EarlierCluster {
         .map(
             heard ->
                 ("node %s belongs to the cluster %s, and no controller has that cluster's metadata."
-                        + " Mount or restore the controllers' metadata directories. To begin a new"
-                        + " cluster, stop node %s or empty its data directories")
-                    .formatted(heard.nodeId(), ClusterIds.text(heard.clusterId()), heard.nodeId()))
+                        + " Mount or restore the controllers' metadata directories, or name the"
+                        + " voters that still have it in %s. To begin a new cluster, stop node %s"
+                        + " or empty its data directories")
+                    .formatted(
+                        heard.nodeId(),
+                        ClusterIds.text(heard.clusterId()),
+                        options.votersSetting(),
+                        heard.nodeId()))
         .or(
             () ->
                 Optional.of(
@@ -66,9 +71,13 @@ final class EarlierCluster {
                     .filter(_ -> isListening(nowNanos)));
   }
 
-  /** A controller that is a broker, too, does not wait: its own partitions show such a cluster. */
+  /**
+   * A controller that is a broker, too, does not wait: its own partitions show such a cluster. The
+   * only bootstrap server does, as it cannot ask the voters that have joined it since.
+   */
   private boolean isListening(long nowNanos) {
-    return !options.roles().isBroker()
+    boolean asksNoOther = options.hasBootstrapServers() && options.voters().size() == 1;
+    return (!options.roles().isBroker() || asksNoOther)
         && nowNanos - listensSinceNanos.orElse(nowNanos) < LISTEN_NANOS;
   }
 }

@@ -184,6 +184,14 @@ final class Founding {
     if (lowest != self.nodeId()) {
       return new Round(Optional.empty(), "voter %s founds the cluster".formatted(lowest));
     }
+    Optional<Voter> shared = answers.isEmpty() ? greetings.sharedServer() : Optional.empty();
+    if (shared.isPresent()) {
+      return new Round(
+          Optional.empty(),
+          ("the bootstrap server %s may lead to other controllers, too, and each would bootstrap"
+                  + " its own cluster. Name each controller by the address that it advertises")
+              .formatted(shared.get()));
+    }
     if (veto.isPresent()) {
       return new Round(Optional.empty(), veto.get());
     }

@@ -4,6 +4,10 @@ import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.ratis.MembershipMessage.Answer;
 import io.barnabas.quorum.ratis.MembershipMessage.Question;
 import io.barnabas.quorum.ratis.RatisOptions.Voter;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,6 +68,35 @@ final class Greetings {
   /** The bootstrap servers at which no node has responded yet. */
   List<Voter> unidentified() {
     return bootstrapServers().filter(server -> !identified.containsKey(server)).toList();
+  }
+
+  /**
+   * A bootstrap server that is not an address of this node alone. This node may have responded
+   * there all the same: behind a load balancer, or under a name that all controllers share.
+   */
+  Optional<Voter> sharedServer() throws IOException {
+    for (Voter server : bootstrapServers().toList()) {
+      boolean isAdvertised =
+          server.host().equalsIgnoreCase(options.host()) && server.port() == options.port();
+      if (!isAdvertised && (server.port() != options.bindPort() || !isLocal(server.host()))) {
+        return Optional.of(server);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isLocal(String host) throws IOException {
+    try {
+      for (InetAddress address : InetAddress.getAllByName(host)) {
+        if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
+          return false;
+        }
+      }
+      return true;
+    } catch (UnknownHostException e) {
+      // The next round resolves it again.
+      return false;
+    }
   }
 
   private Stream<Voter> bootstrapServers() {

@@ -41,6 +41,7 @@ final class MembershipTasks {
 
   private @Nullable CompletableFuture<Map<RatisOptions.Voter, Answer>> greetings;
   private long greetedNanos;
+  private long remindedNanos;
   private @Nullable CompletableFuture<String> joining;
   private long askedToJoinNanos;
 
@@ -56,6 +57,7 @@ final class MembershipTasks {
     this.founding = founding;
     long nowNanos = world.clock().nanoTime();
     greetedNanos = nowNanos;
+    remindedNanos = nowNanos;
     askedToJoinNanos = nowNanos - JOIN_AGAIN_NANOS;
   }
 
@@ -184,6 +186,20 @@ final class MembershipTasks {
     rpc.addresses()
         .check(voters, voter -> rpc.ask(voter.host(), voter.port(), greeting, MOVE_TIMEOUT_MS));
     PeerAddresses.follow(world, group.node(), members, rpc.addresses().of(voters));
+  }
+
+  /**
+   * Greets the bootstrap servers if there are more voters than these. With empty directories they
+   * would not hear of this cluster otherwise, and bootstrap a second one. For the leader.
+   */
+  void remindBootstrapServers(ClusterFile cluster, RaftConfiguration members) {
+    long nowNanos = world.clock().nanoTime();
+    if (options.hasBootstrapServers()
+        && options.voters().size() < members.getCurrentPeers().size()
+        && nowNanos - remindedNanos >= AGAIN_NANOS) {
+      remindedNanos = nowNanos;
+      var _ = founding.greetings().greet(Question.of(Kind.GREET, cluster, self), List.of());
+    }
   }
 
   /** What a node waits for while it asks to join. A member asks again when it hears no leader. */

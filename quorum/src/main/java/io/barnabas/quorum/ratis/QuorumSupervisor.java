@@ -284,6 +284,9 @@ final class QuorumSupervisor {
     }
     watch.look(kept, division);
     tasks.followAddresses(kept);
+    if (division.getInfo().isLeader()) {
+      tasks.remindBootstrapServers(kept.cluster(), division.getRaftConf());
+    }
     boolean led = kept.leadership().leaderId().isPresent();
     if (!led || kept.cluster().generation().number() > 0) {
       Optional<String> obstacle =

@@ -108,6 +108,55 @@ class BootstrapServersTest {
     }
   }
 
+  /** Behind a load balancer, each controller could reach itself and bootstrap its own cluster. */
+  @Test
+  void noClusterBeginsOnANodeThatReachesOnlyItselfAtAnAddressOfOthers() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0);
+        RatisQuorum _ = nodes.open(1)) {
+      Voter balancer = Voter.bootstrapServer(TestNodes.HOST, nodes.options(1).port());
+      nodes.changePort(1);
+      RatisOptions behind = nodes.options(1, List.of(balancer)).with(COMBINED);
+      try (MembershipRpc rpc = new MembershipRpc(behind)) {
+        Founding founding = new Founding(behind, behind.self(), rpc);
+        Founding.Round round = founding.ask();
+        while (!founding.greetings().unidentified().isEmpty()) {
+          round = founding.ask();
+        }
+        assertThat(round.cluster()).isEmpty();
+        assertThat(round.obstacle()).contains("may lead to other controllers");
+      }
+    }
+  }
+
+  @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void theOnlyServerHearsOfItsClusterAfterItLostItsDisk() throws IOException {
+    try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
+      start(nodes, IntStream.of(1, 2, 3).mapToObj(id -> options(nodes, id, JOINING, 1)).toList());
+      while (voters(nodes).size() < 3) {
+        nodes.world.threads().sleep(2_000_000);
+      }
+      nodes.stop(1);
+      nodes.loseDisk(1);
+      nodes.commit("without it");
+
+      RatisOptions empty = options(nodes, 1, COMBINED, 1);
+      assertThat(new EarlierCluster(new ManualClock(), empty).objection()).isPresent();
+      // A silent second server keeps it listening, however slow this machine is.
+      nodes.addNode(4);
+      try (RatisQuorum _ = RatisQuorum.open(nodes.world, options(nodes, 1, COMBINED, 1, 4));
+          MembershipRpc rpc = new MembershipRpc(empty)) {
+        Question greeting = new Question(Kind.GREET, Optional.empty(), empty.self(), false);
+        while (!rpc.ask(TestNodes.HOST, empty.port(), greeting, 60_000)
+            .join()
+            .refusal()
+            .contains("belongs to the cluster")) {
+          nodes.world.threads().sleep(20_000_000);
+        }
+      }
+    }
+  }
+
   private static List<Integer> voters(TestNodes nodes) {
     return nodes.get(nodes.awaitActive()).quorum().status().voters().stream()
         .map(QuorumStatus.Progress::member)

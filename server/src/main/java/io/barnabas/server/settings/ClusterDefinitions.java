@@ -65,8 +65,8 @@ final class ClusterDefinitions {
         "",
         HIGH,
         "The controllers as host:port, one to five, if controller.quorum.voters is empty. They"
-            + " become the voters of a new cluster. A node with both roles that names only itself,"
-            + " at a loopback address, is the whole cluster.");
+            + " become the voters of a new cluster. A node with both roles that names only its own"
+            + " listener is the whole cluster, unless controller.quorum.auto.join.enable is true.");
     d.define(
         AUTO_JOIN,
         BOOLEAN,

@@ -140,11 +140,16 @@ final class ClusterSettingsReader {
   }
 
   /**
-   * None if the setting names only this node at a loopback address, as Kafka's own
-   * server.properties does: no other machine could join, so the node runs without Raft.
+   * None if the setting names only this node, as Kafka's own server.properties does. Such a node
+   * runs without Raft, as in earlier releases, which could not open its data otherwise.
    */
   private List<ListenerAddress> bootstrapServers(boolean hasBothRoles) throws SettingsException {
     String setting = ClusterDefinitions.BOOTSTRAP_SERVERS;
+    if (hasBothRoles
+        && !values.isOn(ClusterDefinitions.AUTO_JOIN)
+        && values.list(setting).stream().allMatch(this::isOwn)) {
+      return List.of();
+    }
     Set<ListenerAddress> servers = new LinkedHashSet<>();
     for (String text : values.list(setting)) {
       servers.add(
@@ -163,18 +168,22 @@ final class ClusterSettingsReader {
           "The setting %s names %s controllers; there may be %s."
               .formatted(setting, servers.size(), Quorum.MAX_VOTERS));
     }
-    boolean isAlone =
-        hasBothRoles
-            && !values.isOn(ClusterDefinitions.AUTO_JOIN)
-            && servers.stream().allMatch(this::isOwnAtLoopback);
-    return isAlone ? List.of() : List.copyOf(servers);
+    return List.copyOf(servers);
   }
 
-  private boolean isOwnAtLoopback(ListenerAddress server) {
-    return LOOPBACK.contains(server.host())
-        && Stream.of(listeners.quorum(), listeners.quorumAdvertised())
-            .flatMap(Optional::stream)
-            .anyMatch(own -> own.port() == server.port());
+  private boolean isOwn(String server) {
+    return ListenerAddress.parse(listeners.quorumName() + "://" + server.strip())
+        .filter(
+            named ->
+                Stream.of(listeners.quorum(), listeners.quorumAdvertised())
+                    .flatMap(Optional::stream)
+                    .anyMatch(own -> isSame(named, own)))
+        .isPresent();
+  }
+
+  private static boolean isSame(ListenerAddress named, ListenerAddress listener) {
+    return named.port() == listener.port()
+        && (named.host().equalsIgnoreCase(listener.host()) || LOOPBACK.contains(named.host()));
   }
 
   /** This node's quorum address for other nodes; empty on a broker without that listener. */

@@ -14,19 +14,22 @@ class BootstrapServersTest {
       value = {
         "broker,controller | one:9093, two:9093,one:9093 | false | one:9093,two:9093",
         "broker            | one:9093                    | false | one:9093",
-        "broker,controller | two:9093                    | false | two:9093",
+        "broker,controller | two:9093                    | false | ''",
+        "broker,controller | two:9093                    | true  | two:9093",
+        "broker,controller | 0.0.0.0:9093                | false | ''",
         "broker,controller | localhost:9093              | false | ''",
         "broker,controller | localhost:9094              | false | localhost:9094",
         "broker,controller | localhost:9093              | true  | localhost:9093",
         "controller        | localhost:9093              | false | localhost:9093"
       })
-  void aNodeIsAloneOnlyIfNoOtherCouldJoin(
+  void aNodeWithBothRolesThatNamesOnlyItselfIsAlone(
       String roles, String servers, String autoJoin, String expected) throws SettingsException {
     ClusterSettings cluster =
         NodeSettings.parse(
                 Map.of(
                     "process.roles", roles,
-                    "listeners", "PLAINTEXT://two:9092,CONTROLLER://two:9093",
+                    "listeners", "PLAINTEXT://two:9092,CONTROLLER://0.0.0.0:9093",
+                    "advertised.listeners", "PLAINTEXT://two:9092,CONTROLLER://two:9093",
                     "controller.quorum.bootstrap.servers", servers,
                     "controller.quorum.auto.join.enable", autoJoin))
             .cluster();
