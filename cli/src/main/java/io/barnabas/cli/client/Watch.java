@@ -61,7 +61,7 @@ final class Watch {
       if (out.isJson()) {
         out.json(Map.of("error", sentence));
       } else {
-        out.line(sentence);
+        sentence.lines().forEach(out::line);
       }
     }
   }

@@ -100,7 +100,7 @@ public final class RecoverCommand implements Callable<Integer> {
     if (out.isJson()) {
       out.json(forPrograms);
     } else {
-      out.line(text);
+      text.lines().forEach(out::line);
     }
   }
 

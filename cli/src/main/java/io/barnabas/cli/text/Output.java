@@ -32,9 +32,10 @@ public final class Output {
     return isJson;
   }
 
-  /** Prints a line, for people or programs. Control characters are escaped, but not line feeds. */
+  /** Prints a line or a {@link Table}, for people or programs. Control characters are escaped. */
   public void line(Object line) {
-    out.print(Printable.lines(line.toString()));
+    String text = line.toString();
+    out.print(line instanceof Table ? Printable.lines(text) : Printable.line(text));
     out.print('\n');
   }
 

@@ -32,6 +32,9 @@ class TerminalTextTest {
         .asString(UTF_8)
         .isEqualTo("GROUP    STATE\na\\nb\\tc  " + ESCAPED + "\n");
     assertThat(printed(out -> out.line(NAME))).asString(UTF_8).isEqualTo(ESCAPED + "\n");
+    assertThat(printed(out -> out.line("Deleted a\nb.")))
+        .asString(UTF_8)
+        .isEqualTo("Deleted a\\nb.\n");
     assertThat(printed(out -> out.json(NAME))).asString(UTF_8).isEqualTo("\"" + ESCAPED + "\"\n");
     assertThat(Sentences.of(new InvalidGroupIdException(NAME))).startsWith(ESCAPED);
   }
