@@ -15,6 +15,8 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
@@ -36,14 +38,14 @@ class AuditedApisTest {
 
   /** The ordinary work of producers, consumers and nodes. */
   private static final String ROUTINE =
-      "Produce AddPartitionsToTxn AddOffsetsToTxn TxnOffsetCommit EndTxn OffsetCommit JoinGroup"
+      "Produce AddPartitionsToTxn AddOffsetsToTxn TxnOffsetCommit EndTxn JoinGroup"
           + " SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat GetTelemetrySubscriptions"
           + " PushTelemetry Envelope BrokerRegistration BrokerHeartbeat ControllerRegistration"
           + " AlterPartition AllocateProducerIds AssignReplicasToDirs";
 
   /** Each of these has a test below. */
   private static final String CHANGING_ON_THE_SIDE =
-      "Metadata FindCoordinator InitProducerId StreamsGroupHeartbeat";
+      "Metadata FindCoordinator OffsetCommit InitProducerId StreamsGroupHeartbeat";
 
   private static void run(SimulatedCluster.Body body) {
     Map<String, String> settings = new HashMap<>(AuditTopicTest.SETTINGS);
@@ -97,6 +99,7 @@ class AuditedApisTest {
                 .contains(
                     "topic t,outcome:DONE,detail:retention.ms from (default) to 7}",
                     "detail:retention.ms from 7 to (default), segment.ms from (default) to 90000}",
+                    "resource:user u,outcome:DONE,detail:producer_byte_rate to 20000000}",
                     "operation:ABORT,resource:producer 7,");
           }
         });
@@ -214,6 +217,51 @@ class AuditedApisTest {
               .asString()
               .endsWith("operation:ABORT,resource:transactional id payments,outcome:DONE}");
         });
+  }
+
+  @Test
+  void onlyTheOffsetCommitsOfToolsHaveRecords() {
+    run(
+        cluster -> {
+          try (TestClient client = cluster.peer(cluster.other())) {
+            var _ = Requests.createTopicOn(client, "t", List.of(cluster.other()));
+            send(client, new FindCoordinatorRequestData().setCoordinatorKeys(List.of("app")));
+          }
+          cluster.await("a consumer commits", 60_000, () -> commits(cluster, "consumer-app", 5));
+          cluster.await("a tool commits", 60_000, () -> commits(cluster, "barnabas-cli", 3));
+
+          awaitRecord(cluster, "DONE\",\"detail\":\"for the partition t-0 to 3");
+          assertThat(records(cluster))
+              .filteredOn(each -> each.matches(".*api:OffsetCommit.*DONE.*"))
+              .singleElement()
+              .asString()
+              .contains("operation:RESET_OFFSET,resource:group app,");
+        });
+  }
+
+  /** Asks both nodes. Returns whether one of them took the offset. */
+  private static boolean commits(SimulatedCluster cluster, String clientId, long offset) {
+    var topic =
+        new OffsetCommitRequestData.OffsetCommitRequestTopic()
+            .setTopicId(cluster.newest().topicByName("t").orElseThrow().id())
+            .setPartitions(
+                List.of(
+                    new OffsetCommitRequestData.OffsetCommitRequestPartition()
+                        .setCommittedOffset(offset)));
+    var request = new OffsetCommitRequestData().setGroupId("app").setTopics(List.of(topic));
+    for (int node = 1; node <= 2; node++) {
+      try (TestClient client = cluster.peer(node)) {
+        client.useClientId(clientId);
+        var response =
+            client.call(ApiKeys.OFFSET_COMMIT, 10, request, OffsetCommitResponseData.class);
+        if (response.topics().getFirst().partitions().getFirst().errorCode() == 0) {
+          return true;
+        }
+      } catch (Exception e) {
+        throw new AssertionError(e);
+      }
+    }
+    return false;
   }
 
   /** The quota lets 11 partitions through at once, and the first topic takes 20. */

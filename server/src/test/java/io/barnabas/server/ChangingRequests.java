@@ -138,6 +138,9 @@ final class ChangingRequests {
         .entity()
         .add(
             new AlterClientQuotasRequestData.EntityData().setEntityType("user").setEntityName("u"));
+    quota
+        .ops()
+        .add(new AlterClientQuotasRequestData.OpData().setKey("producer_byte_rate").setValue(2e7));
     AclCreation acl =
         new AclCreation()
             .setResourceType(ResourceType.GROUP.code())

@@ -24,6 +24,7 @@ final class TestClient implements Closeable {
 
   private final Connection connection;
   private int correlationId;
+  private String clientId = "test";
   private int answeredId;
 
   private TestClient(Connection connection) {
@@ -89,7 +90,7 @@ final class TestClient implements Closeable {
             .setRequestApiKey(api.id)
             .setRequestApiVersion(version)
             .setCorrelationId(correlationId)
-            .setClientId("test");
+            .setClientId(clientId);
     short headerVersion = api.requestHeaderVersion(version);
     ObjectSerializationCache cache = new ObjectSerializationCache();
     int size = header.size(cache, headerVersion) + request.size(cache, version);
@@ -109,6 +110,11 @@ final class TestClient implements Closeable {
       }
     }
     return buffer.flip();
+  }
+
+  /** The client id of all further requests. */
+  void useClientId(String id) {
+    clientId = id;
   }
 
   @Override

@@ -28,7 +28,7 @@ record AuditedHandler<Q extends ApiMessage>(ApiHandler<Q> handler, ControlContex
 
   @Override
   public void handle(Q request, Call call) {
-    if (DataChanges.isOfCoordinator(request, call)) {
+    if (DataChanges.isRoutine(request, call)) {
       handler.handle(request, call);
       return;
     }

@@ -23,6 +23,8 @@ record Change(Deed deed, String what, String detail, Errors error) {
     DELETE_RECORDS("delete the records of the", "deleted the records of the"),
     /** Deletes an offset that a group has committed. */
     DELETE_OFFSET("delete the offset of the", "deleted the offset of the"),
+    /** Sets a group's committed offset from outside the group. */
+    RESET_OFFSET("reset the offset of the", "reset the offset of the"),
     /** Gives a topic more partitions. */
     EXTEND("extend the", "extended the"),
     /** Changes settings. */

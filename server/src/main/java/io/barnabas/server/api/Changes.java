@@ -21,6 +21,8 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
@@ -50,7 +52,11 @@ final class Changes {
       return List.of();
     }
     AtomicInteger refused = new AtomicInteger();
-    return Stream.concat(settings.of(request, answer), ofTopics(request, answer))
+    Stream<Change> others =
+        request instanceof OffsetCommitRequestData commit
+            ? new OffsetResets(settings.before()).of(commit, (OffsetCommitResponseData) answer)
+            : ofTopics(request, answer);
+    return Stream.concat(settings.of(request, answer), others)
         .filter(change -> !change.isRefused() || refused.incrementAndGet() <= MAX_REFUSED)
         .limit(MAX_CHANGES)
         .toList();

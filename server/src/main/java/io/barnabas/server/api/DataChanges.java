@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
@@ -33,6 +34,7 @@ final class DataChanges {
       Set.of(
           ApiKeys.DELETE_RECORDS,
           ApiKeys.DELETE_GROUPS,
+          ApiKeys.OFFSET_COMMIT,
           ApiKeys.OFFSET_DELETE,
           ApiKeys.ALTER_REPLICA_LOG_DIRS,
           ApiKeys.WRITE_TXN_MARKERS);
@@ -44,11 +46,19 @@ final class DataChanges {
 
   private DataChanges() {}
 
-  /** Whether a coordinator ends its transactions. Only other clients' markers are changes. */
-  static boolean isOfCoordinator(ApiMessage request, Call call) {
-    return request instanceof WriteTxnMarkersRequestData
-        && call.clientId().startsWith(MARKERS_CLIENT_ID)
-        && call.access().mayBeNode();
+  /** Whether a request is the ordinary work of a coordinator or a consumer, and so no change. */
+  static boolean isRoutine(ApiMessage request, Call call) {
+    return switch (request) {
+      case WriteTxnMarkersRequestData _ ->
+          call.clientId().startsWith(MARKERS_CLIENT_ID) && call.access().mayBeNode();
+      case OffsetCommitRequestData commit -> !commit.memberId().isEmpty() || !isOfTool(call);
+      default -> false;
+    };
+  }
+
+  /** A consumer that assigns its own partitions sends the same commits. Only its name differs. */
+  private static boolean isOfTool(Call call) {
+    return call.clientId().startsWith("adminclient-") || call.clientId().equals("barnabas-cli");
   }
 
   static Stream<Change> of(ApiMessage request, ApiMessage answer) {
