@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -317,13 +318,12 @@ public final class Segment {
     // In this order, because thinned times do not fit an offset index that is not thinned yet.
     ByteBuffer times = timeIndex.toFile(relative);
     ByteBuffer offsets = offsetIndex.toFile(relative);
-    return Map.of(
-        path(".index"),
-        offsets,
-        path(".timeindex"),
-        times,
-        path(SegmentFiles.CHECKSUMS),
-        checksums(offsets, times));
+    // In a fixed order, so that a simulation writes them alike in every process.
+    Map<Path, ByteBuffer> files = new LinkedHashMap<>();
+    files.put(path(".index"), offsets);
+    files.put(path(".timeindex"), times);
+    files.put(path(SegmentFiles.CHECKSUMS), checksums(offsets, times));
+    return files;
   }
 
   /**
