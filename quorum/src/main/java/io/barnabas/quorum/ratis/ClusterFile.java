@@ -300,10 +300,21 @@ record ClusterFile(
     Path log = raftDirectory(directory).resolve("current");
     try (DirectoryStream<Path> segments = Files.newDirectoryStream(log, "log_inprogress_*")) {
       for (Path segment : segments) {
-        SnapshotFiles.force(segment);
+        rewrite(segment);
       }
     }
     SnapshotFiles.forceDirectory(log);
+  }
+
+  /** After a failed fsync, a second one would succeed without writing the pages of the first. */
+  private static void rewrite(Path file) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      channel.force(true);
+    }
   }
 
   /** Notes that a directory is a copy from a backup. Does nothing if it belongs to no cluster. */

@@ -208,7 +208,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
     force(directory);
   }
 
-  static void force(Path path) throws IOException {
+  private static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
