@@ -6,7 +6,7 @@ import java.util.Map;
  * How fast clients may open connections, and how many a listener or a host may have. The limit of
  * all connections together is in {@link ConnectionLimits}. {@code Integer.MAX_VALUE} is no limit.
  *
- * @param perSecond at all listeners together, except the listener for other nodes
+ * @param perSecond at all listeners together, except those for other nodes and controllers
  * @param ofListeners the listeners that have limits of their own, by name
  */
 public record ArrivalLimits(int perSecond, Map<String, OfListener> ofListeners, OfHosts ofHosts) {

@@ -7,6 +7,7 @@ import io.barnabas.world.World;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -34,21 +35,28 @@ final class Arrivals {
   private final World world;
   private final Monitor monitor;
   private final Optional<String> ofNodes;
+  private final Set<String> ofControllers;
   private final TokenBuckets<String> listeners;
   private final TokenBuckets<String> hosts;
 
   // Under the monitor.
   private final Map<String, Integer> countOfListener = new HashMap<>();
-  private final Map<String, Integer> countOfHost = new HashMap<>();
+  private final Map<Origin, Integer> countOfHost = new HashMap<>();
   private ArrivalLimits limits = ArrivalLimits.NONE;
   private boolean closed;
+
+  /** A host's connections to the listeners of controllers are counted apart from its others. */
+  private record Origin(String host, boolean atController) {}
 
   /**
    * Has no limits yet.
    *
    * @param ofNodes the listener that only other nodes use, if there is one
+   * @param ofControllers the listeners at which the quorum's connections begin. Only their own
+   *     rates hold there, so that the clients of a broker cannot keep voters out
    */
-  Arrivals(World world, Optional<String> ofNodes) {
+  Arrivals(World world, Optional<String> ofNodes, Set<String> ofControllers) {
+    this.ofControllers = ofControllers;
     this.world = world;
     this.ofNodes = ofNodes;
     monitor = world.threads().newMonitor();
@@ -108,7 +116,7 @@ final class Arrivals {
   private long takeTurn(String listener) {
     long now = world.clock().nanoTime();
     long owed = listeners.of(listener).take(now, 1, limits.of(listener).perSecond());
-    return ofNodes.filter(listener::equals).isPresent()
+    return ofNodes.filter(listener::equals).isPresent() || ofControllers.contains(listener)
         ? owed
         : Math.max(owed, listeners.of(ALL).take(now, 1, limits.perSecond()));
   }
@@ -125,10 +133,14 @@ final class Arrivals {
   Entry enter(String listener, String host) {
     monitor.lock();
     try {
-      int before = countOfHost.getOrDefault(host, 0);
+      Origin origin = new Origin(host, ofControllers.contains(listener));
+      int before = countOfHost.getOrDefault(origin, 0);
       countOfListener.merge(listener, 1, Integer::sum);
-      countOfHost.put(host, before + 1);
-      return before < limits.ofHosts().most(host) ? entry(host) : Entry.TOO_MANY;
+      countOfHost.put(origin, before + 1);
+      if (before >= limits.ofHosts().most(host)) {
+        return Entry.TOO_MANY;
+      }
+      return origin.atController() ? Entry.AT_ONCE : entry(host);
     } finally {
       monitor.unlock();
     }
@@ -158,7 +170,9 @@ final class Arrivals {
     monitor.lock();
     try {
       countOfListener.merge(listener, -1, Integer::sum);
-      countOfHost.computeIfPresent(host, (_, count) -> count == 1 ? null : count - 1);
+      countOfHost.computeIfPresent(
+          new Origin(host, ofControllers.contains(listener)),
+          (_, count) -> count == 1 ? null : count - 1);
       monitor.signalAll();
     } finally {
       monitor.unlock();

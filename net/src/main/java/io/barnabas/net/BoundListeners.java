@@ -10,6 +10,8 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -88,6 +90,11 @@ public final class BoundListeners implements Closeable {
   /** Without those of controllers. */
   List<Bound> usual() {
     return usual;
+  }
+
+  /** The names of the listeners of controllers. */
+  Set<String> ofControllers() {
+    return all.stream().skip(usual.size()).map(Bound::name).collect(Collectors.toUnmodifiableSet());
   }
 
   /** The bound addresses with their real ports, in the order of the bindings. */

@@ -78,7 +78,7 @@ public final class ClientServer implements Closeable {
     this.world = world;
     this.listeners = listeners;
     this.places = places;
-    arrivals = new Arrivals(world, places.ofNodes());
+    arrivals = new Arrivals(world, places.ofNodes(), listeners.ofControllers());
     monitor = world.threads().newMonitor();
     shared =
         new Shared(

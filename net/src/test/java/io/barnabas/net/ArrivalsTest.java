@@ -24,6 +24,12 @@ import org.junit.jupiter.api.Test;
 class ArrivalsTest {
   private static final int PORT = 9092;
   private static final InetSocketAddress SERVER = InetSocketAddress.createUnresolved("n1", PORT);
+  private static final InetSocketAddress CONTROLLER =
+      InetSocketAddress.createUnresolved("n1", 9093);
+  private static final ConnectionLimits LIMITS =
+      new ConnectionLimits(1000, 10_000, 100_000, 600_000);
+  private static final List<ListenerBinding> OF_CLIENTS =
+      List.of(new ListenerBinding("PLAINTEXT", new InetSocketAddress(PORT)));
   private static final int ANY = Integer.MAX_VALUE;
   private static final OfHosts ANY_HOSTS = new OfHosts(ANY, Map.of(), ANY, Map.of());
   private static final short VERSION = 12;
@@ -34,27 +40,55 @@ class ArrivalsTest {
     void run(ClientServer server) throws IOException;
   }
 
+  private interface Start {
+    ClientServer server() throws IOException;
+  }
+
   private void run(ArrivalLimits limits, Body body) {
+    run(
+        () -> ClientServer.start(world.machine("n1"), LIMITS, OF_CLIENTS, handlers()),
+        limits,
+        body);
+  }
+
+  private void run(Start start, ArrivalLimits limits, Body body) {
     RunEnd end =
         world.run(
             () -> {
-              ClientServer server =
-                  ClientServer.start(
-                      world.machine("n1"),
-                      new ConnectionLimits(1000, 10_000, 100_000, 600_000),
-                      List.of(new ListenerBinding("PLAINTEXT", new InetSocketAddress(PORT))),
-                      Map.of(
-                          ApiKeys.METADATA,
-                          new TestHandler<MetadataRequestData>(
-                              ApiKeys.METADATA,
-                              4,
-                              12,
-                              (request, call) -> call.answer(new MetadataResponseData()))));
+              ClientServer server = start.server();
               server.limitArrivals(limits);
               body.run(server);
               server.close();
             });
     assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  private ClientServer withController() throws IOException {
+    var ofController =
+        new ListenerBinding("CONTROLLER", new InetSocketAddress(CONTROLLER.getPort()));
+    BoundListeners bound =
+        BoundListeners.bind(world.machine("n1"), OF_CLIENTS, List.of(ofController));
+    ClientServer server =
+        ClientServer.early(
+            world.machine("n1"),
+            LIMITS,
+            bound,
+            "PLAINTEXT",
+            Admission.UNLIMITED,
+            EarlyHandlers.always(List.of()));
+    server.open(_ -> handlers(), _ -> {});
+    return server;
+  }
+
+  private static Map<ApiKeys, ApiHandler<?>> handlers() {
+    return Map.of(
+        ApiKeys.METADATA,
+        new TestHandler<MetadataRequestData>(
+            ApiKeys.METADATA, 4, 12, (request, call) -> call.answer(new MetadataResponseData())));
+  }
+
+  private TestClient atController(String host) throws IOException {
+    return new TestClient(world.machine(host), CONTROLLER);
   }
 
   private TestClient client(String host) throws IOException {
@@ -117,6 +151,34 @@ class ArrivalsTest {
         server ->
             assertThat(seconds(() -> assertThat(open("a", 300)).isEqualTo(300)))
                 .isBetween(4.9, 5.5));
+  }
+
+  @Test
+  void theRatesForClientsDoNotHoldAtTheControllerListener() {
+    run(
+        this::withController,
+        new ArrivalLimits(1, Map.of(), new OfHosts(ANY, Map.of(), 1, Map.of())),
+        _ -> {
+          long beginNanos = world.clock().nanoTime();
+          for (int i = 0; i < 20; i++) {
+            try (TestClient node = atController("a")) {
+              assertThat(isServed(node)).isTrue();
+            }
+          }
+          assertThat(world.clock().nanoTime() - beginNanos).isLessThan(TimeUnit.SECONDS.toNanos(2));
+        });
+  }
+
+  @Test
+  void theClientsOfAHostDoNotKeepItsNodeFromTheControllerListener() {
+    run(
+        this::withController,
+        new ArrivalLimits(ANY, Map.of(), new OfHosts(1, Map.of(), ANY, Map.of())),
+        _ -> {
+          assertThat(isServed(client("a"))).isTrue();
+          assertThat(isServed(atController("a"))).isTrue();
+          assertThat(isServed(atController("a"))).isFalse();
+        });
   }
 
   @Test

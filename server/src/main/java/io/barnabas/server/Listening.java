@@ -8,6 +8,7 @@ import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.ScramCredentials;
 import io.barnabas.server.settings.ClusterSettings;
 import io.barnabas.server.settings.ListenerAddress;
+import io.barnabas.server.settings.LoneControllerListener;
 import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -38,7 +39,7 @@ final class Listening {
     List<ListenerBinding> ofControllers =
         networks.port().isPresent()
             ? networks.port().get().bindings(credentials)
-            : ofLoneNode(world, settings);
+            : ofLoneNode(world, networks, credentials);
     List<ListenerBinding> bindings = new ArrayList<>();
     for (ListenerAddress listener : settings.listeners()) {
       bindings.add(
@@ -58,14 +59,21 @@ final class Listening {
   }
 
   /** A lone node needs no controller listener, so it also starts if that address is not free. */
-  private static List<ListenerBinding> ofLoneNode(World world, NodeSettings settings) {
-    Optional<ListenerAddress> own = settings.cluster().quorumListener();
-    if (settings.cluster().hasQuorum() || own.isEmpty()) {
+  private static List<ListenerBinding> ofLoneNode(
+      World world, Networks networks, ScramCredentials credentials) {
+    if (networks.lone().isEmpty()) {
       return List.of();
     }
+    LoneControllerListener own = networks.lone().get();
+    String name = own.address().name();
     try {
       List<ListenerBinding> binding =
-          List.of(new ListenerBinding(own.get().name(), address(own.get())));
+          List.of(
+              new ListenerBinding(
+                  name,
+                  address(own.address()),
+                  Optional.of(networks.of(name)),
+                  own.sasl().map(sasl -> new SaslServers(sasl, credentials))));
       BoundListeners.bind(world, binding).close();
       return binding;
     } catch (IOException | StartupException e) {

@@ -6,7 +6,9 @@ import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsNetwork;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.server.settings.ListenerAddress;
+import io.barnabas.server.settings.LoneControllerListener;
 import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.server.settings.SettingsException;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Counters;
 import io.barnabas.world.Disk;
@@ -18,21 +20,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The network of each listener: the world's own, or TLS over that; and what logins need. */
 final class Networks {
+  private static final Logger LOG = LoggerFactory.getLogger(Networks.class);
+
   private final World world;
   private final Map<String, Network> byListener;
   private final Network amongNodes;
   private final IssuerKeys issuers;
   private final Optional<ControllerPort> port;
+  private final Optional<LoneControllerListener> lone;
 
   private Networks(
       World world,
       Map<String, Network> byListener,
       NodeSettings settings,
-      Optional<ControllerPort> port) {
+      Optional<ControllerPort> port,
+      Optional<LoneControllerListener> lone) {
     this.world = world;
+    this.lone = lone;
     this.port = port;
     this.byListener = Map.copyOf(byListener);
     issuers = new IssuerKeys(world, settings);
@@ -55,16 +64,35 @@ final class Networks {
       throws StartupException {
     Map<String, Network> byListener = new HashMap<>();
     for (ListenerAddress listener : settings.listeners()) {
-      Optional<TlsSettings> tls = settings.tls(listener.name());
       try {
-        byListener.put(
-            listener.name(),
-            tls.isPresent() ? new TlsNetwork(world, TlsEngines.load(tls.get())) : world.network());
+        byListener.put(listener.name(), load(world, settings.tls(listener.name())));
       } catch (TlsException e) {
         throw new StartupException(StartupException.sentence(e), e);
       }
     }
-    return new Networks(world, byListener, settings, port);
+    Optional<LoneControllerListener> lone;
+    try {
+      lone = settings.loneControllerListener();
+      if (lone.isPresent()) {
+        byListener.put(lone.get().address().name(), load(world, lone.get().tls()));
+      }
+    } catch (SettingsException | TlsException e) {
+      LOG.warn(
+          "The controller listener stays closed, so use --bootstrap-server instead of"
+              + " --bootstrap-controller. {}",
+          e.getMessage());
+      lone = Optional.empty();
+    }
+    return new Networks(world, byListener, settings, port, lone);
+  }
+
+  private static Network load(World world, Optional<TlsSettings> tls) throws TlsException {
+    return tls.isPresent() ? new TlsNetwork(world, TlsEngines.load(tls.get())) : world.network();
+  }
+
+  /** The controller listener of a lone node, if it has one that can be protected as it asks. */
+  Optional<LoneControllerListener> lone() {
+    return lone;
   }
 
   /** The network of a listener for Kafka requests. */

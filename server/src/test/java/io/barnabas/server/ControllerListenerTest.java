@@ -15,6 +15,7 @@ import io.barnabas.world.World;
 import io.barnabas.world.simulated.Certificates;
 import io.barnabas.world.simulated.FreePorts;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
@@ -44,6 +45,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -218,17 +220,59 @@ class ControllerListenerTest {
 
   @Test
   void aLoneNodeDescribesItselfAtItsControllerListener() throws Exception {
-    Map<String, String> file = new HashMap<>();
-    file.put("node.id", "1");
-    file.put("log.dirs", directory.toString());
-    file.put("listeners", "PLAINTEXT://%s,CONTROLLER://%s".formatted(address(BROKER), address(1)));
-    file.put("controller.quorum.bootstrap.servers", address(1));
-    nodes.put(1, Node.start(world, NodeSettings.parse(file)));
+    startAlone("PLAINTEXT", Map.of());
     try (Admin admin = atControllers(Map.of())) {
       assertThat(admin.describeMetadataQuorum().quorumInfo().get().leaderId()).isEqualTo(1);
       assertThatThrownBy(() -> admin.unregisterBroker(1).all().get())
           .hasCauseInstanceOf(UnsupportedVersionException.class);
     }
+  }
+
+  @Test
+  void aLoneNodeProtectsItsControllerListenerAsTheFileAsks() throws Exception {
+    Map<String, String> file = new Certificates(keys).showing("node");
+    file.put("sasl.enabled.mechanisms", "PLAIN");
+    file.put("sasl.mechanism.controller.protocol", "PLAIN");
+    file.put(
+        "listener.name.controller.plain.sasl.jaas.config",
+        PLAIN + " required username=node password=good user_node=good user_app=fine;");
+    file.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+    file.put("super.users", "User:node");
+    startAlone("SASL_SSL", file);
+    try (Admin node = withTlsAs("node", "good");
+        Admin stranger = withTlsAs("node", "bad");
+        Admin app = withTlsAs("app", "fine")) {
+      assertThat(node.describeMetadataQuorum().quorumInfo().get().leaderId()).isEqualTo(1);
+      assertThatThrownBy(() -> stranger.describeCluster().clusterId().get())
+          .hasCauseInstanceOf(SaslAuthenticationException.class);
+      assertThatThrownBy(() -> app.describeCluster().clusterId().get())
+          .hasCauseInstanceOf(ClusterAuthorizationException.class);
+    }
+  }
+
+  /** Earlier releases took such files, because they never opened that port. */
+  @ParameterizedTest
+  @ValueSource(strings = {"SSL", "SASL_PLAINTEXT"})
+  void aLoneNodeWithoutKeysOrCredentialsLeavesItsControllerListenerClosed(String protocol)
+      throws Exception {
+    startAlone(protocol, Map.of());
+    assertThatThrownBy(() -> connect(world.network(), 1)).isInstanceOf(ConnectException.class);
+  }
+
+  private void startAlone(String protocol, Map<String, String> more) throws Exception {
+    Map<String, String> file = new HashMap<>(more);
+    file.put("node.id", "1");
+    file.put("log.dirs", directory.toString());
+    file.put("listeners", "PLAINTEXT://%s,CONTROLLER://%s".formatted(address(BROKER), address(1)));
+    file.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:" + protocol);
+    file.put("controller.quorum.bootstrap.servers", address(1));
+    nodes.put(1, Node.start(world, NodeSettings.parse(file)));
+  }
+
+  private Admin withTlsAs(String user, String password) throws Exception {
+    Map<String, String> client = login("SASL_SSL", "PLAIN", PLAIN, user, password);
+    client.putAll(new Certificates(keys).trustingIn("node"));
+    return atControllers(client);
   }
 
   private void start(

@@ -6,6 +6,7 @@ import io.barnabas.metadata.Fact.ControllerImage;
 import io.barnabas.net.Call;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -14,7 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * DescribeCluster at the controller listener: the cluster's id, its controllers and the active one.
- * Clients with {@code bootstrap.controllers} begin with it (KIP-919).
+ * Clients with {@code bootstrap.controllers} begin with it (KIP-919). As in Kafka, it needs ALTER
+ * on the cluster here.
  *
  * <p>Versions 0 to 2, as {@link DescribeClusterHandler}.
  */
@@ -34,7 +36,12 @@ final class DescribeControllersHandler extends Handler<DescribeClusterRequestDat
   public void handle(DescribeClusterRequestData request, Call call) {
     byte type = request.endpointType();
     if (type == CONTROLLERS) {
-      call.answer(describe(request, call));
+      call.answer(
+          call.access().allowsOnCluster(AclOperation.ALTER)
+              ? describe(request, call)
+              : new DescribeClusterResponseData()
+                  .setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code())
+                  .setErrorMessage("At a controller listener this needs ALTER on the cluster."));
       return;
     }
     Errors error =

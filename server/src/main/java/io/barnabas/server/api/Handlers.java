@@ -196,11 +196,13 @@ public record Handlers(
   private static Map<ApiKeys, ApiHandler<?>> ofController(
       ControlContext context, Map<ApiKeys, ApiHandler<?>> all) {
     Set<ApiKeys> own = Set.of(ApiKeys.API_VERSIONS, ApiKeys.DESCRIBE_CLUSTER, ApiKeys.FETCH);
+    Set<ApiKeys> ofLoneNode =
+        Set.of(ApiKeys.DESCRIBE_QUORUM, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
     List<ApiHandler<?>> handlers = new ArrayList<>();
     handlers.add(metered(context, new DescribeControllersHandler(context)));
     all.values().stream()
         .filter(each -> each.api().inScope(ListenerType.CONTROLLER) && !own.contains(each.api()))
-        .filter(each -> context.forwarder().isPresent() || each.api() == ApiKeys.DESCRIBE_QUORUM)
+        .filter(each -> context.forwarder().isPresent() || ofLoneNode.contains(each.api()))
         .forEach(handlers::add);
     return byApi(context, handlers);
   }

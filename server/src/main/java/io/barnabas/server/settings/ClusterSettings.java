@@ -12,7 +12,6 @@ import java.util.Optional;
  * @param bootstrapServers the addresses of controllers whose ids the settings do not name
  * @param autoJoins whether a controller asks for a vote by itself
  * @param quorumListener the controller listener; empty on a broker without one, and on a lone node
- *     unless it has one in plain text
  * @param quorumAddress the address of that listener for other nodes
  * @param interBrokerListener the listener at which nodes reach each other with requests; {@code
  *     ControllerEndpoints.CONTROLLER_LISTENER} on a controller without other listeners

@@ -62,7 +62,7 @@ final class ClusterSettingsReader {
         voters,
         servers,
         !servers.isEmpty() && values.isOn(ClusterDefinitions.AUTO_JOIN),
-        isAlone ? listenerOfLoneNode() : listeners.quorum().or(() -> quorumAddress),
+        isAlone ? Optional.empty() : listeners.quorum().or(() -> quorumAddress),
         quorumAddress,
         interBrokerListener(),
         values.integer("controller.quorum.election.timeout.ms"),
@@ -75,11 +75,6 @@ final class ClusterSettingsReader {
         isAlone ? ControllerSecurity.plain(listeners.quorumName()) : security.read(),
         tlsMode(),
         AccessDefinitions.admitsOnlyNodes(values));
-  }
-
-  /** A lone node has no use for credentials there, so it does not read them. */
-  private Optional<ListenerAddress> listenerOfLoneNode() {
-    return listeners.quorum().filter(_ -> listeners.quorumProtocol().equals("PLAINTEXT"));
   }
 
   private List<Voter> voters() throws SettingsException {

@@ -13,7 +13,7 @@ final class ControllerSecurityReader {
   private final boolean listens;
 
   /**
-   * For a node with a quorum.
+   * Reads nothing yet.
    *
    * @param listens whether the node has the listener itself
    */

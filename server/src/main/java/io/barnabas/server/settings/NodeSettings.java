@@ -180,6 +180,23 @@ public final class NodeSettings {
     return listeners.protocols().getOrDefault(listener, listener);
   }
 
+  /**
+   * Empty if the node has a quorum, or no controller listener.
+   *
+   * @throws SettingsException if the listener's keys or credentials are incomplete. {@link #parse}
+   *     takes that, because the node does not need this listener
+   */
+  public Optional<LoneControllerListener> loneControllerListener() throws SettingsException {
+    if (cluster.hasQuorum() || listeners.quorum().isEmpty()) {
+      return Optional.empty();
+    }
+    ControllerSecurityReader security =
+        new ControllerSecurityReader(values, listeners, new TlsSettingsReader(given), true);
+    return Optional.of(
+        new LoneControllerListener(
+            listeners.quorum().get(), security.tls(), security.read().sasl()));
+  }
+
   /** How the node is part of a cluster. */
   public ClusterSettings cluster() {
     return cluster;
