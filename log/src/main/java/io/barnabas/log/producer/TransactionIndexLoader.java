@@ -84,7 +84,8 @@ public final class TransactionIndexLoader {
   private static void warnIfLost(Segment segment) {
     if (segment.transactions.isLost()) {
       LOG.warn(
-          "{} does not match its checksum, or is missing. It is rebuilt from the batches",
+          "{} is missing, corrupt, or newer than its checkpoint, as after a crash during"
+              + " compaction. It is rebuilt from the batches",
           segment.path(TransactionIndex.SUFFIX));
     }
   }

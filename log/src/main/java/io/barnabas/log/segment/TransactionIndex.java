@@ -236,9 +236,19 @@ public final class TransactionIndex {
       lost =
           expected.entries < 0
               || expected.crc != (int) all.getValue()
-              || (file.hasNext() && file.next().lastOffset() < expectedBelow);
+              || goesOnBelow(file, expectedBelow);
     } catch (MalformedFileException e) {
       lost = true;
+    }
+  }
+
+  /** Whether the file's next entry has its marker below an offset. */
+  private static boolean goesOnBelow(TransactionIndexReader file, long offset) throws IOException {
+    try {
+      return file.hasNext() && file.next().lastOffset() < offset;
+    } catch (MalformedFileException e) {
+      // A power loss has torn an append that no checkpoint names. The next save removes it.
+      return false;
     }
   }
 
