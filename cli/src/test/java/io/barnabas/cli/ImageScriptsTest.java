@@ -252,6 +252,28 @@ class ImageScriptsTest {
   }
 
   @Test
+  void bitnamisClientsCannotAuthenticateAtAControllerListenerWithPlain() throws Exception {
+    Properties file =
+        configure(
+            Map.of(
+                "KAFKA_CFG_LISTENERS", "IN://:2,CONTROLLER://:3",
+                "KAFKA_CFG_ADVERTISED_LISTENERS", "IN://h:2",
+                "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP",
+                    "IN:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+                "KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL", "PLAIN",
+                "KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL", "PLAIN",
+                "KAFKA_CFG_INTER_BROKER_LISTENER_NAME", "IN",
+                "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS", "1@h:3",
+                "KAFKA_CLIENT_PASSWORDS", "a",
+                "KAFKA_INTER_BROKER_PASSWORD", "b",
+                "KAFKA_CONTROLLER_PASSWORD", "c"));
+    assertThat(
+            NodeSettings.parse(asMap(file)).cluster().security().sasl().orElseThrow().mechanisms())
+        .singleElement()
+        .satisfies(plain -> assertThat(plain.users()).containsOnlyKeys("controller_user"));
+  }
+
+  @Test
   void bitnamisKeyStoresComeWithItsDemandForCertificates() throws Exception {
     String folder = "opt/bitnami/kafka/config/certs/";
     write(folder + "kafka.keystore.pem", "a\ncertificate\n");
