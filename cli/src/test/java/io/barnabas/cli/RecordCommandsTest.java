@@ -207,6 +207,18 @@ class RecordCommandsTest {
   }
 
   @Test
+  void trimRefusesAnOffsetBeyondTheEndAndMinutesThatLookLikeMonths() throws Exception {
+    terminal.output("topics create kept");
+    terminal.output("produce kept " + file("a\nb\n"));
+    assertThat(terminal.errors(1, "topics trim kept --before 1795266000000 --execute"))
+        .contains("kept-0 ends at offset 2");
+    assertThat(terminal.errors(2, "topics trim kept --before 6M --execute")).contains("180d");
+    assertThat(terminal.output("consume kept")).isEqualTo("a\nb\n");
+    terminal.output("topics trim kept --before 2 --execute");
+    assertThat(terminal.output("consume kept")).isEmpty();
+  }
+
+  @Test
   void sizesTakeUnitsAndATinyRetentionGetsARemark() {
     assertThat(terminal.output("topics create sized -c segment.bytes=16MiB -c retention.ms=7d"))
         .hasLineCount(1);

@@ -1,5 +1,7 @@
 package io.barnabas.cli.client;
 
+import io.barnabas.cli.CliException;
+import io.barnabas.cli.WrongUsageException;
 import io.barnabas.cli.text.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
@@ -37,9 +39,9 @@ final class TopicsTrim extends ClusterCommand.WithAdmin {
       required = true,
       paramLabel = "WHERE",
       description = {
-        "The first record that stays in each partition: an offset, -N to keep the last N, a time"
-            + " such as 2026-11-21T13:00:00Z, a duration such as 7d to keep the records that have"
-            + " come since then, or end to keep none."
+        "The first record that stays in each partition: an offset, -N to keep the last N offsets, a"
+            + " time such as 2026-11-21T13:00:00Z, a duration such as 7d to keep the records that"
+            + " have come since then, or end to keep none."
       })
   private String before = "";
 
@@ -51,12 +53,21 @@ final class TopicsTrim extends ClusterCommand.WithAdmin {
 
   @Override
   void run(Admin admin, Output out) {
-    OffsetReset where = new OffsetReset.To(From.parse(before));
+    if (before.matches("[0-9]+M")) {
+      throw new WrongUsageException(
+          "'%s' could mean minutes or months: write minutes as in 6m, and months as in 180d."
+              .formatted(before));
+    }
+    From where = From.parse(before);
     Set<TopicPartition> chosen = PartitionChoice.read(admin, topics);
     if (!force) {
       InternalTopics.refuse(chosen.stream().map(TopicPartition::topic).toList());
     }
-    List<OffsetTarget> targets = OffsetTarget.read(admin, where, chosen, Map.of());
+    List<OffsetTarget> targets =
+        OffsetTarget.read(admin, new OffsetReset.To(where), chosen, Map.of());
+    if (where instanceof From.Offset(long offset)) {
+      targets.forEach(target -> checkWithin(offset, target));
+    }
     if (execute) {
       delete(admin, targets);
     }
@@ -67,6 +78,15 @@ final class TopicsTrim extends ClusterCommand.WithAdmin {
       out.json(json);
     } else {
       print(out, targets);
+    }
+  }
+
+  /** A mistyped offset, or a time in milliseconds, must not delete all records. */
+  private static void checkWithin(long offset, OffsetTarget target) {
+    if (offset > target.end()) {
+      throw new CliException(
+          "%s ends at offset %s, so nothing is deleted. To delete all records, use --before end."
+              .formatted(target.id(), target.end()));
     }
   }
 
