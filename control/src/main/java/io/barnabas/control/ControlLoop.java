@@ -103,7 +103,7 @@ final class ControlLoop {
     this.activation = activation;
     this.listeners = listeners;
     this.onFailure = onFailure;
-    memory = new ImageMemory(world.clock(), HeapShare::bytes);
+    memory = new ImageMemory(world.clock(), HeapShare::bytes, ImageBytes::of);
   }
 
   /** As {@link Controller#leadership}. */

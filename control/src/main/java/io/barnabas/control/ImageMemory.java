@@ -13,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.internals.Topic;
@@ -36,15 +37,23 @@ final class ImageMemory {
           DELEGATION_TOKENS, "delegation tokens");
 
   private final ToLongFunction<HeapShare> maxBytes;
+  private final ToLongBiFunction<HeapShare, ClusterImage> count;
   private final RareLog refusals;
 
   /** The last count, plus all growth since. Only a count notices what was deleted. */
   private final Map<HeapShare, Long> usedBytes = new EnumMap<>(HeapShare.class);
 
+  /** The image of each share's last refusal. Clients retry, and a count visits every entry. */
+  private final Map<HeapShare, ClusterImage> refusedAt = new EnumMap<>(HeapShare.class);
+
   private ClusterImage.ActiveController countedUnder = ClusterImage.ActiveController.NONE;
 
-  ImageMemory(Clock clock, ToLongFunction<HeapShare> maxBytes) {
+  ImageMemory(
+      Clock clock,
+      ToLongFunction<HeapShare> maxBytes,
+      ToLongBiFunction<HeapShare, ClusterImage> count) {
     this.maxBytes = maxBytes;
+    this.count = count;
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), CONTENTS.size());
   }
 
@@ -53,7 +62,9 @@ final class ImageMemory {
    *
    * @throws PolicyViolationException if the heap has no room for it
    */
+  @SuppressWarnings("ReferenceEquality") // To compare images costs more than to count them.
   void take(ClusterImage before, List<Fact> facts, ClusterImage after) {
+    refusedAt.values().removeIf(image -> image != before);
     if (!before.activeController().equals(countedUnder)) {
       countedUnder = before.activeController();
       usedBytes.clear();
@@ -66,15 +77,18 @@ final class ImageMemory {
                 take(share, bytes, before, isInternal && bytes <= INTERNAL_TOPIC_BYTES);
               }
             });
+    refusedAt.clear();
   }
 
   private void take(HeapShare share, long bytes, ClusterImage before, boolean isNeeded) {
     long limit = maxBytes.applyAsLong(share);
-    if (!usedBytes.containsKey(share) || usedBytes.get(share) + bytes > limit) {
-      usedBytes.put(share, ImageBytes.of(share, before));
+    if (!usedBytes.containsKey(share)
+        || (usedBytes.get(share) + bytes > limit && !refusedAt.containsKey(share))) {
+      usedBytes.put(share, count.applyAsLong(share, before));
     }
     long used = usedBytes.getOrDefault(share, 0L);
     if (used + bytes > limit && !isNeeded) {
+      refusedAt.put(share, before);
       String reason =
           ("The cluster's %s would take %s KiB of the active controller's heap, and may take %s"
                   + " KiB. Delete some, or give the nodes a larger heap (-Xmx).")
@@ -84,6 +98,7 @@ final class ImageMemory {
       }
       throw new PolicyViolationException(reason);
     }
+    refusedAt.remove(share);
     usedBytes.put(share, used + bytes);
   }
 

@@ -7,6 +7,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
 import io.barnabas.metadata.Fact;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.world.HeapShare;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.ArrayList;
@@ -24,10 +25,17 @@ class ImageMemoryTest {
   private static final int CONTROLLER = 1;
   private static final int OTHER_BROKER = 2;
 
+  private int counts;
   private final ImageMemory memory =
-      new ImageMemory(new SimulatedWorld(1, SimulationOptions.defaults()).clock(), _ -> 100_000);
+      new ImageMemory(
+          new SimulatedWorld(1, SimulationOptions.defaults()).clock(), _ -> 100_000, this::count);
   private ClusterImage image =
       ClusterImage.empty("c").apply(List.of(new Fact.ControllerActivated(CONTROLLER, 1)));
+
+  private long count(HeapShare share, ClusterImage counted) {
+    counts++;
+    return ImageBytes.of(share, counted);
+  }
 
   private void change(List<Fact> facts) {
     ClusterImage after = image.apply(facts);
@@ -73,6 +81,15 @@ class ImageMemoryTest {
 
     change(List.of(new Fact.TopicDeleted(id("a"))));
     change(topic("b", 10, CONTROLLER));
+  }
+
+  @Test
+  void clientsThatRetryDoNotMakeTheControllerCountTheSameImageAgain() {
+    image = image.apply(topic("a", 100, CONTROLLER));
+    for (int i = 0; i < 3; i++) {
+      assertRefused(topic("b" + i, 1, CONTROLLER), "topics and partitions");
+    }
+    assertThat(counts).isOne();
   }
 
   @Test

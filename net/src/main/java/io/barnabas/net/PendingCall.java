@@ -93,12 +93,14 @@ final class PendingCall implements Call {
 
   /**
    * Produce has its records outside the heap, and the coordinator counts the members of groups.
-   * These requests can wait for minutes, and must not keep others out.
+   * These requests can wait for minutes, and must not keep others out. Nor may clients keep out the
+   * requests by which nodes change an ISR or end a transaction; these need ClusterAction.
    */
   private boolean countsInQueue() {
     return requestBytes > WaitingMemory.LIGHT_BYTES
         && switch (api) {
           case FETCH, PRODUCE, JOIN_GROUP, SYNC_GROUP -> false;
+          case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS, WRITE_TXN_MARKERS -> false;
           default -> true;
         };
   }

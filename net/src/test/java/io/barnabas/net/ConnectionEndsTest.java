@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.message.AlterPartitionRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -38,6 +39,7 @@ class ConnectionEndsTest {
   private final AtomicInteger fetchesDrained = new AtomicInteger();
   private final AtomicInteger handled = new AtomicInteger();
   private Runnable duringFetch = () -> {};
+  private long maxQueuedBytes = Long.MAX_VALUE;
 
   @AfterEach
   void noThreadFailed() {
@@ -49,6 +51,7 @@ class ConnectionEndsTest {
         new Requests(
             List.of(
                 new TestHandler<>(ApiKeys.METADATA, 4, 4, this::metadata),
+                new TestHandler<>(ApiKeys.ALTER_PARTITION, 2, 2, this::alterPartition),
                 new TestHandler<>(ApiKeys.FETCH, 4, 4, this::fetch)));
     Shared shared =
         new Shared(
@@ -57,7 +60,7 @@ class ConnectionEndsTest {
             pool,
             memory,
             new HeavyRequests(world),
-            new WaitingMemory(Long.MAX_VALUE, Long.MAX_VALUE),
+            new WaitingMemory(Long.MAX_VALUE, maxQueuedBytes),
             new LongTokens(world),
             new RefusalPace(world),
             new FailedHandshakes(world.clock()),
@@ -76,6 +79,11 @@ class ConnectionEndsTest {
   private void metadata(MetadataRequestData request, Call call) {
     handled.incrementAndGet();
     call.answer(new MetadataResponseData().setControllerId(request.topics().size()));
+  }
+
+  private void alterPartition(AlterPartitionRequestData request, Call call) {
+    handled.addAndGet(request.topics().size());
+    call.close("the test is done");
   }
 
   private void fetch(FetchRequestData request, Call call) {
@@ -141,6 +149,28 @@ class ConnectionEndsTest {
     gone.join();
     assertThat(released).hasValue(1);
     assertThat(fetchesDisconnected).hasValue(0);
+  }
+
+  @Test
+  void aLongRequestOfAClientIsRefusedWhileTheQueuedOnesFillTheirShare() {
+    maxQueuedBytes = 0;
+    connection(new ScriptedConnection(metadataFrame(1), metadataFrame(10)))
+        .start(Arrivals.Entry.AT_ONCE);
+    gone.join();
+    assertThat(handled).hasValue(1);
+  }
+
+  @Test
+  void clientsThatFillTheQueueDoNotKeepOutChangesOfTheIsr() {
+    maxQueuedBytes = 0;
+    AlterPartitionRequestData request = new AlterPartitionRequestData();
+    for (int i = 0; i < 500; i++) {
+      request.topics().add(new AlterPartitionRequestData.TopicData());
+    }
+    ByteBuffer frame = TestClient.frame(ApiKeys.ALTER_PARTITION, (short) 2, 1, request);
+    connection(new ScriptedConnection(frame)).start(Arrivals.Entry.AT_ONCE);
+    gone.join();
+    assertThat(handled).hasValue(500);
   }
 
   @Test
