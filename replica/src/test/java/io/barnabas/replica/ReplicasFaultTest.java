@@ -430,8 +430,8 @@ class ReplicasFaultTest {
                 (directory, replicas) -> {
                   replicas.reconcile(topic(FIRST, 30)).join();
                   replicas.all().forEach(replica -> append(replica, Acks.NONE));
-                  // Only a few logs are forced at the same time.
-                  sleepSeconds(30);
+                  // Only a few logs are forced at the same time. The count begins when all are.
+                  sleepSeconds(120);
                   long before = world.disk().operations();
                   deleteAll(replicas);
                   long first = world.disk().operations() - before;
