@@ -47,7 +47,10 @@ final class UnenforcedSecurity {
               + String.join(" and ", HostRates.unknown(security))
               + ", which should be given by address");
     }
-    if (!security.scramCredentials().isEmpty() && !takesScram(settings)) {
+    // A node that is only a controller stores them for the brokers.
+    if (settings.cluster().isBroker()
+        && !security.scramCredentials().isEmpty()
+        && !takesScram(settings)) {
       kinds.add("SCRAM credentials");
     }
     return kinds;
