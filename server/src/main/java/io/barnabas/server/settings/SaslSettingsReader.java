@@ -40,18 +40,31 @@ final class SaslSettingsReader {
     this.given = given;
   }
 
-  /** The logins at a listener with SASL. */
-  SaslSettings read(String listener) throws SettingsException {
+  /**
+   * The logins at a listener with SASL. Files for Kafka often enable PLAIN without users: it is
+   * left out, unless it is the only mechanism or nodes authenticate with it here.
+   */
+  SaslSettings read(String listener, boolean isInterBroker) throws SettingsException {
     Values values = ListenerSetting.values(given, listener);
+    List<String> enabled = values.list(SaslDefinitions.MECHANISMS);
+    boolean needsPlain =
+        enabled.stream().allMatch(SaslServers.PLAIN::equals)
+            || (isInterBroker
+                && values
+                    .text(SaslDefinitions.NODES_MECHANISM)
+                    .orElse("")
+                    .equals(SaslServers.PLAIN));
     List<Mechanism> mechanisms = new ArrayList<>();
-    for (String name : values.list(SaslDefinitions.MECHANISMS)) {
+    for (String name : enabled) {
       if (!SUPPORTED.contains(name)) {
         throw new SettingsException(
             "In listeners, %s has SASL: set %s to one or several of %s, not %s."
                 .formatted(
                     listener, SaslDefinitions.MECHANISMS, String.join(", ", SUPPORTED), name));
       }
-      mechanisms.add(mechanism(listener, name));
+      if (!name.equals(SaslServers.PLAIN) || needsPlain || hasPlainUsers(listener)) {
+        mechanisms.add(mechanism(listener, name));
+      }
     }
     return new SaslSettings(mechanisms, values.integer("sasl.server.max.receive.size"));
   }
@@ -65,6 +78,11 @@ final class SaslSettingsReader {
             ? Optional.of(new TokenSettingsReader(values, listener).read(tls(listener)))
             : Optional.empty(),
         values.number(ListenerSetting.MAX_SESSION));
+  }
+
+  private boolean hasPlainUsers(String listener) throws SettingsException {
+    return options(listener, SaslServers.PLAIN).keySet().stream()
+        .anyMatch(key -> key.startsWith(USER));
   }
 
   /** The users of PLAIN, with their passwords. */
@@ -158,7 +176,7 @@ final class SaslSettingsReader {
     for (String name : enabled) {
       boolean hasUsers =
           name.equals(SaslServers.PLAIN)
-              ? options(listener, name).keySet().stream().anyMatch(key -> key.startsWith(USER))
+              ? hasPlainUsers(listener)
               : name.equals(SaslServers.SCRAM_SHA_256) || name.equals(SaslServers.SCRAM_SHA_512);
       if (hasUsers || name.equals(self.mechanism())) {
         mechanisms.add(mechanism(listener, name));

@@ -189,12 +189,13 @@ final class SettingsReader {
       throws SettingsException {
     SaslSettingsReader reader = new SaslSettingsReader(given.own());
     Map<String, SaslSettings> read = new TreeMap<>();
+    String ofNodes = cluster.interBrokerListener();
     for (ListenerAddress listener : listeners.listeners()) {
       if (listeners.hasSasl(listener.name())) {
-        read.put(listener.name(), reader.read(listener.name()));
+        boolean isInterBroker = cluster.hasQuorum() && listener.name().equals(ofNodes);
+        read.put(listener.name(), reader.read(listener.name(), isInterBroker));
       }
     }
-    String ofNodes = cluster.interBrokerListener();
     return new SaslParts(
         read,
         cluster.hasQuorum() && listeners.hasSasl(ofNodes)

@@ -87,6 +87,24 @@ class SaslSettingsTest {
   }
 
   @Test
+  void plainWithoutUsersIsLeftOutUnlessNodesNeedIt() throws SettingsException {
+    Map<String, String> given =
+        given(
+            "sasl.enabled.mechanisms",
+            "SCRAM-SHA-512,PLAIN",
+            "sasl.mechanism.inter.broker.protocol",
+            "PLAIN");
+    assertThat(NodeSettings.parse(given).sasl("CLIENTS").orElseThrow().mechanisms())
+        .extracting(Mechanism::name)
+        .containsExactly("SCRAM-SHA-512");
+    given.put("controller.quorum.voters", "1@h:9093");
+    given.put(
+        "listener.name.clients.plain.sasl.jaas.config",
+        plain("username=\"admin\" password=\"secret\""));
+    assertThatThrownBy(() -> NodeSettings.parse(given)).hasMessageContaining("user_alice=");
+  }
+
+  @Test
   void passwordsComeFromFiles(@TempDir Path directory) throws Exception {
     Files.writeString(directory.resolve("admin"), "from a file");
     Map<String, String> given =
