@@ -14,6 +14,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
@@ -46,14 +47,10 @@ final class SaslSettingsReader {
    */
   SaslSettings read(String listener, boolean isInterBroker) throws SettingsException {
     Values values = ListenerSetting.values(given, listener);
-    List<String> enabled = values.list(SaslDefinitions.MECHANISMS);
+    List<String> enabled = enabled(values);
     boolean needsPlain =
         enabled.stream().allMatch(SaslServers.PLAIN::equals)
-            || (isInterBroker
-                && values
-                    .text(SaslDefinitions.NODES_MECHANISM)
-                    .orElse("")
-                    .equals(SaslServers.PLAIN));
+            || (isInterBroker && nodesMechanism(values).equals(SaslServers.PLAIN));
     List<Mechanism> mechanisms = new ArrayList<>();
     for (String name : enabled) {
       if (!SUPPORTED.contains(name)) {
@@ -67,6 +64,28 @@ final class SaslSettingsReader {
       }
     }
     return new SaslSettings(mechanisms, values.integer("sasl.server.max.receive.size"));
+  }
+
+  /** Kafka starts with security protocols among the mechanisms, where they enable nothing. */
+  private static List<String> enabled(Values values) {
+    List<String> all = values.list(SaslDefinitions.MECHANISMS);
+    List<String> mechanisms = all.stream().filter(name -> !isProtocol(name)).toList();
+    return mechanisms.isEmpty() ? all : mechanisms;
+  }
+
+  /** A security protocol names no mechanism, so nodes then use the one for the controllers. */
+  private static String nodesMechanism(Values values) {
+    String mechanism = values.text(SaslDefinitions.NODES_MECHANISM).orElse("");
+    return isProtocol(mechanism)
+        ? values
+            .text(SaslDefinitions.CONTROLLER_MECHANISM)
+            .filter(SUPPORTED::contains)
+            .orElse(mechanism)
+        : mechanism;
+  }
+
+  private static boolean isProtocol(String name) {
+    return SecurityProtocol.names().contains(name);
   }
 
   private Mechanism mechanism(String listener, String name) throws SettingsException {
@@ -129,9 +148,8 @@ final class SaslSettingsReader {
   /** The user as which this node logs in at the listener of other nodes. */
   SaslUser readNodesUser(String listener) throws SettingsException {
     Values values = ListenerSetting.values(given, listener);
-    String mechanism = values.text(SaslDefinitions.NODES_MECHANISM).orElse("");
-    if (mechanism.equals(SaslServers.OAUTHBEARER)
-        || !values.list(SaslDefinitions.MECHANISMS).contains(mechanism)) {
+    String mechanism = nodesMechanism(values);
+    if (mechanism.equals(SaslServers.OAUTHBEARER) || !enabled(values).contains(mechanism)) {
       throw new SettingsException(
           ("Nodes log in at each other at the listener %s: set %s to PLAIN or SCRAM, as one of its"
                   + " %s, which is not %s.")

@@ -105,6 +105,28 @@ class SaslSettingsTest {
   }
 
   @Test
+  void securityProtocolsInPlaceOfMechanismsEnableNothing() throws SettingsException {
+    Map<String, String> given =
+        given(
+            "controller.quorum.voters", "1@h:9093",
+            "sasl.enabled.mechanisms", "SASL_PLAINTEXT,SCRAM-SHA-256,SASL_SSL",
+            "sasl.mechanism.inter.broker.protocol", "SASL_SSL",
+            "listener.name.clients.scram-sha-256.sasl.jaas.config",
+                scram("username=\"admin\" password=\"secret\""));
+    assertThatThrownBy(() -> NodeSettings.parse(given))
+        .hasMessageContaining("sasl.mechanism.inter.broker.protocol");
+    given.put("sasl.mechanism.controller.protocol", "SCRAM-SHA-256");
+    NodeSettings settings = NodeSettings.parse(given);
+    assertThat(settings.sasl("CLIENTS").orElseThrow().mechanisms())
+        .extracting(Mechanism::name)
+        .containsExactly("SCRAM-SHA-256");
+    assertThat(settings.nodesUser())
+        .contains(new SaslUser("SCRAM-SHA-256", "admin", new Password("secret")));
+    given.put("sasl.enabled.mechanisms", "SASL_SSL");
+    assertThatThrownBy(() -> NodeSettings.parse(given)).hasMessageContaining("not SASL_SSL");
+  }
+
+  @Test
   void passwordsComeFromFiles(@TempDir Path directory) throws Exception {
     Files.writeString(directory.resolve("admin"), "from a file");
     Map<String, String> given =
