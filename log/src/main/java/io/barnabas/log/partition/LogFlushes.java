@@ -197,7 +197,7 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
   @Override
   public void flush() {
     // One force at a time: a second would find nothing dirty while the first still runs.
-    if (mustForce()) {
+    if (mustForce() || holdsUpLaterRecords()) {
       // Counts as a call of the disk: the running force may have begun when no producer waited for
       // it.
       core.disk.await(
@@ -213,6 +213,11 @@ public final class LogFlushes implements Flusher.Forced, Checkpointed {
     } finally {
       core.flushing.unlock();
     }
+  }
+
+  /** While a flusher has this log's turn, records that come later wait for that same turn. */
+  private boolean holdsUpLaterRecords() {
+    return turn.get() != Flusher.Turn.NONE && core.config.flushMessages() == 1;
   }
 
   /** Like {@link #flush}, unless another thread forces or cuts the log. The journal asks again. */
