@@ -45,11 +45,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A node with 128 MiB of heap, whose clients grow each of its structures until they are refused.
- * After each, the node must serve a scrape, and again after SIGKILL. Apache Kafka has no such
- * bounds.
+ * After each, the node must serve a scrape, and again after SIGKILL. To save time, most loads share
+ * a restart, unless {@code -Dheap.restarts=each} is given. Apache Kafka has no such bounds.
  */
 class SmallHeapTest {
   private static final long LIMIT_MS = 180_000;
+  private static final boolean RESTARTS_AFTER_EACH =
+      "each".equals(System.getProperty("heap.restarts"));
 
   /** Without a bound, so many requests of any kind here fill the heap. */
   private static final int MAX_REQUESTS = 5_000;
@@ -117,6 +119,7 @@ class SmallHeapTest {
   private static Load both(IntFunction<ApiMessage> ofGroups, IntFunction<ApiMessage> ofImage) {
     return test -> {
       test.fillCoordinator(ofGroups);
+      test.afterLoad();
       test.fill(ofImage, Errors.POLICY_VIOLATION);
     };
   }
@@ -133,18 +136,22 @@ class SmallHeapTest {
     fillCoordinator(i -> LongRequests.commit(LongRequests.name(i), ""));
     scrapeAndRestart();
     abortTransactions();
+    afterLoad();
     fill(
         i -> LongRequests.produce(null, Requests.batch(1_000_000 + i, 0, 0, "v")),
         Errors.THROTTLING_QUOTA_EXCEEDED);
     scrapeAndRestart();
     fillCoordinator(i -> LongRequests.initProducer(LongRequests.name(i)));
+    afterLoad();
     fill(LongRequests::groupConfig, Errors.POLICY_VIOLATION);
+    afterLoad();
     fill(i -> LongRequests.topic(i, 500), Errors.POLICY_VIOLATION);
     scrapeAndRestart();
 
     for (int i = 0; i < 100; i++) {
       assertThat(errors(LongRequests.fetchSession(20))).contains(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
+    afterLoad();
     leaveWaiting(LongRequests.waitingFetch(50));
     leaveWaiting(LongRequests.describeGroups(120));
     leaveWaiting(new ListGroupsRequestData());
@@ -211,7 +218,7 @@ class SmallHeapTest {
   }
 
   /** Many clients send a request and read nothing, while the node serves a scrape. */
-  private void leaveWaiting(ApiMessage request) throws IOException {
+  private void leaveWaiting(ApiMessage request) throws Exception {
     ApiKeys api = ApiKeys.forId(request.apiKey());
     List<RawClient> clients = new ArrayList<>();
     try {
@@ -224,6 +231,9 @@ class SmallHeapTest {
       for (RawClient client : clients) {
         client.close();
       }
+    }
+    if (RESTARTS_AFTER_EACH) {
+      scrapeAndRestart();
     }
   }
 
@@ -263,6 +273,14 @@ class SmallHeapTest {
 
   private static ApiMessage findCoordinator(CoordinatorType type) {
     return new FindCoordinatorRequestData().setKeyType(type.id()).setCoordinatorKeys(List.of("k"));
+  }
+
+  private void afterLoad() throws Exception {
+    if (RESTARTS_AFTER_EACH) {
+      scrapeAndRestart();
+    } else {
+      scrape();
+    }
   }
 
   private void scrapeAndRestart() throws Exception {

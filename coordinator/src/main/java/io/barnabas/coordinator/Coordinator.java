@@ -206,7 +206,12 @@ public final class Coordinator<S, C> implements AutoCloseable {
   public <A> CompletableFuture<A> submit(String name, C command) {
     return (CompletableFuture<A>)
         find(name)
-            .map(shard -> shard.submit(command))
+            .map(
+                shard ->
+                    options
+                        .memory()
+                        .backlog()
+                        .submit(command, logic.machine().backlogBytes(command), shard::submit))
             .orElseGet(() -> CompletableFuture.failedFuture(notCoordinator(name)));
   }
 

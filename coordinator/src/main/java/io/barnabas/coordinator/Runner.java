@@ -226,6 +226,7 @@ final class Runner<S, C, T> {
       }
     }
     carryOutOrSplit(attempt);
+    options.memory().backlog().decided(requests);
   }
 
   /** Returns the attempt that has the command's decision: a new one if the last one was full. */

@@ -67,4 +67,12 @@ public interface StateMachine<S, C, T> {
 
   /** The change of {@link #bytes} by a command. Must cost no more than the command's decision. */
   Growth growth(C command, S before, S after);
+
+  /**
+   * The heap that a command takes until it is decided. Zero if the network layer counts it, as it
+   * does for all requests that are answered soon after their decision.
+   */
+  default long backlogBytes(C command) {
+    return 0;
+  }
 }

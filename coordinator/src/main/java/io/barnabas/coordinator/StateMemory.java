@@ -28,6 +28,7 @@ public final class StateMemory {
   private final long maxBytes;
   private final long reserveBytes;
   private final RareLog refusals;
+  private final Backlog backlog;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
@@ -50,8 +51,14 @@ public final class StateMemory {
     this.maxBytes = maxBytes;
     reserveBytes = maxBytes / 5;
     ceilingBytes = maxBytes;
+    backlog = new Backlog(maxBytes / 10);
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), 1);
     countedNanos = clock.nanoTime() - COUNT_NANOS;
+  }
+
+  /** The long commands that are not decided yet. They may take a tenth on top of the bound. */
+  Backlog backlog() {
+    return backlog;
   }
 
   /** Counts a loaded state from now on. The supplier gives its present size. */

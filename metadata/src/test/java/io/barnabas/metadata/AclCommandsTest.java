@@ -1,7 +1,9 @@
 package io.barnabas.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -10,6 +12,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -122,5 +125,17 @@ class AclCommandsTest {
         .isEqualTo(new DeleteAcls.FilterResult(Errors.NONE, Optional.empty(), List.of()));
     assertThat(decision.answer().get(3).error()).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(image.apply(decision.facts()).security().acls().values()).containsExactly(other);
+  }
+
+  @Test
+  void filtersCannotRepeatLongAclsWithoutBound() {
+    AclBinding longest = onTopic("t".repeat(Short.MAX_VALUE), PatternType.LITERAL);
+    ClusterImage image = empty.apply(create(empty, longest).facts());
+    DeleteAcls few = new DeleteAcls(Collections.nCopies(10, AclBindingFilter.ANY));
+    assertThat(few.decide(image, 0).answer())
+        .flatExtracting(DeleteAcls.FilterResult::removed)
+        .hasSize(10);
+    DeleteAcls many = new DeleteAcls(Collections.nCopies(10_000, AclBindingFilter.ANY));
+    assertThatThrownBy(() -> many.decide(image, 0)).isInstanceOf(PolicyViolationException.class);
   }
 }

@@ -121,6 +121,8 @@ class DelegationTokenCommandsTest {
     String longest = "ä".repeat(MAX_NAME_BYTES / 2 - 1);
     assertThat(createBy("u", List.of(longest)).decide(image, 0).facts()).hasSize(1);
     assertRefused(image, createBy("u", List.of(longest, "r")), 0, Errors.INVALID_REQUEST);
+    List<String> ofProtocol = Collections.nCopies(MAX_RENEWERS, "r".repeat(Short.MAX_VALUE));
+    assertRefused(image, createBy("u", ofProtocol), 0, Errors.INVALID_REQUEST);
   }
 
   @Test

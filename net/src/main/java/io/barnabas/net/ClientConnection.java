@@ -389,7 +389,7 @@ final class ClientConnection {
     return true;
   }
 
-  private boolean handle(Requests.Incoming incoming) {
+  private boolean handle(Requests.Incoming incoming) throws MalformedRequestException {
     underWay = incoming;
     try {
       incoming.handle();

@@ -87,7 +87,10 @@ public final class ClientServer implements Closeable {
             pool,
             new RequestMemory(world, pool, limits),
             new HeavyRequests(world),
-            new WaitingMemory(HeapShare.WAITING_CLIENTS.bytes(), HeapShare.QUEUED_REQUESTS.bytes()),
+            new WaitingMemory(
+                HeapShare.WAITING_CLIENTS.bytes(),
+                HeapShare.QUEUED_REQUESTS.bytes(),
+                HeapShare.QUEUED_WRITES.bytes()),
             new LongTokens(world),
             new RefusalPace(world),
             new FailedHandshakes(world.clock()),

@@ -1,6 +1,9 @@
 package io.barnabas.net;
 
-/** The client's bytes are not a valid request. The message is one sentence for the log. */
+/**
+ * The client's bytes are not a valid request, or one that is too long for the heap. The message is
+ * one sentence for the log.
+ */
 final class MalformedRequestException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -56,6 +56,9 @@ final class PendingCall implements Call {
   /** Null until {@link #enter}. */
   private WaitingMemory.@Nullable Account memory;
 
+  /** Null if the request does not count while it waits. Set by {@link #enter}. */
+  private WaitingMemory.@Nullable Queued queued;
+
   /** This call's part of the connection's account. One thread at a time has the call. */
   private long heldBytes;
 
@@ -82,34 +85,35 @@ final class PendingCall implements Call {
   void enter(WaitingMemory.Account account, long waitedNanos) {
     queuedNanos = waitedNanos;
     memory = account;
+    queued = queueOf(account);
     if (api == ApiKeys.FETCH) {
       hold(requestBytes);
     }
   }
 
   boolean hasRoomToWait() {
-    return !countsInQueue() || memory == null || memory.mayEnqueue();
+    return queued == null || queued.mayEnqueue();
   }
 
   /**
-   * Produce has its records outside the heap, and the coordinator counts the members of groups.
-   * These requests can wait for minutes, and must not keep others out. Nor may clients keep out the
-   * requests by which nodes change an ISR or end a transaction; these need ClusterAction.
+   * The coordinator counts JoinGroup and SyncGroup itself. These requests can wait for minutes, and
+   * must not keep others out. Nor may clients keep out the requests by which nodes change an ISR or
+   * end a transaction; these need ClusterAction.
    */
-  private boolean countsInQueue() {
-    return requestBytes > WaitingMemory.LIGHT_BYTES
-        && switch (api) {
-          case FETCH, PRODUCE, JOIN_GROUP, SYNC_GROUP -> false;
-          case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS, WRITE_TXN_MARKERS -> false;
-          default -> true;
-        };
+  private WaitingMemory.@Nullable Queued queueOf(WaitingMemory.Account account) {
+    return switch (api) {
+      case FETCH, JOIN_GROUP, SYNC_GROUP -> null;
+      case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS, WRITE_TXN_MARKERS -> null;
+      case PRODUCE -> requestBytes > WaitingMemory.LIGHT_WRITE_BYTES ? account.writes() : null;
+      default -> requestBytes > WaitingMemory.LIGHT_BYTES ? account.requests() : null;
+    };
   }
 
   /** Notes that the handler is done with the request. */
   private void leave() {
-    if (countsInQueue() && memory != null) {
+    if (queued != null) {
       hasLeft = true;
-      memory.dequeue(this);
+      queued.dequeue(this);
     }
   }
 
@@ -134,11 +138,11 @@ final class PendingCall implements Call {
   /** Notes that the handler has returned. A long request without a response is queued now. */
   void handled() {
     handledNanos = session.counters().nanoTime();
-    if (countsInQueue() && memory != null && !hasLeft) {
-      memory.enqueue(this, requestBytes);
+    if (queued != null && !hasLeft) {
+      queued.enqueue(this, requestBytes);
       // Another thread may have answered meanwhile.
       if (hasLeft) {
-        memory.dequeue(this);
+        queued.dequeue(this);
       }
     }
   }

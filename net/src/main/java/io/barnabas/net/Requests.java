@@ -127,19 +127,20 @@ final class Requests {
      * Runs the handler.
      *
      * @throws RuntimeException if the handler threw it
+     * @throws MalformedRequestException if the heap has no room for the request to wait. No further
+     *     request may be read, because a producer's next batch must not overtake this one
      */
-    void handle();
+    void handle() throws MalformedRequestException;
   }
 
   private record Known(ApiHandler<ApiMessage> handler, ApiMessage request, PendingCall call)
       implements Incoming {
     @Override
-    public void handle() {
-      if (call.hasRoomToWait()) {
-        handler.handle(request, call);
-      } else {
-        call.close("too many long requests wait in the heap");
+    public void handle() throws MalformedRequestException {
+      if (!call.hasRoomToWait()) {
+        throw new MalformedRequestException("too many long requests wait in the heap");
       }
+      handler.handle(request, call);
     }
   }
 

@@ -20,21 +20,24 @@ final class WaitingMemory {
   /** Less is not counted. The number of calls of a connection bounds it. */
   static final int LIGHT_BYTES = 8 * 1024;
 
+  /** The same for Produce. Ordinary producers reach it only with some 400 partitions at once. */
+  static final int LIGHT_WRITE_BYTES = 64 * 1024;
+
   private final long maxHeldBytes;
-  private final long maxQueuedBytes;
+  private final Queued requests;
+  private final Queued writes;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
   /** The connections that hold any bytes, the one that has held them longest first. */
   private final Map<Account, Long> held = new LinkedHashMap<>();
 
-  private final Map<Object, Long> queued = new HashMap<>();
   private long heldBytes;
-  private long queuedBytes;
 
-  WaitingMemory(long maxHeldBytes, long maxQueuedBytes) {
+  WaitingMemory(long maxHeldBytes, long maxQueuedBytes, long maxWriteBytes) {
     this.maxHeldBytes = maxHeldBytes;
-    this.maxQueuedBytes = maxQueuedBytes;
+    requests = new Queued(maxQueuedBytes);
+    writes = new Queued(maxWriteBytes);
   }
 
   /**
@@ -85,11 +88,46 @@ final class WaitingMemory {
       evicted.forEach(account -> account.evict.run());
     }
 
+    /** The requests of all connections that wait for a coordinator, the controller or a node. */
+    Queued requests() {
+      return requests;
+    }
+
+    /** The Produce requests of all connections. A slow follower must not keep others out. */
+    Queued writes() {
+      return writes;
+    }
+
+    /** The connection has ended, and holds nothing from now on. Its queued calls still count. */
+    void close() {
+      lock.lock();
+      try {
+        closed = true;
+        heldBytes -= held.getOrDefault(this, 0L);
+        held.remove(this);
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /** Calls that stay in the heap until their handler is done, also without their connection. */
+  final class Queued {
+    private final long maxBytes;
+
+    // Under the lock.
+    private final Map<Object, Long> calls = new HashMap<>();
+    private long queuedBytes;
+
+    private Queued(long maxBytes) {
+      this.maxBytes = maxBytes;
+    }
+
     /** Whether the queued requests leave room for more. */
     boolean mayEnqueue() {
       lock.lock();
       try {
-        return queuedBytes < maxQueuedBytes;
+        return queuedBytes < maxBytes;
       } finally {
         lock.unlock();
       }
@@ -99,7 +137,7 @@ final class WaitingMemory {
     void enqueue(Object call, long bytes) {
       lock.lock();
       try {
-        queued.put(call, bytes);
+        calls.put(call, bytes);
         queuedBytes += bytes;
       } finally {
         lock.unlock();
@@ -110,20 +148,8 @@ final class WaitingMemory {
     void dequeue(Object call) {
       lock.lock();
       try {
-        queuedBytes -= queued.getOrDefault(call, 0L);
-        queued.remove(call);
-      } finally {
-        lock.unlock();
-      }
-    }
-
-    /** The connection has ended, and holds nothing from now on. Its queued calls still count. */
-    void close() {
-      lock.lock();
-      try {
-        closed = true;
-        heldBytes -= held.getOrDefault(this, 0L);
-        held.remove(this);
+        queuedBytes -= calls.getOrDefault(call, 0L);
+        calls.remove(call);
       } finally {
         lock.unlock();
       }

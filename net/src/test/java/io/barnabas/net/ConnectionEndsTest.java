@@ -18,6 +18,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,7 +41,7 @@ class ConnectionEndsTest {
   private final AtomicInteger fetchesDrained = new AtomicInteger();
   private final AtomicInteger handled = new AtomicInteger();
   private Runnable duringFetch = () -> {};
-  private long maxQueuedBytes = Long.MAX_VALUE;
+  private WaitingMemory waiting = new WaitingMemory(Long.MAX_VALUE, Long.MAX_VALUE, 1);
 
   @AfterEach
   void noThreadFailed() {
@@ -52,6 +54,7 @@ class ConnectionEndsTest {
             List.of(
                 new TestHandler<>(ApiKeys.METADATA, 4, 4, this::metadata),
                 new TestHandler<>(ApiKeys.ALTER_PARTITION, 2, 2, this::alterPartition),
+                new TestHandler<>(ApiKeys.PRODUCE, 3, 3, this::produce),
                 new TestHandler<>(ApiKeys.FETCH, 4, 4, this::fetch)));
     Shared shared =
         new Shared(
@@ -60,7 +63,7 @@ class ConnectionEndsTest {
             pool,
             memory,
             new HeavyRequests(world),
-            new WaitingMemory(Long.MAX_VALUE, maxQueuedBytes),
+            waiting,
             new LongTokens(world),
             new RefusalPace(world),
             new FailedHandshakes(world.clock()),
@@ -84,6 +87,20 @@ class ConnectionEndsTest {
   private void alterPartition(AlterPartitionRequestData request, Call call) {
     handled.addAndGet(request.topics().size());
     call.close("the test is done");
+  }
+
+  /** Answers the requests with acks=1 at once. The others wait. */
+  private void produce(ProduceRequestData request, Call call) {
+    handled.incrementAndGet();
+    if (request.acks() == 1) {
+      call.answer(new ProduceResponseData());
+    }
+  }
+
+  private static ByteBuffer produceFrame(int acks, String topic) {
+    ProduceRequestData request = new ProduceRequestData().setAcks((short) acks);
+    request.topicData().add(new ProduceRequestData.TopicProduceData().setName(topic));
+    return TestClient.frame(ApiKeys.PRODUCE, (short) 3, 1, request);
   }
 
   private void fetch(FetchRequestData request, Call call) {
@@ -153,7 +170,7 @@ class ConnectionEndsTest {
 
   @Test
   void aLongRequestOfAClientIsRefusedWhileTheQueuedOnesFillTheirShare() {
-    maxQueuedBytes = 0;
+    waiting = new WaitingMemory(Long.MAX_VALUE, 0, 0);
     connection(new ScriptedConnection(metadataFrame(1), metadataFrame(10)))
         .start(Arrivals.Entry.AT_ONCE);
     gone.join();
@@ -161,8 +178,32 @@ class ConnectionEndsTest {
   }
 
   @Test
+  void nothingIsReadAfterALongWriteForWhichTheWaitingOnesLeaveNoRoom() {
+    String longest = "t".repeat(Short.MAX_VALUE);
+    CompletableFuture<Void> allRead = new CompletableFuture<>();
+    duringFetch = () -> allRead.complete(null);
+    ClientConnection first =
+        connection(
+            new ScriptedConnection(
+                produceFrame(1, longest), produceFrame(-1, longest), fetchFrame()));
+    first.start(Arrivals.Entry.AT_ONCE);
+    allRead.join();
+
+    ScriptedConnection second =
+        new ScriptedConnection(
+            produceFrame(1, "short"),
+            metadataFrame(10),
+            produceFrame(1, longest),
+            produceFrame(1, "short"));
+    connection(second).start(Arrivals.Entry.AT_ONCE);
+    gone.join();
+    first.end();
+    assertThat(handled).hasValue(3 + 2);
+  }
+
+  @Test
   void clientsThatFillTheQueueDoNotKeepOutChangesOfTheIsr() {
-    maxQueuedBytes = 0;
+    waiting = new WaitingMemory(Long.MAX_VALUE, 0, 0);
     AlterPartitionRequestData request = new AlterPartitionRequestData();
     for (int i = 0; i < 500; i++) {
       request.topics().add(new AlterPartitionRequestData.TopicData());

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The bounds on the heap for requests and responses that wait. */
 class WaitingMemoryTest {
-  private final WaitingMemory memory = new WaitingMemory(100, 100);
+  private final WaitingMemory memory = new WaitingMemory(100, 100, 100);
   private final List<String> evicted = new ArrayList<>();
 
   private WaitingMemory.Account holding(String name, long bytes) {
@@ -39,15 +39,17 @@ class WaitingMemoryTest {
   void queuedRequestsCountAlsoWithoutTheirConnection() {
     WaitingMemory.Account first = holding("first", 0);
     WaitingMemory.Account second = holding("second", 0);
-    first.enqueue("a", 150);
+    first.requests().enqueue("a", 150);
     first.close();
-    assertThat(second.mayEnqueue()).isFalse();
+    WaitingMemory.Queued requests = second.requests();
+    assertThat(requests.mayEnqueue()).isFalse();
+    assertThat(second.writes().mayEnqueue()).isTrue();
 
-    first.dequeue("a");
-    first.dequeue("a");
-    second.enqueue("b", 60);
-    assertThat(second.mayEnqueue()).isTrue();
-    second.enqueue("c", 60);
-    assertThat(second.mayEnqueue()).isFalse();
+    first.requests().dequeue("a");
+    first.requests().dequeue("a");
+    requests.enqueue("b", 60);
+    assertThat(requests.mayEnqueue()).isTrue();
+    requests.enqueue("c", 60);
+    assertThat(requests.mayEnqueue()).isFalse();
   }
 }

@@ -71,4 +71,15 @@ class RefusalLogTest {
           assertThat(lines).isBetween(100, 101);
         });
   }
+
+  @Test
+  void onlyTheStartOfALongNameIsKept() {
+    world.run(
+        () -> {
+          RefusalLog log = new RefusalLog(world.clock(), true);
+          String start = "t".repeat(Short.MAX_VALUE - 1);
+          assertThat(read(log, start + "a")).isPresent();
+          assertThat(read(log, start + "b")).isEmpty();
+        });
+  }
 }

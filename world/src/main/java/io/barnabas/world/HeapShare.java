@@ -16,7 +16,7 @@ public enum HeapShare {
   CONFIGS(3),
   /** Delegation tokens. Users need no ACL to create them, so they must not displace ACLs. */
   DELEGATION_TOKENS(1),
-  /** The fetch sessions of consumers. */
+  /** The fetch sessions of consumers. The session of each follower may take as much. */
   FETCH_SESSIONS(3),
   /** The metrics that clients push. */
   CLIENT_METRICS(1),
@@ -30,6 +30,8 @@ public enum HeapShare {
   REQUEST(8),
   /** Long requests that wait for a coordinator, the controller or another node. */
   QUEUED_REQUESTS(3),
+  /** Very long Produce requests that wait for the ISR, without their records. */
+  QUEUED_WRITES(2),
   /** Long fetches that wait for records, and long responses that wait for their client. */
   WAITING_CLIENTS(6);
 

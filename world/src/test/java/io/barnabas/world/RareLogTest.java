@@ -55,4 +55,13 @@ class RareLogTest {
     assertThat(log.isDue("e")).isTrue();
     assertThat(log.isDue("f")).isTrue();
   }
+
+  @Test
+  void onlyTheStartAndTheHashOfALongSubjectAreKept() {
+    RareLog log = new RareLog(clock, PAUSE_NANOS, 10);
+    String start = "s".repeat(Short.MAX_VALUE - 2);
+    assertThat(log.isDue(start + "Aa")).isTrue();
+    assertThat(log.isDue(start + "Ab")).isTrue();
+    assertThat(log.isDue(start + "BB")).as("a subject with the hash of the first").isFalse();
+  }
 }

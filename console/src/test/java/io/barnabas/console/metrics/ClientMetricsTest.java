@@ -175,6 +175,21 @@ class ClientMetricsTest {
     assertThat(page.stream().mapToLong(String::length).sum()).isLessThan(MAX_BYTES);
   }
 
+  @Test
+  void theLongestNamesAreTruncatedAndCounted() throws IOException {
+    String longest = "x".repeat(Short.MAX_VALUE);
+    ByteBuffer message = message(gauge(longest, 1, attribute(longest, longest)));
+    PushingClient usual = client(ID);
+    for (int i = 0; i < 1_000; i++) {
+      PushingClient client =
+          new PushingClient(new Uuid(5, i), longest, usual.software(), usual.address());
+      metrics.receive(client, message, _ -> true, LONG_NANOS);
+    }
+    List<String> page = samples();
+    assertThat(page).hasSizeBetween(400, 600).allMatch(line -> line.length() < 1_500);
+    assertThat(page.stream().mapToLong(String::length).sum()).isLessThan(MAX_BYTES);
+  }
+
   /** A few bytes can unpack to very many of them, which take long to read. */
   @Test
   void repeatedValuesCountAsOthersDo() throws IOException {

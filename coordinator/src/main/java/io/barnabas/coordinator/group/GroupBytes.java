@@ -9,8 +9,13 @@ import io.barnabas.world.HeapShare;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.jspecify.annotations.Nullable;
 
 /** Upper estimates of the heap that groups take. Offsets keep their own sums. */
 final class GroupBytes {
@@ -30,6 +35,43 @@ final class GroupBytes {
 
   static long of(GroupsState state) {
     return ofOffsets(state) + state.groups().values().stream().mapToLong(GroupBytes::of).sum();
+  }
+
+  /** The requests that wait for other members after their decision; zero for all others. */
+  static long inBacklog(GroupCommand command) {
+    return switch (command) {
+      case GroupCommand.Join join -> ofRequest(join.request()) + bytesOf(join.client().id());
+      case GroupCommand.Sync sync -> ofRequest(sync.request());
+      default -> 0;
+    };
+  }
+
+  private static long ofRequest(JoinGroupRequestData join) {
+    return ofFields(
+            join.groupId(),
+            join.memberId(),
+            join.groupInstanceId(),
+            join.protocolType(),
+            join.reason())
+        + join.protocols().stream()
+            .mapToLong(each -> ENTRY_BYTES + bytesOf(each.name()) + each.metadata().length)
+            .sum();
+  }
+
+  private static long ofRequest(SyncGroupRequestData sync) {
+    return ofFields(
+            sync.groupId(),
+            sync.memberId(),
+            sync.groupInstanceId(),
+            sync.protocolType(),
+            sync.protocolName())
+        + sync.assignments().stream()
+            .mapToLong(each -> ENTRY_BYTES + bytesOf(each.memberId()) + each.assignment().length)
+            .sum();
+  }
+
+  private static long ofFields(@Nullable String... fields) {
+    return Stream.of(fields).filter(Objects::nonNull).mapToLong(HeapShare::bytesOf).sum();
   }
 
   /** A member may always leave, although the group then may need more for its new assignment. */

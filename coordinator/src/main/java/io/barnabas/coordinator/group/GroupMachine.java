@@ -291,4 +291,9 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   public Growth growth(GroupCommand command, GroupsState before, GroupsState after) {
     return GroupBytes.growth(command, before, after);
   }
+
+  @Override
+  public long backlogBytes(GroupCommand command) {
+    return GroupBytes.inBacklog(command);
+  }
 }

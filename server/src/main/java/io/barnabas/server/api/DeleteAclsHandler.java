@@ -34,15 +34,14 @@ final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
   public void handle(DeleteAclsRequestData request, Call call) {
     List<AclBindingFilter> filters =
         request.filters().stream().map(DeleteAclsHandler::filter).toList();
-    Later.answer(
+    Later.answerWithReason(
         call,
         context.alter(new DeleteAcls(filters)),
         DeleteAclsHandler::answer,
-        error ->
+        (error, reason) ->
             answer(
                 Collections.nCopies(
-                    filters.size(),
-                    new FilterResult(error, Optional.of(error.message()), List.of()))));
+                    filters.size(), new FilterResult(error, Optional.of(reason), List.of()))));
   }
 
   private static AclBindingFilter filter(DeleteAclsFilter filter) {

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * session. Thread-safe.
  *
  * <p>Each broker's follower has one more session, which no other client can evict. A follower that
- * had to name thousands of partitions in each request would fall out of sync.
+ * had to name thousands of partitions in each request would fall out of sync. It alone may be as
+ * large as all sessions of consumers, which is more than the controller allows replicas for.
  */
 final class FetchSessions {
   private static final long EVICTION_MS = 120_000;
@@ -95,15 +96,14 @@ final class FetchSessions {
     return new FetchContext.Incremental(session, session.epoch());
   }
 
-  /**
-   * Opens a session if there is room. A follower always gets one, which replaces its previous one.
-   */
+  /** Opens a session if there is room. A follower's session replaces its previous one. */
   Optional<FetchSession> open(
       List<FetchedPartition> fetched, boolean usesTopicIds, OptionalInt broker) {
     lock.lock();
     try {
       long nowMs = nowMs();
-      if (broker.isPresent() && !fetched.isEmpty()) {
+      long size = fetched.stream().mapToLong(each -> FetchSession.bytesOf(each.key())).sum();
+      if (broker.isPresent() && !fetched.isEmpty() && size <= maxBytes) {
         FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
         FetchSession before = ofBrokers.put(broker.getAsInt(), session);
         openSessions.increment();
@@ -112,7 +112,6 @@ final class FetchSessions {
         }
         return Optional.of(session);
       }
-      long size = fetched.stream().mapToLong(each -> FetchSession.bytesOf(each.key())).sum();
       if (fetched.isEmpty() || !makeRoom(size, nowMs)) {
         return Optional.empty();
       }
@@ -206,6 +205,9 @@ final class FetchSessions {
           forget(session);
           evictions.increment();
         }
+      } else if (size > maxBytes && ofBroker(session.id()) == session) {
+        remove(session.id());
+        evictions.increment();
       }
     } finally {
       lock.unlock();

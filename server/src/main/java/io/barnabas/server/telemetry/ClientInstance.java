@@ -18,7 +18,6 @@ final class ClientInstance {
   /** More than any interval, so that a first request is never too early. */
   private static final long LONG_AGO_NANOS = TimeUnit.DAYS.toNanos(1);
 
-  private final Subscriptions basis;
   private final Wanted wanted;
 
   /** The time of the last request that was not early. */
@@ -32,24 +31,14 @@ final class ClientInstance {
 
   private boolean isTerminating;
 
-  /**
-   * For a client that has sent nothing yet.
-   *
-   * @param basis the subscriptions that {@code wanted} comes from
-   */
-  ClientInstance(Subscriptions basis, Wanted wanted, long nowNanos) {
-    this.basis = basis;
+  /** For a client that has sent nothing yet. */
+  ClientInstance(Wanted wanted, long nowNanos) {
     this.wanted = wanted;
     lastNanos = nowNanos - LONG_AGO_NANOS;
   }
 
   Wanted wanted() {
     return wanted;
-  }
-
-  /** Whether the client's metrics were chosen from these subscriptions. */
-  boolean isOf(Subscriptions present) {
-    return basis == present;
   }
 
   /** Whether the node may forget the client. */

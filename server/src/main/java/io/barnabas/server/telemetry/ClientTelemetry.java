@@ -16,6 +16,9 @@ public final class ClientTelemetry {
   /** As many as Apache Kafka remembers. A client that is forgotten goes on like a new one. */
   private static final int MAX_INSTANCES = 16_384;
 
+  /** Each client has a list that refers to its subscribed names. All lists take up to 2 MB. */
+  private static final int MAX_LISTED_NAMES = 500_000;
+
   private final Clock clock;
   private final Supplier<ClusterImage> image;
   private final ReentrantLock lock = new ReentrantLock();
@@ -105,23 +108,29 @@ public final class ClientTelemetry {
   private ClientInstance instance(PushingClient client, long now) {
     ClusterImage newest = image.get();
     if (newest.configs() != seen.configs()) {
-      subscriptions = subscriptions.in(newest);
+      Subscriptions present = subscriptions.in(newest);
+      if (present != subscriptions) {
+        // Each client begins anew, and none keeps the names of former subscriptions in the heap.
+        instances.clear();
+        subscriptions = present;
+      }
     }
     seen = newest;
     ClientInstance known = instances.get(client.instanceId());
-    if (known != null && known.isOf(subscriptions)) {
+    if (known != null) {
       return known;
     }
     forget(now);
-    ClientInstance added = new ClientInstance(subscriptions, subscriptions.of(client), now);
+    ClientInstance added = new ClientInstance(subscriptions.of(client), now);
     instances.put(client.instanceId(), added);
     return added;
   }
 
   /** Forgets the oldest clients if they are gone, or to make room for a new one. */
   private void forget(long now) {
+    int most = Math.min(MAX_INSTANCES, MAX_LISTED_NAMES / Math.max(1, subscriptions.names()));
     Iterator<ClientInstance> oldest = instances.values().iterator();
-    while (oldest.hasNext() && (oldest.next().isGone(now) || instances.size() >= MAX_INSTANCES)) {
+    while (oldest.hasNext() && (oldest.next().isGone(now) || instances.size() >= most)) {
       oldest.remove();
     }
   }

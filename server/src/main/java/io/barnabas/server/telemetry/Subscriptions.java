@@ -49,6 +49,11 @@ final class Subscriptions {
     return found;
   }
 
+  /** The most names that one client can be asked for. */
+  int names() {
+    return all.stream().mapToInt(each -> each.metrics().size()).sum();
+  }
+
   /** The metrics that a client must push, and how often. */
   Wanted of(PushingClient client) {
     TreeSet<String> metrics = new TreeSet<>();

@@ -54,4 +54,19 @@ class FetchSessionsTest {
         .isEqualTo(new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND));
     assertThat(open(LONGEST)).isPresent();
   }
+
+  @Test
+  void theSessionOfAFollowerHasABoundOfItsOwn() {
+    OptionalInt broker = OptionalInt.of(2);
+    assertThat(open(LONGEST)).isPresent();
+    assertThat(sessions.open(List.of(partition(LONGEST, 0), partition(LONGEST, 1)), false, broker))
+        .isEmpty();
+
+    FetchSession session =
+        sessions.open(List.of(partition(LONGEST, 0)), false, broker).orElseThrow();
+    assertThat(add(session, 1, partition("short", 0))).isInstanceOf(FetchContext.Incremental.class);
+    assertThat(add(session, 2, partition(LONGEST, 1))).isInstanceOf(FetchContext.Incremental.class);
+    assertThat(add(session, 3, partition(LONGEST, 1)))
+        .isEqualTo(new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND));
+  }
 }

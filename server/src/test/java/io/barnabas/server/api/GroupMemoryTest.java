@@ -12,6 +12,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ApiException;
@@ -77,6 +78,20 @@ class GroupMemoryTest {
     leave(groups, "b");
     node.world.threads().sleep(SECOND_NANOS);
     assertThat(join(node, groups, "d", MEMBER_BYTES)).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void membersThatWaitForEachOtherDoNotKeepOthersOut() {
+    run(node -> coordinate(node, MAX_BYTES, GroupMemoryTest::joinTogether));
+  }
+
+  private static void joinTogether(DataNode node, Groups groups) {
+    for (String member : List.of("1", "2", "3")) {
+      GroupCommand.Join join = joinCommand(node, "a", member, MEMBER_BYTES / 2);
+      CompletableFuture<Object> answer = groups.coordinator().submit("a", join);
+      node.world.threads().sleep(SECOND_NANOS / 10);
+      assertThat(answer).isNotDone();
+    }
   }
 
   @Test
@@ -147,6 +162,11 @@ class GroupMemoryTest {
   }
 
   private static Errors join(DataNode node, Groups groups, String group, int bytes) {
+    return outcome(groups, group, joinCommand(node, group, "1", bytes));
+  }
+
+  private static GroupCommand.Join joinCommand(
+      DataNode node, String group, String member, int bytes) {
     JoinGroupRequestProtocolCollection protocols = new JoinGroupRequestProtocolCollection();
     protocols.add(new JoinGroupRequestProtocol().setName("range").setMetadata(new byte[bytes]));
     JoinGroupRequestData request =
@@ -156,8 +176,7 @@ class GroupMemoryTest {
             .setSessionTimeoutMs(60_000)
             .setRebalanceTimeoutMs(60_000)
             .setProtocols(protocols);
-    return outcome(
-        groups, group, new GroupCommand.Join(request, CLIENT, false, false, "1", node.image()));
+    return new GroupCommand.Join(request, CLIENT, false, false, member, node.image());
   }
 
   private static void leave(Groups groups, String group) {

@@ -230,19 +230,20 @@ class MeteredClientsTest {
         });
   }
 
+  private static ClusterImage withQuotaForEachClientId() {
+    Map<String, @Nullable String> anyClient = new HashMap<>();
+    anyClient.put("client-id", null);
+    return ClusterImage.empty("cluster")
+        .apply(
+            List.of(
+                new Fact.QuotaChanged(
+                    new ClientQuotaEntity(anyClient), "producer_byte_rate", Optional.of(RATE))));
+  }
+
   @Test
   void manyClientIdsShareWhatIsLeft() {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    Map<String, @Nullable String> anyClient = new HashMap<>();
-    anyClient.put("client-id", null);
-    ClusterImage image =
-        ClusterImage.empty("cluster")
-            .apply(
-                List.of(
-                    new Fact.QuotaChanged(
-                        new ClientQuotaEntity(anyClient),
-                        "producer_byte_rate",
-                        Optional.of(RATE))));
+    ClusterImage image = withQuotaForEachClientId();
     world.run(
         () -> {
           Quotas quotas = new Quotas(world.clock(), () -> image);
@@ -253,6 +254,23 @@ class MeteredClientsTest {
             paused += quota.take(900) > 0 ? 1 : 0;
           }
           assertThat(paused).isEqualTo(9);
+        });
+  }
+
+  @Test
+  void bucketsKeepOnlyTheStartOfLongClientIds() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    ClusterImage image = withQuotaForEachClientId();
+    world.run(
+        () -> {
+          Quotas quotas = new Quotas(world.clock(), () -> image);
+          for (int i = 100; i < 200; i++) {
+            FakeCall call = new FakeCall(DataNode.PRODUCE, i + "c".repeat(Short.MAX_VALUE - 3));
+            assertThat(quotas.find(QuotaKind.PRODUCE, call).orElseThrow().take(900)).isZero();
+          }
+          assertThat(quotas.usages())
+              .hasSize(100)
+              .allSatisfy(usage -> assertThat(usage.clientId()).hasSize(200));
         });
   }
 }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.Uuid;
@@ -198,6 +199,23 @@ class TelemetryHandlersTest {
                 .isEqualTo(Errors.NONE);
           }
           assertThat(telemetry.received).containsExactly("test: b.x");
+        });
+  }
+
+  @Test
+  void fewerClientsAreRememberedIfEachHasManyNames() {
+    ControlHandlersTest.run(
+        context -> {
+          Telemetry telemetry = new Telemetry(context);
+          List<String> names = IntStream.range(0, 5_000).mapToObj(Integer::toString).toList();
+          telemetry.subscribe("many", "", String.join(",", names));
+          List<Uuid> clients = new ArrayList<>();
+          for (int i = 0; i < 101; i++) {
+            clients.add(telemetry.ask(Uuid.ZERO_UUID).clientInstanceId());
+          }
+          assertThat(Errors.forCode(telemetry.ask(clients.get(1)).errorCode()))
+              .isEqualTo(Errors.THROTTLING_QUOTA_EXCEEDED);
+          assertThat(telemetry.ask(clients.getFirst()).errorCode()).as("forgotten").isZero();
         });
   }
 
