@@ -191,7 +191,9 @@ class SharedConnectionTest {
                       .add(
                           new CreateTopicsResponseData.CreatableTopicResult()
                               .setName(each.name())));
-      var _ = world.clock().schedule(TOPIC_NANOS, () -> call.answer(answer));
+      // Longer than the least time that a forwarded request waits.
+      long nanos = answer.topics().find("hasty") == null ? TOPIC_NANOS : 2_000 * MILLISECOND_NANOS;
+      var _ = world.clock().schedule(nanos, () -> call.answer(answer));
     }
 
     /** Sends a request to the node that is not the active controller. */

@@ -80,6 +80,8 @@ final class TransactionalProducer implements Runnable {
   /** A record on its way to a partition. */
   private record Batch(Write write, int sequence) {}
 
+  private static final long HOUR_MS = 3_600_000;
+
   private final TransactionsRun run;
   private final Client client;
   private final boolean hasOwnEpochs;
@@ -97,6 +99,7 @@ final class TransactionalProducer implements Runnable {
   private int number;
   private long committedNanos = -1;
   private Errors lastError = Errors.NONE;
+  private long backdatedMs;
 
   TransactionalProducer(TransactionsRun run, String name, boolean hasOwnEpochs) {
     this.run = run;
@@ -293,10 +296,19 @@ final class TransactionalProducer implements Runnable {
     // An old producer may abort a transaction that it could not begin.
     boolean isLateAbort =
         api == ApiKeys.END_TXN && !hasOwnEpochs && error == Errors.INVALID_TXN_STATE;
-    if (!PASSING.contains(error) && !ENDING.contains(error) && !isLateAbort) {
+    if (error == Errors.INVALID_TIMESTAMP && isAheadOfANode()) {
+      backdatedMs = 6 * HOUR_MS;
+    } else if (!PASSING.contains(error) && !ENDING.contains(error) && !isLateAbort) {
       client.note(api, error);
     }
     return PASSING.contains(error);
+  }
+
+  /** Clocks jump back, and a node refuses records that are more than an hour ahead of its own. */
+  private boolean isAheadOfANode() {
+    long nowMs = client.machine().clock().wallTimeMillis();
+    return run.nodes().ids().stream()
+        .anyMatch(node -> nowMs - run.nodes().on(node).clock().wallTimeMillis() > HOUR_MS);
   }
 
   /** A request with all batches for one leader, as producers send them. */
@@ -359,7 +371,7 @@ final class TransactionalProducer implements Runnable {
     byte[] name = write.name.getBytes(UTF_8);
     SimpleRecord record =
         new SimpleRecord(
-            client.machine().clock().wallTimeMillis(),
+            client.machine().clock().wallTimeMillis() - backdatedMs,
             write.key.getBytes(UTF_8),
             write.isTombstone ? null : name,
             new Header[] {new RecordHeader("name", name)});
