@@ -109,7 +109,7 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3c26858/alone-killed", "29b5937/alone", "29b5937/alone-killed"})
+  @ValueSource(strings = {"3c26858/alone-killed", "29b5937/alone-stopped", "29b5937/alone-killed"})
   void ofANodeAfterAStopOrAKill(String name) throws Exception {
     unpack(name + ".zip", directory);
     loseWhatOnlyTheJournalHad(name, directory);
