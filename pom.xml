@@ -9,28 +9,28 @@
   <name>Barnabas</name>
   <description>A distributed, replicated message log that speaks the Apache Kafka wire protocol.</description>
 
-  <!-- One module per room of the house; ARCHITECTURE.md says who may import whom. -->
+  <!-- ARCHITECTURE.md says what each module owns, and which others it may use. -->
   <modules>
-    <module>world</module>
-    <module>world-simulated</module>
-    <module>log</module>
-    <module>metadata</module>
-    <module>quorum</module>
-    <module>quorum-simulated</module>
-    <module>replica</module>
-    <module>coordinator</module>
-    <module>net</module>
-    <module>control</module>
-    <module>server</module>
-    <module>console</module>
-    <module>cli</module>
-    <module>release</module>
-    <module>frameworks</module>
-    <module>conformance</module>
-    <module>chaos</module>
-    <module>bench</module>
-    <module>bench-micro</module>
-    <module>tidy</module>
+    <module>core/world</module>
+    <module>testing/simulator/world</module>
+    <module>core/log</module>
+    <module>core/metadata</module>
+    <module>core/quorum</module>
+    <module>testing/simulator/quorum</module>
+    <module>core/replica</module>
+    <module>core/coordinator</module>
+    <module>core/net</module>
+    <module>core/control</module>
+    <module>broker/server</module>
+    <module>apps/console</module>
+    <module>apps/cli</module>
+    <module>packaging</module>
+    <module>testing/conformance/frameworks</module>
+    <module>testing/conformance</module>
+    <module>testing/chaos</module>
+    <module>bench/system</module>
+    <module>bench/jmh</module>
+    <module>testing/tidy</module>
   </modules>
 
   <properties>

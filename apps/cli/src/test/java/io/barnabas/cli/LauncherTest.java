@@ -1,0 +1,273 @@
+package io.barnabas.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The script {@code ./barnabas} in a clone, with a Maven and a JVM that only say what they get. */
+@Timeout(300)
+class LauncherTest {
+  private static final String MAVEN =
+      """
+      #!/bin/sh
+      mkdir -p apps/cli/target/barnabas/lib
+      echo "[INFO] Building Barnabas 0.1.0-SNAPSHOT                                  [1/3]"
+      echo "[INFO] Building Barnabas: simulated world 0.1.0-SNAPSHOT                 [2/3]"
+      for file in 0 1 2 3 4 5 6 7 8 9; do
+        for half in 0 1 2 3 4 5 6 7 8 9; do
+          echo "[INFO] Downloaded from central: https://repo.example.org/$file$half"
+        done
+      done
+      echo "[INFO] Building Barnabas: log 0.1.0-SNAPSHOT                             [3/3]"
+      [ ! -e broken ] || { echo "[ERROR] A class is wrong"; exit 1; }
+      """;
+
+  private static final String JAVA =
+      """
+      #!/bin/sh
+      here=${0%/jdk*}
+      case "$*" in
+        *AOTCacheOutput*)
+          all=$*
+          kind=${all##* rehearse }
+          echo "${kind%% *}" >>"$here/rehearsed"
+          if [ -p "$here/prepares" ]; then
+            echo "$PPID" >"$here/prepares"
+            cat "$here/goes-on" >/dev/null
+          fi
+          [ -e "$here/works" ] && [ -d "$(pwd -P)" ] || exit 1
+          cache=${all##*AOTCacheOutput=}
+          echo classes >"${cache%% -cp *}"
+          exit
+          ;;
+        *AOTMode=on*) exit ;;
+        *AOTCache=*) printf cached ;;
+        *Main\\ consume*) exec sleep 300 ;;
+      esac
+      echo "${*##*io.barnabas.cli.Main} in ${LC_ALL-no locale}"
+      """;
+
+  @TempDir private Path directory = Path.of("none");
+
+  @BeforeEach
+  void cloned() throws IOException {
+    Path root = Path.of("../..").toAbsolutePath().normalize();
+    script("barnabas", Files.readString(root.resolve("barnabas")));
+    String findJdk = Files.readString(root.resolve("packaging/find-jdk"));
+    script("packaging/find-jdk", findJdk);
+    script("bin/find-jdk", findJdk);
+    script("path/mvn", MAVEN);
+    script("jdk/bin/java", JAVA);
+    Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
+    Files.writeString(directory.resolve("pom.xml"), "");
+    Files.createDirectories(directory.resolve("apps/cli/src/main"));
+  }
+
+  /** No job may write to the directory while it is removed. */
+  @AfterEach
+  void awaitPreparation() throws Exception {
+    if (Files.exists(caches())) {
+      execute("flock", caches().toString(), "true");
+    }
+  }
+
+  private Path caches() {
+    boolean isClone = Files.exists(directory.resolve("pom.xml"));
+    return directory.resolve(isClone ? "apps/cli/target/barnabas/start-cache" : "start-cache");
+  }
+
+  private void script(String name, String text) throws IOException {
+    Path file = directory.resolve(name);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, text);
+    assertThat(file.toFile().setExecutable(true)).isTrue();
+  }
+
+  private record Result(int exitCode, String output, String errors) {}
+
+  private Result run(Map<String, String> environment, String... arguments) throws Exception {
+    Path out = directory.resolve("out");
+    Path err = directory.resolve("err");
+    int exitCode =
+        launcher(environment, arguments)
+            .redirectOutput(out.toFile())
+            .redirectError(err.toFile())
+            .start()
+            .waitFor();
+    return new Result(exitCode, Files.readString(out), Files.readString(err));
+  }
+
+  private ProcessBuilder launcher(Map<String, String> environment, String... arguments) {
+    List<String> command = new ArrayList<>(List.of(directory.resolve("barnabas").toString()));
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().keySet().removeIf(name -> name.startsWith("BARNABAS_"));
+    builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
+    builder.environment().merge("PATH", directory.resolve("path") + ":", (old, own) -> own + old);
+    builder.environment().putAll(environment);
+    return builder;
+  }
+
+  @Test
+  void theFirstCommandShowsHowFarTheBuildIs() throws Exception {
+    assertThat(run(Map.of(), "topics", "list").errors())
+        .isEqualTo(
+            """
+            Building Barnabas; the first time this takes a few minutes.
+              2/3: simulated world
+              100 files downloaded
+              3/3: log
+            """);
+    assertThat(run(Map.of(), "start").errors()).isEmpty();
+    Result second = run(Map.of(), "topics", "list");
+    assertThat(second.errors()).isEmpty();
+    assertThat(second.output()).startsWith(" topics list in ");
+  }
+
+  @Test
+  void aBuildThatFailsSaysWhy() throws Exception {
+    Files.writeString(directory.resolve("broken"), "");
+    Result result = run(Map.of(), "start");
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.errors())
+        .endsWith("  3/3: log\n[ERROR] A class is wrong\nBarnabas could not be built.\n");
+  }
+
+  /** Makes the next preparation wait until {@link #letGoOn}. */
+  private void holdPreparation() throws Exception {
+    Files.writeString(directory.resolve("works"), "");
+    execute("mkfifo", directory + "/prepares", directory + "/goes-on");
+  }
+
+  /** Waits until the preparation is held, and returns the shell that runs it. */
+  private ProcessHandle heldPreparation() throws IOException {
+    long id = Long.parseLong(Files.readString(directory.resolve("prepares")).trim());
+    Files.delete(directory.resolve("prepares"));
+    return ProcessHandle.of(id).orElseThrow();
+  }
+
+  private void letGoOn() throws Exception {
+    Files.writeString(directory.resolve("goes-on"), "", StandardOpenOption.WRITE);
+    awaitPreparation();
+  }
+
+  private List<String> rehearsed() throws Exception {
+    awaitPreparation();
+    return Files.readAllLines(directory.resolve("rehearsed"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,start", "true,topics", "false,start", "false,--version"})
+  void noCommandWaitsForTheCacheOrMakesItASecondTime(boolean isClone, String command)
+      throws Exception {
+    if (!isClone) {
+      Files.delete(directory.resolve("pom.xml"));
+    }
+    holdPreparation();
+    Process first = launcher(Map.of(), command).start();
+    heldPreparation();
+    try {
+      assertThat(first.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(first.getInputStream()).asString(StandardCharsets.UTF_8).startsWith(" " + command);
+      assertThat(run(Map.of(), command).output()).startsWith(" " + command);
+    } finally {
+      letGoOn();
+    }
+    assertThat(run(Map.of(), command).output()).startsWith("cached");
+    assertThat(rehearsed()).containsExactlyInAnyOrder("node", "commands");
+  }
+
+  /** Ctrl-C and {@code timeout} signal the command's whole process group. */
+  @Test
+  void thePreparationOutlivesTheCommandAndItsDirectory() throws Exception {
+    holdPreparation();
+    Path working = Files.createDirectory(directory.resolve("working"));
+    ProcessBuilder builder = launcher(Map.of(), "consume").directory(working.toFile());
+    builder.command().addFirst("setsid");
+    Process command = builder.start();
+    heldPreparation();
+    execute("bash", "-c", "kill -TERM -- -" + command.pid());
+    command.waitFor();
+    Files.delete(working);
+    letGoOn();
+    assertThat(run(Map.of(), "topics").output()).startsWith("cached");
+    assertThat(rehearsed()).containsExactly("commands", "node");
+  }
+
+  /** The JVM that prepares may outlive its script, and uses the folder for as long. */
+  @Test
+  void whatAKilledPreparationLeftIsRemovedOnceNothingUsesIt() throws Exception {
+    holdPreparation();
+    assertThat(run(Map.of(), "dev", "--nodes", "3").exitCode()).isZero();
+    heldPreparation().destroyForcibly();
+    assertThat(run(Map.of(), "dev", "--nodes", "3").exitCode()).isZero();
+    assertThat(foldersIn(caches())).hasSize(1);
+    letGoOn();
+    assertThat(rehearsed()).containsExactly("several");
+
+    assertThat(run(Map.of(), "dev", "--nodes", "3").exitCode()).isZero();
+    assertThat(rehearsed()).containsExactly("several", "several");
+    assertThat(foldersIn(caches())).isEmpty();
+  }
+
+  @Test
+  void aFailedPreparationIsTriedThreeTimesAndThenOnceADay() throws Exception {
+    for (int i = 0; i < 4; i++) {
+      assertThat(run(Map.of(), "dev", "--nodes", "3").output()).startsWith(" dev");
+      awaitPreparation();
+    }
+    assertThat(rehearsed()).hasSize(3);
+    assertThat(caches().resolve("several.log")).exists();
+
+    Files.writeString(directory.resolve("works"), "");
+    execute("sh", "-c", "touch -t 202001010000 \"$0\"/*.tries", caches().toString());
+    assertThat(run(Map.of("BARNABAS_CACHE_WAIT", "true"), "dev", "--nodes", "3").output())
+        .startsWith("cached dev");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "controller.quorum.voters=1@h:1, several",
+    "controller.quorum.bootstrap.servers = h:1, several",
+    "'controller.quorum.bootstrap.servers=localhost:1,localhost:2', several",
+    "controller.quorum.bootstrap.servers=localhost:9093, node",
+  })
+  void aClustersNodeHasACacheOfItsOwn(String line, String kind) throws Exception {
+    Path file = Files.writeString(directory.resolve("settings"), "node.id=1\r\n" + line + "\r\n");
+    assertThat(run(Map.of(), "start", file.toString()).exitCode()).isZero();
+    assertThat(rehearsed()).startsWith(kind);
+  }
+
+  private static void execute(String... command) throws Exception {
+    assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
+  }
+
+  private static List<Path> foldersIn(Path caches) throws IOException {
+    try (Stream<Path> files = Files.list(caches)) {
+      return files.filter(Files::isDirectory).toList();
+    }
+  }
+
+  @Test
+  void textBeyondAsciiIsReadWithoutALocale() throws Exception {
+    assertThat(run(Map.of("LC_ALL", "C"), "produce").output()).isEqualTo(" produce in C.UTF-8\n");
+    assertThat(run(Map.of("LC_ALL", "C.UTF-8"), "produce").output())
+        .isEqualTo(" produce in C.UTF-8\n");
+  }
+}

@@ -1,0 +1,84 @@
+package io.barnabas.conformance.load;
+
+import io.barnabas.conformance.ClusterProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Clients with and without quotas on three nodes; see {@link QuotasRun}. */
+@Command(
+    name = "testing/conformance/quotas",
+    sortOptions = false,
+    description = {
+      "Gives four users byte rates on three nodes: a Java producer, a Java consumer, and a writer"
+          + " and a reader that ignore throttle times. Checks that each user gets its rate from"
+          + " each node, that the nodes' memory does not grow, and that a producer without a quota"
+          + " is as quick beside these clients as alone."
+    })
+public final class QuotasLoad implements Callable<Integer> {
+  @Mixin private LoadOptions common = new LoadOptions();
+
+  @Option(
+      names = "--seconds",
+      defaultValue = "30",
+      description = "How long the rates are measured (default: ${DEFAULT-VALUE}).")
+  private int seconds;
+
+  @Option(
+      names = "--bytes-per-second",
+      defaultValue = "262144",
+      description = "The quota of each user at each node (default: ${DEFAULT-VALUE}).")
+  private int bytesPerSecond;
+
+  @Option(
+      names = "--tolerance-percent",
+      defaultValue = "5",
+      description = "How far a rate may be from its quota (default: ${DEFAULT-VALUE}).")
+  private double tolerancePercent;
+
+  @Option(
+      names = "--slower-ms",
+      defaultValue = "5",
+      description =
+          "How much the median latency of the producer without a quota may grow. Its 99th"
+              + " percentile may grow ten times as much, its longest wait a hundred times (default:"
+              + " ${DEFAULT-VALUE}).")
+  private double slowerMs;
+
+  /** See {@code --help}. */
+  public static void main(String[] arguments) {
+    System.exit(new CommandLine(new QuotasLoad()).execute(arguments));
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (common.broker() != LoadedBroker.BARNABAS) {
+      return LoadOptions.refuseBroker();
+    }
+    LoadReport report = new LoadReport(common.target(), "quotas");
+    LoadedBroker.delete(report.directory());
+    QuotasRun.Plan plan =
+        new QuotasRun.Plan(Duration.ofSeconds(seconds), bytesPerSecond, tolerancePercent, slowerMs);
+    try (ClusterProcess cluster =
+        ClusterProcess.barnabas(
+            NodeMemory.launcher(common.launcher()),
+            report.directory(),
+            QuotasRun.NODES,
+            QuotasRun.settings())) {
+      new QuotasRun(cluster, plan, report).run();
+    } catch (ExecutionException e) {
+      throw new IOException("see " + report.directory(), e);
+    }
+    return report.conclude(
+        "Each quota held within %s %% over %s s, and the nodes' memory stayed bounded. The"
+                .formatted(tolerancePercent, seconds)
+            + " producer without a quota was slower than alone by at most "
+            + Latencies.tolerance(slowerMs)
+            + ".");
+  }
+}
