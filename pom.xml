@@ -21,6 +21,7 @@
     <module>core/coordinator</module>
     <module>core/net</module>
     <module>core/control</module>
+    <module>broker/settings</module>
     <module>broker/server</module>
     <module>apps/console</module>
     <module>apps/cli</module>
@@ -120,6 +121,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-control</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-settings</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
