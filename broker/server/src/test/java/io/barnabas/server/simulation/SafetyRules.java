@@ -42,9 +42,6 @@ import java.util.stream.Stream;
  */
 final class SafetyRules {
   private static final String REPLICA = "io.barnabas.replica.";
-  private static final String METADATA = "io.barnabas.metadata.";
-  private static final String COORDINATOR = "io.barnabas.coordinator.";
-  private static final String GROUP = COORDINATOR + "group.";
   private static final String API = "io.barnabas.server.api.";
   private static final String PRODUCERS = "io.barnabas.log.producer.ProducerStates";
   private static final String APPENDER = "io.barnabas.log.partition.LogAppender";
@@ -69,7 +66,7 @@ final class SafetyRules {
   private static final ClassDesc SET = ClassDesc.of("java.util.Set");
   private static final ClassDesc OPTIONAL = ClassDesc.of("java.util.Optional");
   private static final ClassDesc ERRORS = ClassDesc.of("org.apache.kafka.common.protocol.Errors");
-  private static final ClassDesc PARTITION = ClassDesc.of(METADATA + "PartitionImage");
+  private static final ClassDesc PARTITION = ClassDesc.of("io.barnabas.metadata.PartitionImage");
   private static final MethodTypeDesc TO_VOID = MethodTypeDesc.of(ConstantDescs.CD_void);
   private static final MethodTypeDesc TO_INT = MethodTypeDesc.of(ConstantDescs.CD_int);
   private static final MethodTypeDesc TO_LONG = MethodTypeDesc.of(ConstantDescs.CD_long);
@@ -211,14 +208,14 @@ final class SafetyRules {
   // --- in-sync replicas
 
   private static List<SafetyRule> inSync() {
-    ClassDesc change = ClassDesc.of(METADATA + "AlterPartition$Change");
+    ClassDesc change = ClassDesc.of("io.barnabas.metadata.AlterPartition$Change");
     return List.of(
         rule(
             "A proposal that was made for an older state of the partition is refused",
             Moment.PROPOSAL,
             "stale-change",
             Mutation.call(
-                METADATA + "AlterPartition",
+                "io.barnabas.metadata.AlterPartition",
                 "checkEpochs",
                 change,
                 "partitionEpoch",
@@ -290,7 +287,7 @@ final class SafetyRules {
             Moment.NONE,
             "commit, ",
             Mutation.body(
-                GROUP + "CommitChecks",
+                "io.barnabas.coordinator.group.CommitChecks",
                 "classic",
                 code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn())),
         ofGroups(
@@ -298,9 +295,9 @@ final class SafetyRules {
             Moment.NONE,
             "was heard of|but since then",
             Mutation.call(
-                GROUP + "Reconciliation",
+                "io.barnabas.coordinator.group.Reconciliation",
                 "towards",
-                ClassDesc.of(GROUP + "ConsumerGroup"),
+                ClassDesc.of("io.barnabas.coordinator.group.ConsumerGroup"),
                 "heldByOthers",
                 code -> code.pop2().invokestatic(SET, "of", MethodTypeDesc.of(SET), true))),
         ofGroups(
@@ -309,7 +306,7 @@ final class SafetyRules {
             // The next coordinator may give away what a member was told before.
             "lost: |went back|two in one epoch|refused, and there|but since then",
             Mutation.call(
-                COORDINATOR + "UnreplicatedStates",
+                "io.barnabas.coordinator.UnreplicatedStates",
                 "add",
                 ClassDesc.of("java.util.OptionalLong"),
                 "isPresent",
@@ -317,10 +314,10 @@ final class SafetyRules {
   }
 
   private static Mutation coordinatorThatRemembersTooMuch() {
-    ClassDesc runner = ClassDesc.of(COORDINATOR + "Runner");
-    ClassDesc attempt = ClassDesc.of(COORDINATOR + "Runner$Attempt");
+    ClassDesc runner = ClassDesc.of("io.barnabas.coordinator.Runner");
+    ClassDesc attempt = ClassDesc.of("io.barnabas.coordinator.Runner$Attempt");
     return Mutation.call(
-        COORDINATOR + "Runner",
+        "io.barnabas.coordinator.Runner",
         "carryOut",
         OPTIONAL,
         "of",
@@ -356,7 +353,7 @@ final class SafetyRules {
             "The offsets of a committed transaction count",
             "offsets of",
             Mutation.call(
-                GROUP + "GroupsState",
+                "io.barnabas.coordinator.group.GroupsState",
                 "ended",
                 OPTIONAL,
                 "isPresent",
