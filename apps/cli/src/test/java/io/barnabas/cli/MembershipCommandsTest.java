@@ -16,12 +16,14 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that change the members and replicas of a cluster. Node 1 founds it. */
 @Timeout(600)
+@Tag("slow")
 class MembershipCommandsTest {
   private static final int NODES = 2;
 

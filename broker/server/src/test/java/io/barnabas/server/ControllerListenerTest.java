@@ -52,6 +52,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and a broker has none of that name.
  */
 @Timeout(180)
+@Tag("slow")
 class ControllerListenerTest {
   private static final int BROKER = 0;
   private static final long CONNECT_NANOS = 60_000_000_000L;

@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -296,6 +297,7 @@ class DamagedReplicaTest {
    */
   @ParameterizedTest
   @CsvSource({"1, 0, 0", "0, 2, 1", "1, 0, 3", "2, 2, 2"})
+  @Tag("slow")
   void nobodyIsDamagedByWhatNoDiskHadForced(int first, int second, int third) {
     run(
         () -> {

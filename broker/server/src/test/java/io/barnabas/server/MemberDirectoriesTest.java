@@ -21,12 +21,14 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The data directories of nodes in a real quorum, whose only voter is node 1. */
 @Timeout(600)
+@Tag("slow")
 class MemberDirectoriesTest {
   private static final Uuid ANY_ID = new Uuid(7, 7);
 

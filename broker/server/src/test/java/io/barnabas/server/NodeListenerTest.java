@@ -23,12 +23,14 @@ import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with a listener of their own accept requests between nodes only there. */
 @ExtendWith(NodeLanguage.class)
+@Tag("slow")
 class NodeListenerTest {
   private static final List<ApiKeys> OF_NODES =
       List.of(

@@ -8,7 +8,9 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -17,28 +19,25 @@ import org.junit.jupiter.params.provider.EnumSource;
  * once more during the recovery. Afterwards every acknowledged record exists once, at its offset
  * and in order. There is no record that no client sent, and the answers about topics still hold.
  * Producers that repeat unacknowledged records leave each of them once.
- *
- * <p>{@code -Dsimulation.seeds=100} runs more seeds than the normal build. {@code
- * -Dsimulation.seed=7} begins with another seed.
  */
+@Tag("slow")
 class NodePowerLossTest {
   private static final long DISK_BYTES = 1L << 30;
   private static final int SECOND_CUTS = 50;
-  private static final int SEEDS = Integer.getInteger("simulation.seeds", 4);
-  private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
+  private static final Seeds SEEDS = Seeds.scaled(2);
 
   @ParameterizedTest
   @EnumSource(CrashMode.class)
   void whatWasAcknowledgedSurvivesAPowerLossAtAnyOperation(CrashMode mode) throws Exception {
     int cuts = 0;
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+    for (long seed : SEEDS) {
       long operation = 0;
       while (cutAt(seed, operation, mode)) {
         operation++;
       }
       cuts += (int) operation;
     }
-    assertThat(cuts).as("cut points tried").isGreaterThan(SEEDS * 100);
+    assertThat(cuts).as("cut points tried").isGreaterThan(SEEDS.count() * 100);
   }
 
   /** Whether the load was cut off. If so, the node was checked after it. */

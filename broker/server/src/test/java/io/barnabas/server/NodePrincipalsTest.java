@@ -27,12 +27,14 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With ACLs, only super users can send the requests between nodes. */
 @ExtendWith(NodeLanguage.class)
+@Tag("slow")
 class NodePrincipalsTest {
   private static final String AUTHORIZER =
       "org.apache.kafka.metadata.authorizer.StandardAuthorizer";

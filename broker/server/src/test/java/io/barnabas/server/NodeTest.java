@@ -12,6 +12,7 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -119,7 +120,7 @@ class NodeTest {
   @Test
   void theFirstClientIsToldOfTheNodeAsItIsNow() {
     run(1, world -> start(world, "listeners", "PLAINTEXT://127.0.0.1:9999").close());
-    for (long seed = 2; seed < 12; seed++) {
+    for (long seed : Seeds.atLeast(10)) {
       run(
           seed,
           world -> {

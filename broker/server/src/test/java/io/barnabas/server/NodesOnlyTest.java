@@ -15,10 +15,12 @@ import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which certificates the quorum's listener takes. All of them are trusted. */
+@Tag("slow")
 class NodesOnlyTest {
   @TempDir Path directory;
 

@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.DelayRange;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Two partitions leave a node and one of them returns, while the node is still deleting the other.
  * The returned replica is in sync at once, with its old log.
  */
+@Tag("seeded")
 class ReturningReplicaTest {
   private static final int SOON_MS = 20_000;
   private static final int DELETION_MICROS = 300_000;
@@ -26,7 +29,7 @@ class ReturningReplicaTest {
 
   @Test
   void aReplicaThatIsInSyncAgainIsNotDeletedForItsEarlierLeave() {
-    for (long seed = 0; seed < 8; seed++) {
+    for (long seed : Seeds.scaled(8)) {
       SimulatedCluster.run(seed, ALL.size(), ReturningReplicaTest::leaveAndReturn);
     }
   }

@@ -30,10 +30,12 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of a listener with TLS, and listeners that cannot have it. */
+@Tag("slow")
 class TlsClientTest {
   private static final int PORT = 9092;
   private static final long MINUTE_NANOS = 60_000_000_000L;

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three whole nodes, of which the coordinator of transactions dies again and again. */
+@Tag("slow")
 class TransactionFailoverTest {
   private static final int LONG_MS = 60_000;
   private static final int PARTITIONS = 3;

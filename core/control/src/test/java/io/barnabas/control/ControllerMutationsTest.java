@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * guards them: it finds the bug that breaks a rule. The log says with which seed. A rule that
  * matters too rarely for that names the test that finds its bug.
  */
+@Tag("slow")
 class ControllerMutationsTest {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerMutationsTest.class);
   private static final int SEEDS = 2_000;
@@ -110,15 +113,16 @@ class ControllerMutationsTest {
     return code -> code.loadConstant(value).ireturn();
   }
 
-  @TestFactory
-  Stream<DynamicTest> theSimulationFindsTheBugThatBreaksARule() {
+  static Stream<Arguments> rules() {
     List<SafetyRule> rules = Stream.of(elections(), metadata()).flatMap(List::stream).toList();
     MutatedClasses classes = new MutatedClasses(rules);
-    return rules.stream()
-        .map(rule -> DynamicTest.dynamicTest(rule.text(), () -> assertFound(classes, rule)));
+    return rules.stream().map(rule -> Arguments.argumentSet(rule.text(), classes, rule));
   }
 
-  private static void assertFound(MutatedClasses classes, SafetyRule rule) throws Exception {
+  @ParameterizedTest
+  @MethodSource("rules")
+  void theSimulationFindsTheBugThatBreaksARule(MutatedClasses classes, SafetyRule rule)
+      throws Exception {
     Optional<String> failure = classes.failure(rule, 1, SEEDS);
     LOG.info("{}: {}", rule.text(), failure);
     assertThat(failure)

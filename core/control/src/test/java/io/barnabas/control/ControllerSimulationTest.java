@@ -2,28 +2,29 @@ package io.barnabas.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.simulated.seeds.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * The controllers of a cluster in the simulated world.
- *
- * <p>{@code -Dsimulation.seeds=100000} runs more seeds than the normal build. {@code
- * -Dsimulation.seed=17} begins with another seed, to repeat a single one.
- */
+/** The controllers of a cluster in the simulated world. */
+@Tag("seeded")
 class ControllerSimulationTest {
-  private static final int SEEDS = Integer.getInteger("simulation.seeds", 2_000);
-  private static final int FIRST = Integer.getInteger("simulation.seed", 1);
+  private static final Seeds SEEDS = Seeds.scaled(2_000);
 
   @Test
   void whateverGoesWrongTheClusterAgreesAndKeepsItsRules() {
     long answered = 0;
     long entries = 0;
-    for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
+    for (long seed : SEEDS) {
       ClusterSimulation simulation = ClusterSimulation.run(seed);
       answered += simulation.answered();
       entries += simulation.version();
     }
-    assertThat(answered / SEEDS).as("a test in which something happens").isGreaterThan(10);
-    assertThat(entries / SEEDS).isGreaterThan(10);
+    if (SEEDS.isFullScale()) {
+      assertThat(answered / SEEDS.count())
+          .as("a test in which something happens")
+          .isGreaterThan(10);
+      assertThat(entries / SEEDS.count()).isGreaterThan(10);
+    }
   }
 }

@@ -15,6 +15,7 @@ import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -213,7 +214,7 @@ class ControllersTest {
   void whatOneSaysHoldsForAllWhateverHappens() {
     int unknown = 0;
     int acknowledged = 0;
-    for (long seed = 0; seed < 25; seed++) {
+    for (long seed : Seeds.atLeast(25)) {
       Cluster done =
           simulate(
               seed,
@@ -258,7 +259,7 @@ class ControllersTest {
 
   @Test
   void aReadBarrierLetsAnyNodeSeeWhatWasAcknowledgedAnywhere() {
-    for (long seed = 0; seed < 10; seed++) {
+    for (long seed : Seeds.atLeast(10)) {
       simulate(
           seed,
           SimulatedQuorumOptions.defaults(),

@@ -9,6 +9,7 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DirectoryIdentityTest {
   private static final Path DIRECTORY = Path.of("/data");
   private static final Path FILE = DIRECTORY.resolve("meta.properties");
-  private static final int SEEDS = 5;
+  private static final Seeds SEEDS = Seeds.atLeast(5);
 
   /** Above the number of disk operations in one run. */
   private static final int OPERATIONS = 9;
@@ -177,7 +178,8 @@ class DirectoryIdentityTest {
   @EnumSource(CrashMode.class)
   void aPowerLossAtAnyOperationLeavesTheIdentityOrNone(CrashMode mode) throws IOException {
     int crashes = 0;
-    for (seed = 0; seed < SEEDS; seed++) {
+    for (long each : SEEDS) {
+      seed = each;
       long operation = 0;
       for (long next = 0; next < OPERATIONS; next++) {
         operation = 0;
@@ -187,7 +189,7 @@ class DirectoryIdentityTest {
       }
       crashes += (int) operation;
     }
-    assertThat(crashes).as("cut points tried").isGreaterThanOrEqualTo(SEEDS * 6);
+    assertThat(crashes).as("cut points tried").isGreaterThanOrEqualTo(SEEDS.count() * 6);
   }
 
   /**

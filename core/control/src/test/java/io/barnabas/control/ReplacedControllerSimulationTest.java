@@ -10,34 +10,36 @@ import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The active controller is cut off or frozen while it answers readers. Another one takes over, and
  * the first one returns. No answer may be older than the changes that were acknowledged before its
  * question.
- *
- * <p>The properties {@code simulation.first} and {@code simulation.seeds} select the clusters.
  */
+@Tag("seeded")
 class ReplacedControllerSimulationTest {
-  private static final int SEEDS = Integer.getInteger("simulation.seeds", 300);
-  private static final int FIRST = Integer.getInteger("simulation.first", 0);
+  private static final Seeds SEEDS = Seeds.scaled(300);
   private static final int NODES = 3;
   private static final long MILLISECOND_NANOS = 1_000_000;
 
   @Test
   void noAnswerIsOlderThanWhatWasAcknowledgedBefore() {
     int answers = 0;
-    for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+    for (long seed : SEEDS) {
       answers += run(seed);
     }
-    assertThat(answers).isGreaterThan(SEEDS);
+    if (SEEDS.isFullScale()) {
+      assertThat(answers).isGreaterThan(SEEDS.count());
+    }
   }
 
   /** Runs a seed; says how many answers there were. */

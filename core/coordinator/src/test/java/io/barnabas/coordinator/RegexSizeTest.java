@@ -7,6 +7,7 @@ import com.google.re2j.PatternSyntaxException;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ class RegexSizeTest {
 
   /** RE2's own word for it, of whatever it takes for a regular expression. */
   @Test
+  @Tag("slow")
   void nothingSmallBecomesLarge() {
     Randomness random = new SimulatedWorld(3, SimulationOptions.defaults()).randomness();
     int made = 0;

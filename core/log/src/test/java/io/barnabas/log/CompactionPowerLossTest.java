@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * The power fails at each disk operation of two compactions. Also tests states that a crash leaves.
  */
+@Tag("slow")
 class CompactionPowerLossTest {
   private static final LogConfig CONFIG =
       config("cleanup.policy", "compact", "segment.bytes", "310", "min.cleanable.dirty.ratio", "0");

@@ -2,6 +2,8 @@ package io.barnabas.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.simulated.seeds.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -9,31 +11,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The log engine under random loads, with kills, power losses, full and failing disks, and flipped
  * bits in the journal. After each start a log has all records that it must have, and no others.
- *
- * <p>{@code -Dsimulation.seeds=100000} tries more seeds than the normal build. {@code
- * -Dsimulation.first=17} begins at another seed.
  */
 class EngineSimulationTest {
-  private static final int SEEDS = Integer.getInteger("simulation.seeds", 2_000);
-  private static final int FIRST = Integer.getInteger("simulation.first", 0);
+  private static final Seeds SEEDS = Seeds.scaled(2_000);
 
   @Test
+  @Tag("seeded")
   void logsKeepWhatTheyMustWhateverBecomesOfTheMachine() {
     long crashes = 0;
     long compactions = 0;
     long moves = 0;
     long flips = 0;
-    for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
+    for (long seed : SEEDS) {
       Script script = EngineRun.run(seed);
       crashes += script.count(EngineRun.CRASHED);
       compactions += script.count(EngineRun.COMPACTED);
       moves += script.count(EngineRun.MOVED);
       flips += script.count(EngineRun.FLIPPED);
     }
-    assertThat(crashes).as("crashes").isGreaterThan(SEEDS);
-    assertThat(compactions).as("compactions made by hand").isGreaterThan(SEEDS / 5);
-    assertThat(flips).as("flipped bits of a journal").isGreaterThan(SEEDS / 8);
-    assertThat(moves).as("moves that came to their end").isGreaterThan(SEEDS / 4);
+    if (SEEDS.isFullScale()) {
+      assertThat(crashes).as("crashes").isGreaterThan(SEEDS.count());
+      assertThat(compactions).as("compactions made by hand").isGreaterThan(SEEDS.count() / 5);
+      assertThat(flips).as("flipped bits of a journal").isGreaterThan(SEEDS.count() / 8);
+      assertThat(moves).as("moves that came to their end").isGreaterThan(SEEDS.count() / 4);
+    }
   }
 
   /**
@@ -49,6 +50,6 @@ class EngineSimulationTest {
 
   @Test
   void theSameSeedIsTheSameRun() {
-    assertThat(EngineRun.run(FIRST)).hasToString(EngineRun.run(FIRST).toString());
+    assertThat(EngineRun.run(SEEDS.first())).hasToString(EngineRun.run(SEEDS.first()).toString());
   }
 }

@@ -10,6 +10,7 @@ import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationException;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,8 +28,9 @@ import org.junit.jupiter.api.Test;
  * gives no wrong answer and loses nothing silently. It repairs what the other files tell, and names
  * the file that it cannot repair.
  */
+@Tag("seeded")
 class FlippedBitsTest {
-  private static final int SEEDS = 1_000;
+  private static final Seeds SEEDS = Seeds.scaled(1_000);
   private static final int MOST_OF_A_REASON = 2_000;
 
   private static final SimulationOptions OPTIONS =
@@ -78,9 +81,7 @@ class FlippedBitsTest {
         .contains(".log", ".index", ".timeindex", ".txnindex", ".snapshot", "checkpoint");
     List<Map.Entry<Path, byte[]>> files = List.copyOf(content.entrySet());
     List<String> wrong = new ArrayList<>();
-    long from = Long.getLong("seed", 0);
-    long to = Long.getLong("seed") == null ? Integer.getInteger("seeds", SEEDS) : from + 1;
-    for (long seed = from; seed < to; seed++) {
+    for (long seed : SEEDS) {
       RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
       Map.Entry<Path, byte[]> chosen = files.get(random.nextInt(files.size()));
       Path file = chosen.getKey();

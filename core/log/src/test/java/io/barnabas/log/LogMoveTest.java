@@ -19,6 +19,7 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,6 +40,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -89,8 +91,9 @@ class LogMoveTest {
 
   @ParameterizedTest
   @EnumSource(CrashMode.class)
+  @Tag("slow")
   void nothingIsLostWhereverThePowerFails(CrashMode mode) {
-    for (long seed = 0; seed < 3; seed++) {
+    for (long seed : Seeds.scaled(3)) {
       long operation = 0;
       while (crashesAt(seed, operation, mode)) {
         operation++;

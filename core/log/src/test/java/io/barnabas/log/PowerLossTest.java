@@ -15,6 +15,7 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,10 +29,12 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The power fails at each disk operation of a load. All flushed records survive. */
+@Tag("seeded")
 class PowerLossTest {
   private static final Path DIRECTORY = Path.of("/data");
   private static final TopicIdPartition ID = new TopicIdPartition(new Uuid(1, 2), 0, "topic");
@@ -39,20 +42,20 @@ class PowerLossTest {
   private static final AppendContext CLIENT = new AppendContext(0, Origin.CLIENT);
   private static final int BATCHES = 24;
   private static final long DISK_BYTES = 1L << 30;
-  private static final int SEEDS = 6;
+  private static final Seeds SEEDS = Seeds.scaled(6);
 
   @ParameterizedTest
   @EnumSource(CrashMode.class)
   void flushedRecordsSurviveAPowerLossAtAnyOperation(CrashMode mode) {
     int crashes = 0;
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       long operation = 0;
       while (crashesAt(seed, operation, mode)) {
         operation++;
       }
       crashes += (int) operation;
     }
-    assertThat(crashes).as("cut points tried").isGreaterThan(SEEDS * 2 * BATCHES);
+    assertThat(crashes).as("cut points tried").isGreaterThan(SEEDS.count() * 2 * BATCHES);
   }
 
   /** Whether the power failed during the load. The log was then checked. */

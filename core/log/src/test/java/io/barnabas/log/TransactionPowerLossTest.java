@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The power fails at each disk operation while transactions are written and ended. After that the
  * log's state of them fits to its batches.
  */
+@Tag("slow")
 class TransactionPowerLossTest {
   private static final LogConfig CONFIG =
       Samples.config("segment.bytes", "500", "segment.ms", Long.toString(Long.MAX_VALUE));

@@ -18,6 +18,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.StaleBrokerEpochException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -253,6 +254,7 @@ class BrokerCommandsTest {
 
   /** The quorum takes entries of 8 MiB. */
   @Test
+  @Tag("slow")
   void aBrokerWithANewDiskRegistersInOneEntryHoweverManyReplicasItHas() {
     List<Fact> facts = new ArrayList<>();
     for (int topic = 0; topic < 100; topic++) {

@@ -7,6 +7,7 @@ import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -37,7 +38,7 @@ class ScarceMemoryTest {
 
   @Test
   void noMoreIsTakenThanThereIsAndAllGetTheirTurn() {
-    for (long seed = 0; seed < 100; seed++) {
+    for (long seed : Seeds.atLeast(100)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       SlabPool pool = new SlabPool();
       RequestMemory memory = new RequestMemory(world, pool, LIMITS);
@@ -146,7 +147,7 @@ class ScarceMemoryTest {
 
   /** A server on a machine of its own, whose clients are on the first machine. */
   private static void withServer(ConnectionLimits limits, ServerTest test) {
-    for (long seed = 0; seed < 10; seed++) {
+    for (long seed : Seeds.atLeast(10)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       SimulatedMachine machine = world.machine("n1");
       AtomicReference<ClientServer> server = new AtomicReference<>();

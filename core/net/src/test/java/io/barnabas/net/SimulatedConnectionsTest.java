@@ -9,6 +9,7 @@ import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
  * leaks.
  */
 @Timeout(600)
+@Tag("seeded")
 class SimulatedConnectionsTest {
   private static final int PORT = 9092;
   private static final InetSocketAddress SERVER = InetSocketAddress.createUnresolved("n1", PORT);
@@ -60,28 +63,34 @@ class SimulatedConnectionsTest {
   @Test
   void allAnswersComeInOrderWhenNothingBreaks() {
     int received = 0;
-    for (long seed = 0; seed < 120; seed++) {
+    Seeds seeds = Seeds.scaled(120);
+    for (long seed : seeds) {
       Run run = new Run(seed, false);
       run.world.run(run::body);
       assertThat(run.seen.brokenClients).as("seed %s", seed).isZero();
       assertThat(run.seen.answersReceived).as("seed %s", seed).isEqualTo(run.seen.handled);
       received += run.seen.answersReceived;
     }
-    assertThat(received).isGreaterThan(3_000);
+    if (seeds.isFullScale()) {
+      assertThat(received).isGreaterThan(3_000);
+    }
   }
 
   @Test
   void nothingLeaksWhateverBreaks() {
     int broken = 0;
     int disconnected = 0;
-    for (long seed = 0; seed < 250; seed++) {
+    Seeds seeds = Seeds.scaled(250);
+    for (long seed : seeds) {
       Run run = new Run(seed, true);
       run.world.run(run::body);
       broken += run.seen.brokenClients;
       disconnected += run.seen.disconnected;
     }
-    assertThat(broken).isGreaterThan(200);
-    assertThat(disconnected).isGreaterThan(100);
+    if (seeds.isFullScale()) {
+      assertThat(broken).isGreaterThan(200);
+      assertThat(disconnected).isGreaterThan(100);
+    }
   }
 
   private static SimulationOptions options(boolean faults, long seed) {

@@ -8,12 +8,14 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The power fails at every single disk operation of a load, and once more in the life after it.
  * What was acknowledged is there afterwards, and nothing that was never proposed.
  */
+@Tag("seeded")
 class QuorumPowerLossTest {
   private static final QuorumMember SELF = new QuorumMember(1, new UUID(1, 1), "127.0.0.1", 9093);
 
@@ -28,7 +31,7 @@ class QuorumPowerLossTest {
   private static final SingleNodeOptions OPTIONS = new SingleNodeOptions(300, 1_000, 16);
   private static final int ROUNDS = 12;
   private static final int PROPOSED_TOGETHER = 3;
-  private static final int SEEDS = 5;
+  private static final Seeds SEEDS = Seeds.scaled(5);
 
   /** What the outside knows: all that was ever proposed, in order, and how far it was promised. */
   private static final class Promises {
@@ -40,14 +43,14 @@ class QuorumPowerLossTest {
   @EnumSource(CrashMode.class)
   void whatWasAcknowledgedSurvivesAPowerLossAtAnyOperation(CrashMode mode) {
     long crashes = 0;
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       long operation = 0;
       while (crashesAt(seed, operation, mode)) {
         operation++;
       }
       crashes += operation;
     }
-    assertThat(crashes).as("cut points tried").isGreaterThan(SEEDS * 2L * ROUNDS);
+    assertThat(crashes).as("cut points tried").isGreaterThan(SEEDS.count() * 2L * ROUNDS);
   }
 
   /** Whether the first load was cut off. */

@@ -11,8 +11,9 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The rules of replication that matter too rarely for the simulation of a whole cluster. Each entry
@@ -108,15 +109,15 @@ class ReplicaMutationsTest {
                 .invokevirtual(core, "checkEpoch", MethodTypeDesc.ofDescriptor("(I)V")));
   }
 
-  @TestFactory
-  Stream<DynamicTest> aTestFindsTheBugThatBreaksARule() {
+  static Stream<Arguments> rules() {
     List<SafetyRule> rules = Stream.of(inSync(), epochs()).flatMap(List::stream).toList();
     MutatedClasses classes = new MutatedClasses(rules);
-    return rules.stream()
-        .map(rule -> DynamicTest.dynamicTest(rule.text(), () -> assertFound(classes, rule)));
+    return rules.stream().map(rule -> Arguments.argumentSet(rule.text(), classes, rule));
   }
 
-  private static void assertFound(MutatedClasses classes, SafetyRule rule) throws Exception {
+  @ParameterizedTest
+  @MethodSource("rules")
+  void aTestFindsTheBugThatBreaksARule(MutatedClasses classes, SafetyRule rule) throws Exception {
     assertThat(classes.failure(rule, 0, 1))
         .as("found by %s", rule.guard())
         .hasValueSatisfying(found -> assertThat(found).containsPattern(rule.signs()));

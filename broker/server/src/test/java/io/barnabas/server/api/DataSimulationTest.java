@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,8 +33,9 @@ import org.junit.jupiter.api.Test;
  * order a seed makes of it: nobody reads what is not on disk, offsets have no gaps, nobody waits
  * for longer than they asked, clients that go away leave nothing open.
  */
+@Tag("seeded")
 class DataSimulationTest {
-  private static final int SEEDS = 30;
+  private static final Seeds SEEDS = Seeds.scaled(30);
   private static final int PARTITIONS = 3;
   private static final int PRODUCERS = 3;
   private static final int CONSUMERS = 3;
@@ -45,15 +48,17 @@ class DataSimulationTest {
   void whatIsAcknowledgedIsReadInOrderByAll() {
     int waits = 0;
     int disconnects = 0;
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       int[] counts = new int[2];
       world.run(() -> DataNode.with(world, 4, node -> new Load(node, counts).run()));
       waits += counts[0];
       disconnects += counts[1];
     }
-    assertThat(waits).as("polls that waited").isGreaterThan(SEEDS * CONSUMERS);
-    assertThat(disconnects).as("clients that went away").isGreaterThan(SEEDS);
+    if (SEEDS.isFullScale()) {
+      assertThat(waits).as("polls that waited").isGreaterThan(SEEDS.count() * CONSUMERS);
+      assertThat(disconnects).as("clients that went away").isGreaterThan(SEEDS.count());
+    }
   }
 
   /** One run. */

@@ -33,6 +33,7 @@ import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -63,6 +64,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes, any of which takes what the active controller decides. */
@@ -292,10 +294,11 @@ class ForwardingTest {
    * second time would have said that the topic exists.
    */
   @Test
+  @Tag("slow")
   void whatIsAcknowledgedAtAnyNodeIsThere() {
     int acknowledged = 0;
     int unknown = 0;
-    for (long seed = 0; seed < 12; seed++) {
+    for (long seed : Seeds.atLeast(12)) {
       Cluster done =
           simulate(
               seed,

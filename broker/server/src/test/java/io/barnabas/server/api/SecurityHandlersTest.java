@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -145,6 +146,7 @@ class SecurityHandlersTest {
   /** Comparing each of them with each other would keep a processor busy for minutes. */
   @Test
   @Timeout(180)
+  @Tag("slow")
   void aRequestMayNameManyNodesWithLoggers() {
     AlterConfigsResource[] resources = new AlterConfigsResource[200_000];
     Arrays.setAll(

@@ -6,7 +6,9 @@ import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,13 +17,10 @@ import org.junit.jupiter.api.Test;
  * Acknowledged records stay, and so do records that a consumer has read, from the leader or a
  * follower. All logs become equal. The records of a pipelined idempotent producer exist once and in
  * order. The high watermark never goes back within a leader epoch.
- *
- * <p>{@code -Dsimulation.seeds=1000} runs more seeds than the normal build. {@code
- * -Dsimulation.first=17} begins with another seed.
  */
+@Tag("seeded")
 class ReplicationSimulationTest {
-  private static final int SEEDS = Integer.getInteger("simulation.seeds", 40);
-  private static final int FIRST = Integer.getInteger("simulation.first", 0);
+  private static final Seeds SEEDS = Seeds.scaled(40);
   private static final int FAULTS = 12;
 
   private static final SimulationOptions OPTIONS =
@@ -38,16 +37,20 @@ class ReplicationSimulationTest {
   void nothingAcknowledgedIsLostAndAllLogsAgree() {
     int acknowledged = 0;
     int readAtFollowers = 0;
-    for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
+    for (long seed : SEEDS) {
       ReplicationRun.Outcome outcome = run(seed);
       acknowledged += outcome.acknowledged();
       readAtFollowers += outcome.readAtFollowers();
     }
-    assertThat(acknowledged).as("records acknowledged").isGreaterThan(20 * SEEDS);
-    assertThat(readAtFollowers).as("answers of followers with records").isGreaterThan(5 * SEEDS);
+    if (SEEDS.isFullScale()) {
+      assertThat(acknowledged).as("records acknowledged").isGreaterThan(20 * SEEDS.count());
+      assertThat(readAtFollowers)
+          .as("answers of followers with records")
+          .isGreaterThan(5 * SEEDS.count());
+    }
   }
 
-  private static ReplicationRun.Outcome run(int seed) {
+  private static ReplicationRun.Outcome run(long seed) {
     SimulatedWorld world = new SimulatedWorld(seed, seed % 2 == 0 ? OPTIONS : SLOW_FORCES);
     AtomicReference<ReplicationRun.Outcome> outcome = new AtomicReference<>();
     RunEnd end = world.run(() -> outcome.set(new ReplicationRun(world).run(FAULTS)));

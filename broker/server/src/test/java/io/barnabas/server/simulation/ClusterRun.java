@@ -7,6 +7,7 @@ import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationException;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -124,8 +125,8 @@ abstract class ClusterRun {
       }
     } catch (SimulationException | AssertionError e) {
       throw new AssertionError(
-          "seed %s: %s%s%n(again: -Dsimulation.first=%s -Dsimulation.seeds=1)"
-              .formatted(seed, e.getMessage(), seenUntilThen(), seed),
+          "seed %s: %s%s%n(again: %s)"
+              .formatted(seed, e.getMessage(), seenUntilThen(), Seeds.replayOptions(seed)),
           e);
     }
   }

@@ -3,31 +3,30 @@ package io.barnabas.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.server.simulation.GroupsRun.Result;
+import io.barnabas.world.simulated.seeds.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Groups of both protocols, and of both at once, in a cluster whose nodes, disks, networks and
  * clocks fail, and whose coordinators move: nobody reads what is another one's, no commit is lost,
  * and in the end all is read again.
- *
- * <p>{@code -Dsimulation.seeds=100000} tries more seeds than the normal build; {@code
- * -Dsimulation.first=17} begins at another one.
  */
 class GroupsSimulationTest {
-  private static final int SEEDS = Integer.getInteger("simulation.seeds", 500);
-  private static final int FIRST = Integer.getInteger("simulation.first", 0);
+  private static final Seeds SEEDS = Seeds.scaled(300);
 
   @Test
+  @Tag("seeded")
   void nobodyReadsWhatIsAnothersAndNoCommitIsLost() {
     long acknowledged = 0;
     long refused = 0;
-    for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
+    for (long seed : SEEDS) {
       Result result = GroupsRun.run(seed);
       acknowledged += result.acknowledged();
       refused += result.refused();
     }
-    assertThat(acknowledged).as("commits acknowledged").isGreaterThan(5L * SEEDS);
-    if (SEEDS > 100) {
+    if (SEEDS.isFullScale()) {
+      assertThat(acknowledged).as("commits acknowledged").isGreaterThan(5L * SEEDS.count());
       // Else nothing was at stake.
       assertThat(refused).as("commits refused").isGreaterThan(0);
     }
@@ -35,8 +34,9 @@ class GroupsSimulationTest {
 
   /** As in files of Apache Kafka. */
   @Test
+  @Tag("seeded")
   void offsetsOfTransactionsCountAsTheirMarkersSay() {
-    for (int seed = FIRST; seed < FIRST + SEEDS / 5; seed++) {
+    for (long seed : Seeds.scaled(100)) {
       assertThat(GroupsRun.run(seed, true).acknowledged()).isGreaterThan(0);
     }
   }
@@ -64,6 +64,6 @@ class GroupsSimulationTest {
 
   @Test
   void theSameSeedIsTheSameRun() {
-    assertThat(GroupsRun.run(FIRST)).isEqualTo(GroupsRun.run(FIRST));
+    assertThat(GroupsRun.run(SEEDS.first())).isEqualTo(GroupsRun.run(SEEDS.first()));
   }
 }

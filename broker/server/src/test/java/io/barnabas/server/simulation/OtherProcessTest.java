@@ -7,12 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A seed gives the same run in another process. There the JDK's immutable sets and maps have
  * another order, and objects without a hash code of their own have other ones.
  */
+@Tag("slow")
 class OtherProcessTest {
   private static final int SEEDS = 2;
 

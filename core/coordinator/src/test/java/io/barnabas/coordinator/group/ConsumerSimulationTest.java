@@ -2,19 +2,20 @@ package io.barnabas.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.simulated.seeds.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Consumer groups where everything fails at random; {@code -Dseed} replays one of them. */
+/** Consumer groups where everything fails at random. */
+@Tag("seeded")
 class ConsumerSimulationTest {
-  private static final int SEEDS = 200;
+  private static final Seeds SEEDS = Seeds.scaled(200);
 
   @Test
   void whateverHappens() {
-    long from = Long.getLong("seed", 0);
-    long to = Long.getLong("seed") == null ? Integer.getInteger("seeds", SEEDS) : from + 1;
     long commits = 0;
     long refusals = 0;
-    for (long seed = from; seed < to; seed++) {
+    for (long seed : SEEDS) {
       try {
         ConsumerSimulation simulation = new ConsumerSimulation(seed);
         simulation.run();
@@ -24,8 +25,10 @@ class ConsumerSimulationTest {
         throw new AssertionError("seed " + seed, e);
       }
     }
-    // Else nothing would have been at stake.
-    assertThat(commits).isGreaterThan(10 * (to - from));
-    assertThat(refusals).isGreaterThan(0);
+    if (SEEDS.isFullScale()) {
+      // Else nothing would have been at stake.
+      assertThat(commits).isGreaterThan(10L * SEEDS.count());
+      assertThat(refusals).isGreaterThan(0);
+    }
   }
 }

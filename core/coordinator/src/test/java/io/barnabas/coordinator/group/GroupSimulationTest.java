@@ -2,18 +2,19 @@ package io.barnabas.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.world.simulated.seeds.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Groups whose members and coordinators fail at random; {@code -Dseed} replays one of them. */
+/** Groups whose members and coordinators fail at random. */
+@Tag("seeded")
 class GroupSimulationTest {
-  private static final int SEEDS = 200;
+  private static final Seeds SEEDS = Seeds.scaled(200);
 
   @Test
   void whateverHappens() {
-    long from = Long.getLong("seed", 0);
-    long to = Long.getLong("seed") == null ? Integer.getInteger("seeds", SEEDS) : from + 1;
     long commits = 0;
-    for (long seed = from; seed < to; seed++) {
+    for (long seed : SEEDS) {
       try {
         GroupSimulation simulation = new GroupSimulation(seed);
         simulation.run();
@@ -22,7 +23,9 @@ class GroupSimulationTest {
         throw new AssertionError("seed " + seed, e);
       }
     }
-    // Else nothing would have been at stake.
-    assertThat(commits).isGreaterThan(10 * (to - from));
+    if (SEEDS.isFullScale()) {
+      // Else nothing would have been at stake.
+      assertThat(commits).isGreaterThan(10L * SEEDS.count());
+    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.coordinator.Producer;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -392,7 +393,7 @@ class PendingOffsetsTest {
   @Test
   void aCompactedLogSaysTheSameAsTheWholeOne() {
     int different = 0;
-    for (int seed = 0; seed < 2_000; seed++) {
+    for (long seed : Seeds.atLeast(2_000)) {
       List<Entry> log = anyLog(new Random(seed));
       Map<TopicPartition, Long> whole = replayed(log);
       assertThat(replayed(compacted(log))).as("seed " + seed).isEqualTo(whole);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.streams.Task;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -130,7 +131,7 @@ class StreamsRecordsTest {
 
   @Test
   void kafkasRecordsAreReadInAnyOrderAndWrittenAlike() {
-    for (int seed = 0; seed < 20; seed++) {
+    for (long seed : Seeds.atLeast(20)) {
       List<CoordinatorRecord> records = new ArrayList<>(kafkas());
       records.add(topology());
       Collections.shuffle(records, new Random(seed));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.coordinator.streams.Task;
 import io.barnabas.metadata.Fact;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,14 +16,16 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Members of a streams group come, go, crash and miss answers, while topics grow and coordinators
  * change. No active task runs twice, no process has a task twice, and in the end all tasks run.
  */
+@Tag("seeded")
 class StreamsSequencesTest {
-  private static final int SEEDS = 60;
+  private static final Seeds SEEDS = Seeds.scaled(60);
   private static final int STEPS = 100;
   private static final int STATEFUL_TASKS = 4;
 
@@ -71,7 +74,7 @@ class StreamsSequencesTest {
 
   @Test
   void tasksRunOnceAndInTheEndAllRun() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       try {
         run(new SplittableRandom(seed));
       } catch (AssertionError e) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.coordinator.streams.Task.Role;
 import io.barnabas.coordinator.streams.TaskAssignor.Member;
 import io.barnabas.coordinator.streams.TopicPlan.Tasks;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
@@ -17,7 +18,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class TaskAssignorTest {
-  private static final int SEEDS = 300;
+  private static final Seeds SEEDS = Seeds.atLeast(300);
 
   /** A member's id begins with the letter of its process. */
   private static Map<String, SortedSet<Task>> assign(
@@ -35,7 +36,7 @@ class TaskAssignorTest {
 
   @Test
   void sharesAreWholeEvenAndStayAsTheyAre() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Tasks> work = new ArrayList<>();
       for (int i = random.nextInt(4); i >= 0; i--) {

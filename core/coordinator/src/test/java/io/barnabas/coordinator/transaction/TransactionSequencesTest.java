@@ -7,13 +7,14 @@ import static io.barnabas.coordinator.transaction.TransactionDriver.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.coordinator.Producer;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,13 +48,13 @@ class TransactionSequencesTest {
   private final Map<Producer, Client> owners = new HashMap<>();
   private final Map<Producer, Long> markers = new HashMap<>();
 
-  static IntStream seeds() {
-    return IntStream.rangeClosed(1, 200);
+  static LongStream seeds() {
+    return Seeds.atLeast(200).stream();
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void fencedClientsChangeNothingAndNoMarkerIsOfTwoTransactions(int seed) {
+  void fencedClientsChangeNothingAndNoMarkerIsOfTwoTransactions(long seed) {
     Random random = new Random(seed);
     driver.store(
         Transaction.initialised(

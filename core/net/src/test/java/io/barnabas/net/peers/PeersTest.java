@@ -18,6 +18,7 @@ import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -133,7 +134,7 @@ class PeersTest {
 
   @Test
   void manyRequestsShareAConnectionAndEachGetsItsOwnReply() {
-    for (long seed = 0; seed < 20; seed++) {
+    for (long seed : Seeds.atLeast(20)) {
       simulate(
           seed,
           (world, peers) -> {
@@ -247,7 +248,7 @@ class PeersTest {
   void lostConnectionsEndWhatWaitsForThemAndTheNextOpensAnother() {
     int lost = 0;
     int notSent = 0;
-    for (long seed = 0; seed < 60; seed++) {
+    for (long seed : Seeds.atLeast(60)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       int[] counts = new int[2];
       world.run(

@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Votes that nodes get back once they have joined a cluster that was founded anew. */
 @Timeout(600)
+@Tag("slow")
 class PromisedVoteTest {
   @TempDir Path root;
 

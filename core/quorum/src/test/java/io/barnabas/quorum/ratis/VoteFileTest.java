@@ -12,11 +12,13 @@ import java.util.Objects;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class VoteFileTest {
   private static final RatisTuning TUNING =
       new RatisTuning(150, 300, 20_000, 20 << 20, 10_000, 1 << 20);

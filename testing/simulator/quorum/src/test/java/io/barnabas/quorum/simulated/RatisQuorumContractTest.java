@@ -16,10 +16,12 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class RatisQuorumContractTest extends QuorumContract {
   private static final String HOST = "127.0.0.1";
 

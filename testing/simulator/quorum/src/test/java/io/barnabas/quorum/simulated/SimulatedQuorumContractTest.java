@@ -6,16 +6,17 @@ import io.barnabas.world.World;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 class SimulatedQuorumContractTest extends QuorumContract {
-  private static final int SEEDS = 10;
+  private static final Seeds SEEDS = Seeds.atLeast(10);
 
   @Override
   void with(Body body) {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       Nodes nodes = new SimulatedNodes(world);
       world.run(() -> body.run(nodes));

@@ -11,6 +11,7 @@ import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ class SimulatedQuorumTest {
 
   @Test
   void oneLeaderIsElectedAndWhatItProposesIsToldToAll() {
-    for (long seed = 0; seed < 20; seed++) {
+    for (long seed : Seeds.atLeast(20)) {
       simulate(
           seed,
           SimulatedQuorumOptions.defaults(),
@@ -67,7 +68,7 @@ class SimulatedQuorumTest {
   @Test
   void whatWasInFlightWhenTheLeaderDiedMayOrMayNotBeCommitted() {
     Set<Boolean> fates = new HashSet<>();
-    for (long seed = 0; seed < 40; seed++) {
+    for (long seed : Seeds.atLeast(40)) {
       simulate(
           seed,
           SimulatedQuorumOptions.defaults(),
@@ -96,7 +97,7 @@ class SimulatedQuorumTest {
   @Test
   void aLeaderThatIsCutOffBelievesThatItLeadsButCommitsNothing() {
     Set<Integer> believers = new HashSet<>();
-    for (long seed = 0; seed < 20; seed++) {
+    for (long seed : Seeds.atLeast(20)) {
       simulate(
           seed,
           SimulatedQuorumOptions.defaults(),
@@ -124,7 +125,7 @@ class SimulatedQuorumTest {
 
   @Test
   void whereADiskHangsNothingTakesEffectUntilItAnswers() {
-    for (long seed = 0; seed < 20; seed++) {
+    for (long seed : Seeds.atLeast(20)) {
       simulate(
           seed,
           SimulatedQuorumOptions.defaults(),
@@ -156,7 +157,7 @@ class SimulatedQuorumTest {
 
   @Test
   void whoWasAwayGetsASnapshotInTheMidstOfItsLife() {
-    for (long seed = 0; seed < 20; seed++) {
+    for (long seed : Seeds.atLeast(20)) {
       simulate(
           seed,
           SimulatedQuorumOptions.defaults().withSnapshotsAfter(5),
@@ -181,7 +182,7 @@ class SimulatedQuorumTest {
 
   @Test
   void votersAreAddedReplacedAndRemoved() {
-    for (long seed = 0; seed < 10; seed++) {
+    for (long seed : Seeds.atLeast(10)) {
       simulate(
           seed,
           SimulatedQuorumOptions.defaults(),
@@ -218,7 +219,7 @@ class SimulatedQuorumTest {
    */
   @Test
   void whatWasAcknowledgedIsThereForEver() {
-    for (long seed = 0; seed < 30; seed++) {
+    for (long seed : Seeds.atLeast(30)) {
       simulate(
           seed,
           SimulatedQuorumOptions.defaults()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -112,7 +113,7 @@ class SimulatedDiskTest {
     String forced = "forced;";
     String written = "0123456789".repeat(100);
     Set<String> kinds = new HashSet<>();
-    for (long seed = 0; seed < 300; seed++) {
+    for (long seed : Seeds.atLeast(300)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
       SimulatedDisk crashing = world.disk();
       world.run(

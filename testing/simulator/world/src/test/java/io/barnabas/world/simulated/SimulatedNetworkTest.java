@@ -7,6 +7,7 @@ import io.barnabas.world.Connection;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.Listener;
 import io.barnabas.world.World;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.BindException;
@@ -30,7 +31,7 @@ class SimulatedNetworkTest {
   @Test
   void bytesArriveInOrderInPiecesAndAfterAWhile() {
     Set<Integer> sizes = new HashSet<>();
-    for (long seed = 0; seed < 50; seed++) {
+    for (long seed : Seeds.atLeast(50)) {
       SimulatedWorld world = new SimulatedWorld(seed, OPTIONS.withNetwork(slow(), 100));
       world.run(
           () -> {
@@ -249,7 +250,8 @@ class SimulatedNetworkTest {
   @Test
   void connectionsBreakAtRandomWhenAsked() {
     int broken = 0;
-    for (long seed = 0; seed < 50; seed++) {
+    Seeds seeds = Seeds.atLeast(50);
+    for (long seed : seeds) {
       SimulatedWorld world = new SimulatedWorld(seed, OPTIONS.withConnectionCutOneIn(20));
       broken +=
           world.call(
@@ -265,7 +267,7 @@ class SimulatedNetworkTest {
                 }
               });
     }
-    assertThat(broken).isBetween(5, 45);
+    assertThat(broken).isBetween(seeds.count() / 10, seeds.count() * 9 / 10);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.Monitor;
+import io.barnabas.world.simulated.seeds.Seeds;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,7 +24,7 @@ class SimulatedWorldTest {
   @Test
   void aProgramOfLocksTimersSocketsAndFilesHoldsForAThousandSeeds() {
     Set<Long> traces = new HashSet<>();
-    for (long seed = 0; seed < 1_000; seed++) {
+    for (long seed : Seeds.atLeast(1_000)) {
       traces.add(runSample(seed));
     }
     assertThat(traces).hasSizeGreaterThan(990);
@@ -32,7 +33,7 @@ class SimulatedWorldTest {
 
   @Test
   void theSameSeedGivesTheSameRun() {
-    for (long seed = 0; seed < 50; seed++) {
+    for (long seed : Seeds.atLeast(50)) {
       assertThat(runSample(seed)).isEqualTo(runSample(seed));
     }
   }
@@ -107,7 +108,7 @@ class SimulatedWorldTest {
   @Test
   void threadsThatRaceAreFoundOut() {
     Set<Integer> results = new HashSet<>();
-    for (long seed = 0; seed < 50; seed++) {
+    for (long seed : Seeds.atLeast(50)) {
       SimulatedWorld world = new SimulatedWorld(seed, OPTIONS);
       int[] counter = new int[1];
       Runnable increment =
