@@ -18,7 +18,10 @@ public interface Listener extends Closeable {
    */
   Connection accept() throws IOException;
 
-  /** Closes the port. A thread in {@link #accept} gets a {@code ClosedChannelException}. */
+  /**
+   * Frees the port before it returns. A thread in {@link #accept} gets a {@code
+   * ClosedChannelException}.
+   */
   @Override
   void close();
 }

@@ -9,6 +9,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** TCP connections. */
 final class RealNetwork implements Network {
@@ -26,7 +28,8 @@ final class RealNetwork implements Network {
       // have timed out.
       channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
       channel.bind(local, BACKLOG);
-      return new RealListener(channel, (InetSocketAddress) channel.getLocalAddress());
+      return new RealListener(
+          channel, (InetSocketAddress) channel.getLocalAddress(), new ReentrantLock());
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
@@ -60,11 +63,18 @@ final class RealNetwork implements Network {
     return Math.toIntExact(Math.clamp(millis, 1, Integer.MAX_VALUE));
   }
 
-  private record RealListener(ServerSocketChannel channel, InetSocketAddress localAddress)
+  private record RealListener(
+      ServerSocketChannel channel, InetSocketAddress localAddress, Lock accepting)
       implements Listener {
     @Override
     public Connection accept() throws IOException {
-      SocketChannel accepted = channel.accept();
+      SocketChannel accepted;
+      accepting.lock();
+      try {
+        accepted = channel.accept();
+      } finally {
+        accepting.unlock();
+      }
       try {
         return new RealConnection(accepted);
       } catch (IOException | RuntimeException e) {
@@ -76,6 +86,14 @@ final class RealNetwork implements Network {
     @Override
     public void close() {
       RealConnection.closeQuietly(channel);
+      awaitAccept();
+    }
+
+    /** If a thread waits in accept, the JDK frees the port only when that thread returns. */
+    @SuppressWarnings("LockNotBeforeTry") // Only the wait for the lock matters.
+    private void awaitAccept() {
+      accepting.lock();
+      accepting.unlock();
     }
   }
 }

@@ -52,6 +52,22 @@ class RealNetworkTest {
   }
 
   @Test
+  void aPortIsFreeWhenCloseReturnsEvenIfAThreadWaitedInAccept() throws IOException {
+    for (int i = 0; i < 200; i++) {
+      Listener closing = listener;
+      Thread acceptor =
+          Thread.startVirtualThread(
+              () -> assertThatThrownBy(closing::accept).isInstanceOf(ClosedChannelException.class));
+      while (acceptor.getState() != Thread.State.WAITING) {
+        Thread.onSpinWait();
+      }
+      closing.close();
+      listener = world.network().listen(closing.localAddress());
+      assertThat(listener.localAddress()).isEqualTo(closing.localAddress());
+    }
+  }
+
+  @Test
   void bytesArriveInOrderInBothDirections() throws IOException {
     Connection client = connect();
     Connection server = accept();
