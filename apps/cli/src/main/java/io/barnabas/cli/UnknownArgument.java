@@ -1,6 +1,6 @@
 package io.barnabas.cli;
 
-import io.barnabas.metadata.SimilarName;
+import io.barnabas.metadata.settings.SimilarName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

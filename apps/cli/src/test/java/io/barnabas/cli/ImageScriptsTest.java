@@ -2,8 +2,8 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.server.settings.GivenSetting;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.GivenSetting;
+import io.barnabas.settings.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.barnabas.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.server.Node;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.RealWorld;
 import java.net.InetAddress;
 import java.net.ServerSocket;

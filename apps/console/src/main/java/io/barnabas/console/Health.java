@@ -1,13 +1,13 @@
 package io.barnabas.console;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.replica.Redundancy;
 import io.barnabas.replica.Replica;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.server.NodeWatch.Stage;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.control.Controller;
-import io.barnabas.metadata.AlterPartitionReassignments;
 import io.barnabas.metadata.Command;
+import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Counters;

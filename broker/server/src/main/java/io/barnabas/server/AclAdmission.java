@@ -1,16 +1,16 @@
 package io.barnabas.server;
 
-import io.barnabas.metadata.Authorizer;
-import io.barnabas.metadata.Authorizer.Subject;
-import io.barnabas.metadata.Authorizer.Verdict;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
+import io.barnabas.metadata.security.Authorizer;
+import io.barnabas.metadata.security.Authorizer.Subject;
+import io.barnabas.metadata.security.Authorizer.Verdict;
 import io.barnabas.net.Access;
 import io.barnabas.net.Admission;
 import io.barnabas.net.Client;
 import io.barnabas.server.audit.AuditRecord;
 import io.barnabas.server.audit.AuditTrail;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Memo;
 import io.barnabas.world.World;
 import java.util.Locale;

@@ -4,8 +4,8 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.net.ClientServer;
-import io.barnabas.server.settings.LiveSettings;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 
 /**

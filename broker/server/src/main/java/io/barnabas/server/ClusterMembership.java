@@ -7,16 +7,16 @@ import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.BrokerSessions;
 import io.barnabas.control.membership.ControllerRegistrar;
 import io.barnabas.control.membership.MembershipRequests;
-import io.barnabas.control.membership.NewestRecords;
 import io.barnabas.control.membership.NodeIdentity;
-import io.barnabas.control.membership.ReplicaEnds;
+import io.barnabas.control.membership.ReplicaEndOffsets;
+import io.barnabas.control.membership.RestoreElection;
 import io.barnabas.control.membership.RestoredFiles;
 import io.barnabas.control.membership.SessionSettings;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
-import io.barnabas.server.settings.ClusterSettings;
+import io.barnabas.settings.ClusterSettings;
 import io.barnabas.world.World;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +59,8 @@ final class ClusterMembership implements AutoCloseable {
         stopping.add(
             "The connections to replicas",
             new Peers(amongNodes, "barnabas-newest", PeerLimits.forControl()));
-    members = new MembershipRequests(world, controller, sessions, new ReplicaEnds(self, replicas));
+    members =
+        new MembershipRequests(world, controller, sessions, new ReplicaEndOffsets(self, replicas));
     Peers connections =
         stopping.add(
             "The connection to the controller",
@@ -73,7 +74,7 @@ final class ClusterMembership implements AutoCloseable {
           new ControllerRegistrar(world, self, controller, activeController));
       stopping.add(
           "The search for the newest records",
-          new NewestRecords(world, controller, members, members.replicas()));
+          new RestoreElection(world, controller, members, members.replicas()));
     }
     disk =
         stopping.add(

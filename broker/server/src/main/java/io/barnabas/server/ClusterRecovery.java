@@ -1,13 +1,13 @@
 package io.barnabas.server;
 
-import io.barnabas.control.DirectoryIdentity;
-import io.barnabas.control.ForeignDirectoryException;
 import io.barnabas.control.StoredMetadata;
+import io.barnabas.control.identity.DirectoryIdentity;
+import io.barnabas.control.identity.ForeignDirectoryException;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.quorum.ratis.LostMajority;
-import io.barnabas.server.settings.NodeSettings;
-import io.barnabas.server.settings.SettingsException;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;
 import java.io.Closeable;
 import java.io.IOException;

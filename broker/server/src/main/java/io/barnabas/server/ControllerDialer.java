@@ -2,8 +2,8 @@ package io.barnabas.server;
 
 import io.barnabas.net.peers.SaslNetwork;
 import io.barnabas.net.tls.TlsNetwork;
-import io.barnabas.server.settings.ClusterSettings;
-import io.barnabas.server.settings.ClusterSettings.TlsMode;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.ClusterSettings.TlsMode;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Network;

@@ -1,9 +1,9 @@
 package io.barnabas.server;
 
 import io.barnabas.control.Controller;
-import io.barnabas.control.ExpiredTokens;
 import io.barnabas.control.PreferredLeaders;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.control.TokenExpiry;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 
 /** The changes that a node's controller makes by the clock, while it is the active one. */
@@ -20,7 +20,7 @@ final class ControllerTimers {
     settings.upgradeDelay().ifPresent(controller.upgrade()::start);
     settings
         .delegationTokens()
-        .map(tokens -> ExpiredTokens.start(world, controller, tokens.checkInterval()))
+        .map(tokens -> TokenExpiry.start(world, controller, tokens.checkInterval()))
         .ifPresent(timer -> stopping.add("The removal of expired tokens", timer));
   }
 }

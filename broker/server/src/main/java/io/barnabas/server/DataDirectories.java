@@ -1,14 +1,14 @@
 package io.barnabas.server;
 
-import io.barnabas.control.DirectoryFormat;
-import io.barnabas.control.DirectoryIdentity;
-import io.barnabas.control.ForeignDirectoryException;
+import io.barnabas.control.identity.DirectoryFormat;
+import io.barnabas.control.identity.DirectoryIdentity;
+import io.barnabas.control.identity.ForeignDirectoryException;
 import io.barnabas.log.DirectoryInUseException;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.server.settings.NodeSettings;
-import io.barnabas.server.settings.SettingsException;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.barnabas.server;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.CreateDelegationToken;
 import io.barnabas.metadata.DelegationTokenImage;
-import io.barnabas.metadata.Fact.ScramUser;
+import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import io.barnabas.metadata.security.CreateDelegationToken;
 import io.barnabas.net.sasl.Delegation;
 import io.barnabas.server.api.DelegationTokens;
-import io.barnabas.server.settings.DelegationTokenSettings;
+import io.barnabas.settings.DelegationTokenSettings;
 import io.barnabas.world.World;
 import java.util.Base64;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.barnabas.server;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.Fact.ScramUser;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import io.barnabas.world.Randomness;
 import java.security.GeneralSecurityException;
@@ -26,16 +26,16 @@ final class FirstUsers {
    *
    * @param passwords by user name
    */
-  static List<Fact> facts(
+  static List<MetadataRecord> facts(
       ClusterImage image, Map<String, Password> passwords, Randomness randomness) {
-    List<Fact> facts = new ArrayList<>();
+    List<MetadataRecord> facts = new ArrayList<>();
     if (image.lastBrokerEpoch() == 0) {
       for (ScramMechanism mechanism :
           List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
         passwords.forEach(
             (user, password) ->
                 facts.add(
-                    new Fact.ScramCredentialChanged(
+                    new MetadataRecord.ScramCredentialChanged(
                         new ScramUser(user, mechanism),
                         Optional.of(credential(mechanism, password, randomness)))));
       }

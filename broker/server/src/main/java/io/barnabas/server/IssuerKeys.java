@@ -3,7 +3,7 @@ package io.barnabas.server;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.TokenKeys;
 import io.barnabas.net.sasl.TokenSettings;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.HashMap;
 import java.util.Map;

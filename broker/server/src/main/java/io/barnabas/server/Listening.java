@@ -1,15 +1,15 @@
 package io.barnabas.server;
 
 import io.barnabas.control.ControllerEndpoints;
-import io.barnabas.metadata.Fact.Endpoint;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.net.BoundListeners;
 import io.barnabas.net.ListenerBinding;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.ScramCredentials;
-import io.barnabas.server.settings.ClusterSettings;
-import io.barnabas.server.settings.ListenerAddress;
-import io.barnabas.server.settings.LoneControllerListener;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.LoneControllerListener;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;

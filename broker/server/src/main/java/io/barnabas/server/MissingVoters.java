@@ -1,7 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.quorum.Leadership;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import java.io.IOException;

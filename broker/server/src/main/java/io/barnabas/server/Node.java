@@ -1,19 +1,19 @@
 package io.barnabas.server;
 
 import io.barnabas.control.Controller;
-import io.barnabas.control.NewIds;
+import io.barnabas.control.identity.NewIds;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.NodeIdentity;
-import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.CodecLibraries;
-import io.barnabas.metadata.ClusterDefaults;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
 import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.net.BoundListeners;
 import io.barnabas.net.ClientServer;
 import io.barnabas.net.peers.PeerLimits;
@@ -33,9 +33,9 @@ import io.barnabas.server.api.TransactionUpkeep;
 import io.barnabas.server.forwarding.Forwarder;
 import io.barnabas.server.quotas.Quotas;
 import io.barnabas.server.replication.PeerLinks;
-import io.barnabas.server.settings.LiveSettings;
-import io.barnabas.server.settings.NodeSettings;
-import io.barnabas.server.settings.SettingsException;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -202,8 +202,8 @@ public final class Node implements AutoCloseable {
   }
 
   /** The facts that this node proposes first when it becomes the active controller of a cluster. */
-  private List<Fact> firstDecisions(ClusterImage image, World world) {
-    List<Fact> facts =
+  private List<MetadataRecord> firstDecisions(ClusterImage image, World world) {
+    List<MetadataRecord> facts =
         new ArrayList<>(FirstUsers.facts(image, settings.firstUsers(), world.randomness()));
     if (settings.cluster().hasQuorum()) {
       facts.addAll(

@@ -1,9 +1,9 @@
 package io.barnabas.server;
 
 import io.barnabas.control.Controller;
-import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.net.ClientServer;
 import io.barnabas.replica.Replicas;

@@ -5,7 +5,7 @@ import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsSettings;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import java.io.IOException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;

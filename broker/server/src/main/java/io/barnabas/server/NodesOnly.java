@@ -1,8 +1,8 @@
 package io.barnabas.server;
 
-import io.barnabas.server.settings.ClusterSettings;
-import io.barnabas.server.settings.ListenerAddress;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.server.settings.LiveSettings;
+import io.barnabas.settings.LiveSettings;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,11 +1,11 @@
 package io.barnabas.server;
 
-import io.barnabas.control.DirectoryContent;
-import io.barnabas.control.DirectoryIdentity;
-import io.barnabas.control.ForeignDirectoryException;
-import io.barnabas.control.UnusableDirectoryException;
-import io.barnabas.server.settings.NodeSettings;
-import io.barnabas.server.settings.SettingsException;
+import io.barnabas.control.identity.DirectoryContent;
+import io.barnabas.control.identity.DirectoryIdentity;
+import io.barnabas.control.identity.ForeignDirectoryException;
+import io.barnabas.control.identity.UnusableDirectoryException;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import io.barnabas.world.Disk;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.barnabas.server;
 
-import io.barnabas.control.DirectoryIdentity;
+import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.quorum.Quorum;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsFiles;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.quorum.ratis.RatisTls;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

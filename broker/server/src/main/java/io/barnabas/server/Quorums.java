@@ -1,8 +1,8 @@
 package io.barnabas.server;
 
-import io.barnabas.control.DirectoryIdentity;
-import io.barnabas.control.NewIds;
 import io.barnabas.control.StoredMetadata;
+import io.barnabas.control.identity.DirectoryIdentity;
+import io.barnabas.control.identity.NewIds;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.log.StrayFolders;
 import io.barnabas.log.directory.StoredPartition;
@@ -14,9 +14,9 @@ import io.barnabas.quorum.ratis.Heritage;
 import io.barnabas.quorum.ratis.RatisOptions;
 import io.barnabas.quorum.ratis.RatisQuorum;
 import io.barnabas.quorum.ratis.RatisTuning;
-import io.barnabas.server.settings.ClusterSettings;
-import io.barnabas.server.settings.ListenerAddress;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.barnabas.server;
 
-import io.barnabas.metadata.Authorizer.Reason;
-import io.barnabas.metadata.Authorizer.Subject;
-import io.barnabas.metadata.Authorizer.Verdict;
+import io.barnabas.metadata.security.Authorizer.Reason;
+import io.barnabas.metadata.security.Authorizer.Subject;
+import io.barnabas.metadata.security.Authorizer.Verdict;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Printable;
 import io.barnabas.world.RareLog;

@@ -1,10 +1,10 @@
 package io.barnabas.server;
 
 import io.barnabas.net.tls.TlsSettings;
-import io.barnabas.server.settings.ClusterSettings.TlsMode;
-import io.barnabas.server.settings.ControllerSecurity;
-import io.barnabas.server.settings.ListenerAddress;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.ClusterSettings.TlsMode;
+import io.barnabas.settings.ControllerSecurity;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

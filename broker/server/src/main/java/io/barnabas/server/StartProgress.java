@@ -10,7 +10,7 @@ import io.barnabas.server.api.LeaderlessQuorum;
 import io.barnabas.server.api.LeaderlessQuorum.Known;
 import io.barnabas.server.api.LoginApis;
 import io.barnabas.server.api.StartingQuorumHandler;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.ScramUser;
+import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import io.barnabas.net.sasl.Delegation;
 import io.barnabas.net.sasl.ScramCredentials;

@@ -6,8 +6,8 @@ import static java.util.stream.Collectors.toMap;
 import io.barnabas.log.StrayFolders;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.FoundTopic;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.cluster.RecoveredTopic;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -170,7 +170,7 @@ final class StrayPlan {
   }
 
   /** The topics to add to the metadata. */
-  List<FoundTopic> topics() {
+  List<RecoveredTopic> topics() {
     return ofNewTopics.stream()
         .collect(
             Collectors.groupingBy(
@@ -181,8 +181,8 @@ final class StrayPlan {
         .toList();
   }
 
-  private static FoundTopic topic(String name, List<Folder> its) {
-    return new FoundTopic(
+  private static RecoveredTopic topic(String name, List<Folder> its) {
+    return new RecoveredTopic(
         name,
         its.getFirst().partition().id().topicId(),
         its.stream()

@@ -1,8 +1,8 @@
 package io.barnabas.server;
 
-import io.barnabas.control.DirectoryIdentity;
-import io.barnabas.control.NewIds;
 import io.barnabas.control.StoredMetadata;
+import io.barnabas.control.identity.DirectoryIdentity;
+import io.barnabas.control.identity.NewIds;
 import io.barnabas.log.StrayFolders;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;

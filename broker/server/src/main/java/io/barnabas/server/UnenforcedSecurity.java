@@ -2,7 +2,7 @@ package io.barnabas.server;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package io.barnabas.server;
 
 import io.barnabas.control.Controller;
-import io.barnabas.server.settings.LiveSettings;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
 
 /** Warns if the cluster's settings let records or access rules be less safe than people expect. */
 final class UnsafeSettings {

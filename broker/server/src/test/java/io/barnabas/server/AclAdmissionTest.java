@@ -3,10 +3,10 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Access;
 import io.barnabas.net.Client;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.net.InetAddress;
@@ -47,8 +47,8 @@ class AclAdmissionTest {
     return admission;
   }
 
-  private static Fact mayReadTopic() {
-    return new Fact.AclAdded(
+  private static MetadataRecord mayReadTopic() {
+    return new MetadataRecord.AclAdded(
         new Uuid(1, 1),
         new AclBinding(
             new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
@@ -66,7 +66,8 @@ class AclAdmissionTest {
     assertThat(mayRead(admission.access(ANONYMOUS, ApiKeys.FETCH))).isFalse();
     image.updateAndGet(before -> before.apply(List.of(mayReadTopic())));
     assertThat(mayRead(admission.access(ANONYMOUS, ApiKeys.FETCH))).isTrue();
-    image.updateAndGet(before -> before.apply(List.of(new Fact.AclRemoved(new Uuid(1, 1)))));
+    image.updateAndGet(
+        before -> before.apply(List.of(new MetadataRecord.AclRemoved(new Uuid(1, 1)))));
     assertThat(mayRead(admission.access(ANONYMOUS, ApiKeys.FETCH))).isFalse();
     assertThat(admission.admit(ANONYMOUS, "x", ApiKeys.DESCRIBE_ACLS))
         .isEqualTo(Errors.CLUSTER_AUTHORIZATION_FAILED);

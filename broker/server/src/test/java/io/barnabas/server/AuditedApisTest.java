@@ -3,7 +3,7 @@ package io.barnabas.server;
 import static io.barnabas.server.AuditTopicTest.awaitRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.CreateDelegationToken;
+import io.barnabas.metadata.security.CreateDelegationToken;
 import io.barnabas.world.simulated.NodeLanguage;
 import java.io.IOException;
 import java.util.HashMap;

@@ -3,14 +3,14 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.control.DirectoryIdentity;
+import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.quorum.CommitListener;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.ratis.RatisOptions;
 import io.barnabas.quorum.ratis.RatisQuorum;
 import io.barnabas.server.ClusterRecovery.Report;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.RealWorld;
 import io.barnabas.world.simulated.FreePorts;
 import java.io.IOException;

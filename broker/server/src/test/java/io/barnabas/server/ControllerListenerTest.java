@@ -7,7 +7,7 @@ import io.barnabas.net.peers.SaslNetwork;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsNetwork;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Network;
 import io.barnabas.world.RealWorld;

@@ -3,8 +3,8 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.metadata.ExpireDelegationToken;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.security.ExpireDelegationToken;
 import io.barnabas.net.EnclosedRequest;
 import io.barnabas.world.simulated.NodeLanguage;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +79,7 @@ class FollowerProofTest {
   }
 
   private static long epoch(SimulatedCluster cluster, int broker) {
-    Fact.BrokerImage image = cluster.image(3 - broker).broker(broker).orElseThrow();
+    MetadataRecord.BrokerImage image = cluster.image(3 - broker).broker(broker).orElseThrow();
     return image.epoch();
   }
 

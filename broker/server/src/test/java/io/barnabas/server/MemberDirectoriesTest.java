@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.replica.Replicas;
 import io.barnabas.server.StrayRecovery.Outcome;
 import io.barnabas.server.StrayRecovery.Part;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.RealWorld;
 import io.barnabas.world.simulated.FreePorts;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Fact.BrokerImage;
-import io.barnabas.metadata.Fact.Endpoint;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.metadata.PartitionImage;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.quorum.ratis.RatisTls;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.RealWorld;
 import io.barnabas.world.simulated.Certificates;
 import java.nio.file.Path;

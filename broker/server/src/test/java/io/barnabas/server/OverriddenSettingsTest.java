@@ -3,10 +3,10 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.server.settings.LiveSettings;
-import io.barnabas.server.settings.NodeSettings;
-import io.barnabas.server.settings.SettingsException;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,8 +14,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
 class OverriddenSettingsTest {
-  private static Fact set(String broker, String name, String value) {
-    return new Fact.ConfigChanged(
+  private static MetadataRecord set(String broker, String name, String value) {
+    return new MetadataRecord.ConfigChanged(
         new ConfigResource(ConfigResource.Type.BROKER, broker), name, Optional.of(value));
   }
 

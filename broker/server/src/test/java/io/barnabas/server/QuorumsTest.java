@@ -3,8 +3,8 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.control.DirectoryIdentity;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.control.identity.DirectoryIdentity;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.RealWorld;
 import java.nio.file.Path;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.Coordinator;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.PartitionImage;
 import java.io.IOException;
 import java.util.ArrayList;

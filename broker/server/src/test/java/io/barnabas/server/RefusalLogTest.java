@@ -2,10 +2,10 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Authorizer;
-import io.barnabas.metadata.Authorizer.Subject;
-import io.barnabas.metadata.Authorizer.Verdict;
 import io.barnabas.metadata.SecurityImage;
+import io.barnabas.metadata.security.Authorizer;
+import io.barnabas.metadata.security.Authorizer.Subject;
+import io.barnabas.metadata.security.Authorizer.Verdict;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.Optional;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
 import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
 import io.barnabas.quorum.SingleNodeQuorum;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -28,7 +28,8 @@ class ReleaseCheckTest {
   private static void raise(SimulatedWorld world, String clusterId) throws Exception {
     Command<Short> command =
         (image, nowMs) ->
-            new Decision<>(List.of(new Fact.FeatureLevelSet(Features.RELEASE, LATER)), LATER);
+            new Decision<>(
+                List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, LATER)), LATER);
     try (Controller controller =
         Controller.start(
             world,

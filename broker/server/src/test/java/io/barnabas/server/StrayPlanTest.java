@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.log.StrayFolders;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.server.StrayRecovery.Outcome;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -48,8 +48,8 @@ class StrayPlanTest {
         ClusterImage.empty("cluster")
             .apply(
                 List.of(
-                    new Fact.TopicCreated("t", TOPIC),
-                    new Fact.PartitionAdded(
+                    new MetadataRecord.TopicCreated("t", TOPIC),
+                    new MetadataRecord.PartitionAdded(
                         TOPIC, 0, new PartitionImage(replicas, replicas, firstBroker, 0, 0))));
     List<StrayPlan.Folder> folders = new ArrayList<>(List.of(folder(true, true)));
     if (!folderInPlace.equals("none")) {

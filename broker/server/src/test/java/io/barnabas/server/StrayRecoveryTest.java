@@ -7,7 +7,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.server.StrayRecovery.Outcome;
 import io.barnabas.server.StrayRecovery.Part;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;

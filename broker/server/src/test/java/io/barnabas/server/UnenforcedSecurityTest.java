@@ -3,10 +3,10 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.SecurityImage;
-import io.barnabas.server.settings.NodeSettings;
-import io.barnabas.server.settings.SettingsException;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,13 +18,14 @@ class UnenforcedSecurityTest {
   void onlyWhatIsThereIsNamed() throws SettingsException {
     NodeSettings settings = NodeSettings.parse(Map.of());
     ClientQuotaEntity user = new ClientQuotaEntity(Map.of("user", "a"));
-    Fact kept = new Fact.QuotaChanged(user, "producer_byte_rate", Optional.of(1.0));
+    MetadataRecord kept =
+        new MetadataRecord.QuotaChanged(user, "producer_byte_rate", Optional.of(1.0));
     String rate = "connection_creation_rate";
-    Fact ofAddress =
-        new Fact.QuotaChanged(
+    MetadataRecord ofAddress =
+        new MetadataRecord.QuotaChanged(
             new ClientQuotaEntity(Map.of("ip", "10.0.0.7")), rate, Optional.of(1.0));
-    Fact ofName =
-        new Fact.QuotaChanged(
+    MetadataRecord ofName =
+        new MetadataRecord.QuotaChanged(
             new ClientQuotaEntity(Map.of("ip", "example.org")), rate, Optional.of(1.0));
     assertThat(UnenforcedSecurity.in(SecurityImage.EMPTY, settings)).isEmpty();
     assertThat(

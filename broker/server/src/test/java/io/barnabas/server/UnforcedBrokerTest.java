@@ -2,7 +2,7 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;

@@ -3,9 +3,9 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.server.settings.LiveSettings;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +17,7 @@ class UnforcedByDefaultTest {
   private static ClusterImage with(ClusterImage image, String value) {
     return image.apply(
         List.of(
-            new Fact.ConfigChanged(
+            new MetadataRecord.ConfigChanged(
                 new ConfigResource(ConfigResource.Type.BROKER, ""),
                 "log.flush.interval.messages",
                 Optional.of(value))));

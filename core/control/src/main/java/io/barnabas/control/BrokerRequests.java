@@ -1,7 +1,7 @@
 package io.barnabas.control;
 
-import io.barnabas.metadata.AllocateProducerIds;
 import io.barnabas.metadata.Command;
+import io.barnabas.metadata.cluster.AllocateProducerIds;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
@@ -72,6 +72,8 @@ public final class BrokerRequests {
         .submit(command)
         .handle(
             (result, failure) ->
-                failure == null ? answer.apply(result) : refusal.apply(Failures.error(failure)));
+                failure == null
+                    ? answer.apply(result)
+                    : refusal.apply(FutureFailures.error(failure)));
   }
 }

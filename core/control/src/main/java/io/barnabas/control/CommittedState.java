@@ -2,7 +2,7 @@ package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ImageCodec;
-import io.barnabas.metadata.UnreadableFactException;
+import io.barnabas.metadata.UnreadableMetadataException;
 import io.barnabas.quorum.CommitListener;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.world.Monitor;
@@ -87,7 +87,7 @@ final class CommittedState implements CommitListener {
       }
       expected.filter(one -> one.index <= index).ifPresent(one -> seen(Fate.UNKNOWN));
       change(loaded);
-    } catch (UnreadableFactException | IllegalStateException e) {
+    } catch (UnreadableMetadataException | IllegalStateException e) {
       failed(e);
     }
   }
@@ -102,7 +102,7 @@ final class CommittedState implements CommitListener {
         throw new IllegalStateException(
             "Entry %s was committed after %s".formatted(index, image.version()));
       }
-      Entry decoded = Entry.decode(entry);
+      MetadataEntry decoded = MetadataEntry.decode(entry);
       ClusterImage changed = decoded.applyTo(image);
       boolean takenIn = decoded.isOfControllerInCharge(image);
       if (!takenIn) {
@@ -118,7 +118,7 @@ final class CommittedState implements CommitListener {
           .ifPresent(
               one -> seen(takenIn && Arrays.equals(one.entry, entry) ? Fate.COMMITTED : Fate.LOST));
       change(changed);
-    } catch (UnreadableFactException | IllegalStateException e) {
+    } catch (UnreadableMetadataException | IllegalStateException e) {
       failed(e);
     }
   }

@@ -1,7 +1,7 @@
 package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.NotAppendedException;
 import io.barnabas.quorum.Quorum;
@@ -65,17 +65,17 @@ final class ControlLoop {
   private final Consumer<IOException> onFailure;
   private final Monitor monitor;
   private final CommittedState state;
-  private final Activation activation;
+  private final ActivationRecords activation;
   private final ImageListeners listeners;
 
   /** Requests that are not decided yet. Guarded by the monitor. */
-  private final Waiting waiting = new Waiting();
+  private final RequestQueues waiting = new RequestQueues();
 
   /** The time of {@link #stop}. */
   private volatile OptionalLong closedNanos = OptionalLong.empty();
 
   /** The batch that is decided but not answered. Only the loop changes it. */
-  private volatile @Nullable Pending pending;
+  private volatile @Nullable PendingBatch pending;
 
   /** The last time at which this controller was certainly the only active one. */
   private volatile Optional<Proof> proof = Optional.empty();
@@ -93,7 +93,7 @@ final class ControlLoop {
       Quorum quorum,
       Monitor monitor,
       CommittedState state,
-      Activation activation,
+      ActivationRecords activation,
       ImageListeners listeners,
       Consumer<IOException> onFailure) {
     this.world = world;
@@ -109,7 +109,7 @@ final class ControlLoop {
   /** As {@link Controller#leadership}. */
   Leadership leadership() {
     Leadership now = state.leadership();
-    boolean active = now.active() && Activation.isDone(listeners.image(), now);
+    boolean active = now.active() && ActivationRecords.isDone(listeners.image(), now);
     return new Leadership(now.leaderId(), now.epoch(), active);
   }
 
@@ -124,7 +124,7 @@ final class ControlLoop {
   }
 
   /** Queues a request, or refuses it. */
-  void add(Request<?> request) {
+  void add(ControllerRequest<?> request) {
     Optional<ApiException> refusal =
         locked(
             () -> {
@@ -138,8 +138,8 @@ final class ControlLoop {
     refusal.ifPresent(request::fail);
   }
 
-  private Optional<ApiException> refusal(Request.Kind kind) {
-    Pending decided = pending;
+  private Optional<ApiException> refusal(ControllerRequest.Kind kind) {
+    PendingBatch decided = pending;
     long unanswered =
         waiting.count(kind)
             + (decided == null
@@ -149,7 +149,7 @@ final class ControlLoop {
       return Optional.of(stopping());
     } else if (!state.leadership().active()) {
       return Optional.of(notActive());
-    } else if (unanswered >= Waiting.MOST) {
+    } else if (unanswered >= RequestQueues.MOST) {
       return Optional.of(
           new ThrottlingQuotaExceededException(
               THROTTLE_MS, "Too many changes wait for the controller; try again later."));
@@ -170,9 +170,9 @@ final class ControlLoop {
     for (Runnable step = nextStep(); step != null; step = nextStep()) {
       step.run();
     }
-    Pending left = pending;
+    PendingBatch left = pending;
     if (left != null) {
-      fail(left, left instanceof InFlight ? unknownOutcome() : stopping());
+      fail(left, left instanceof PendingWrite ? unknownOutcome() : stopping());
     }
     refuse(request -> true, stopping());
     listeners.end();
@@ -210,8 +210,8 @@ final class ControlLoop {
   }
 
   /** Has a time limit, because a hung disk must not keep the node from stopping. */
-  private boolean mayStillEnd(@Nullable Pending decided, long sinceNanos) {
-    return decided instanceof InFlight proposed
+  private boolean mayStillEnd(@Nullable PendingBatch decided, long sinceNanos) {
+    return decided instanceof PendingWrite proposed
         && !proposed.isUnclear()
         && state.leadership().active()
         && world.clock().nanoTime() - sinceNanos < LOST_NANOS;
@@ -222,12 +222,12 @@ final class ControlLoop {
     LongStream deadlines =
         Stream.concat(waiting.all(), decided())
             .filter(request -> !request.isAnswered())
-            .mapToLong(Request::deadlineNanos);
+            .mapToLong(ControllerRequest::deadlineNanos);
     LongStream due = pausing ? LongStream.of(pausedUntilNanos) : LongStream.empty();
     LongStream given =
         switch (pending) {
-          case Confirmation asked -> LongStream.of(asked.beganNanos() + CONFIRM_NANOS);
-          case InFlight _ ->
+          case PendingRead asked -> LongStream.of(asked.beganNanos() + CONFIRM_NANOS);
+          case PendingWrite _ ->
               LongStream.concat(lostNanos.stream(), closedNanos.stream())
                   .map(since -> since + LOST_NANOS);
           case null -> LongStream.empty();
@@ -235,8 +235,8 @@ final class ControlLoop {
     return LongStream.concat(LongStream.concat(due, given), deadlines).min();
   }
 
-  private Stream<Request<?>> decided() {
-    Pending decided = pending;
+  private Stream<ControllerRequest<?>> decided() {
+    PendingBatch decided = pending;
     return decided == null ? Stream.empty() : decided.requests().stream();
   }
 
@@ -251,8 +251,8 @@ final class ControlLoop {
       return Optional.of(() -> endOverdue(nowNanos));
     }
     return switch (pending) {
-      case InFlight proposed -> after(proposed, nowNanos);
-      case Confirmation asked -> after(asked, nowNanos);
+      case PendingWrite proposed -> after(proposed, nowNanos);
+      case PendingRead asked -> after(asked, nowNanos);
       case null -> begin(state.image(), now);
     };
   }
@@ -262,7 +262,7 @@ final class ControlLoop {
         || !listeners.leadership().equals(leadership());
   }
 
-  private Optional<Runnable> after(InFlight proposed, long nowNanos) {
+  private Optional<Runnable> after(PendingWrite proposed, long nowNanos) {
     boolean lost = isLost(proposed);
     boolean shown = state.image().version() > proposed.base();
     if (proposed.refusal().isPresent() || (shown && (lost || proposed.isSaid()))) {
@@ -281,7 +281,7 @@ final class ControlLoop {
         : Optional.empty();
   }
 
-  private Optional<Runnable> after(Confirmation asked, long nowNanos) {
+  private Optional<Runnable> after(PendingRead asked, long nowNanos) {
     boolean over = nowNanos - asked.beganNanos() >= CONFIRM_NANOS;
     return over || asked.isHeard() || isLost(asked)
         ? Optional.of(() -> settle(asked))
@@ -289,7 +289,7 @@ final class ControlLoop {
   }
 
   /** Whether the batch's epoch is over. */
-  private boolean isLost(Pending decided) {
+  private boolean isLost(PendingBatch decided) {
     Leadership now = state.leadership();
     return !now.active() || now.epoch() != decided.epoch();
   }
@@ -297,10 +297,10 @@ final class ControlLoop {
   private Optional<Runnable> begin(ClusterImage image, Leadership now) {
     if (!now.active() || pausing || closedNanos.isPresent()) {
       return Optional.empty();
-    } else if (Activation.isDue(image, now)) {
+    } else if (ActivationRecords.isDue(image, now)) {
       return Optional.of(() -> activate(image, now));
     }
-    return Activation.isDone(image, now) && !waiting.isEmpty()
+    return ActivationRecords.isDone(image, now) && !waiting.isEmpty()
         ? Optional.of(() -> decide(image, now.epoch()))
         : Optional.empty();
   }
@@ -310,9 +310,11 @@ final class ControlLoop {
   }
 
   private void decide(ClusterImage base, int epoch) {
-    List<Request<?>> requests = locked(waiting::next);
-    Batch batch = Batch.decide(world, memory, base, requests, MAX_ENTRY_BYTES - Entry.HEAD_BYTES);
-    List<Request<?>> decided = requests.subList(0, batch.requests());
+    List<ControllerRequest<?>> requests = locked(waiting::next);
+    DecisionBatch batch =
+        DecisionBatch.decide(
+            world, memory, base, requests, MAX_ENTRY_BYTES - MetadataEntry.HEAD_BYTES);
+    List<ControllerRequest<?>> decided = requests.subList(0, batch.requests());
     locked(
         () -> {
           waiting.remove(decided);
@@ -328,16 +330,16 @@ final class ControlLoop {
   private void propose(
       ClusterImage base,
       int epoch,
-      List<Fact> facts,
-      List<Request<?>> requests,
+      List<MetadataRecord> facts,
+      List<ControllerRequest<?>> requests,
       Runnable answering) {
-    byte[] entry = Entry.encoded(base, epoch, facts);
+    byte[] entry = MetadataEntry.encoded(base, epoch, facts);
     state.expect(base.version() + 1, entry);
     long now = world.clock().nanoTime();
-    propose(new InFlight(base.version(), entry, requests, answering, epoch, now));
+    propose(new PendingWrite(base.version(), entry, requests, answering, epoch, now));
   }
 
-  private void propose(InFlight proposed) {
+  private void propose(PendingWrite proposed) {
     pendingIs(proposed);
     pauseIf(true);
     CompletableFuture<Boolean> _ =
@@ -354,9 +356,9 @@ final class ControlLoop {
                 });
   }
 
-  private void confirm(long base, int epoch, List<Request<?>> requests, Runnable answering) {
-    Confirmation asked =
-        new Confirmation(base, epoch, requests, answering, world.clock().nanoTime());
+  private void confirm(
+      long base, int epoch, List<ControllerRequest<?>> requests, Runnable answering) {
+    PendingRead asked = new PendingRead(base, epoch, requests, answering, world.clock().nanoTime());
     pendingIs(asked);
     CompletableFuture<Long> _ =
         quorum
@@ -368,12 +370,12 @@ final class ControlLoop {
                 });
   }
 
-  private void pendingIs(@Nullable Pending decided) {
+  private void pendingIs(@Nullable PendingBatch decided) {
     pending = decided;
     lostNanos = OptionalLong.empty();
   }
 
-  private void settle(InFlight proposed, boolean lost) {
+  private void settle(PendingWrite proposed, boolean lost) {
     IOException refusal = proposed.refusal().orElse(null);
     CommittedState.Fate fate = state.fate();
     boolean hidden = fate == CommittedState.Fate.UNKNOWN;
@@ -398,13 +400,13 @@ final class ControlLoop {
   }
 
   /** Called when the outcome of an entry cannot be learnt in time. */
-  private void giveUp(InFlight proposed) {
+  private void giveUp(PendingWrite proposed) {
     pendingIs(null);
     pauseIf(false);
     fail(proposed, unknownOutcome());
   }
 
-  private void settle(Confirmation asked) {
+  private void settle(PendingRead asked) {
     pendingIs(null);
     pauseIf(!asked.holds());
     if (asked.holds()) {
@@ -417,7 +419,7 @@ final class ControlLoop {
     }
   }
 
-  private static void fail(Pending decided, ApiException cause) {
+  private static void fail(PendingBatch decided, ApiException cause) {
     decided.requests().forEach(request -> request.fail(cause));
   }
 
@@ -448,13 +450,14 @@ final class ControlLoop {
     }
   }
 
-  private void refuse(Predicate<Request<?>> which, ApiException cause) {
+  private void refuse(Predicate<ControllerRequest<?>> which, ApiException cause) {
     locked(() -> waiting.take(which)).forEach(request -> request.fail(cause));
   }
 
   /** Queues requests for another decision, before all others. Drops those that have timed out. */
-  private void putBack(List<Request<?>> requests) {
-    List<Request<?>> again = requests.stream().filter(each -> !each.isAnswered()).toList();
+  private void putBack(List<ControllerRequest<?>> requests) {
+    List<ControllerRequest<?>> again =
+        requests.stream().filter(each -> !each.isAnswered()).toList();
     locked(
         () -> {
           waiting.putBack(again);

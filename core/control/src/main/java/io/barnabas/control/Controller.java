@@ -2,7 +2,7 @@ package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.Quorum;
 import io.barnabas.quorum.QuorumMember;
@@ -49,7 +49,7 @@ public final class Controller implements AutoCloseable {
       Quorum quorum,
       Monitor monitor,
       CommittedState state,
-      Activation activation,
+      ActivationRecords activation,
       Consumer<IOException> onFailure) {
     this.world = world;
     this.quorum = quorum;
@@ -83,7 +83,7 @@ public final class Controller implements AutoCloseable {
       World world,
       Quorum quorum,
       String clusterId,
-      Function<ClusterImage, List<Fact>> first,
+      Function<ClusterImage, List<MetadataRecord>> first,
       Consumer<IOException> onFailure)
       throws IOException {
     Monitor monitor = world.threads().newMonitor();
@@ -103,7 +103,7 @@ public final class Controller implements AutoCloseable {
       quorum.close();
       throw e;
     }
-    return new Controller(world, quorum, monitor, state, new Activation(first), onFailure);
+    return new Controller(world, quorum, monitor, state, new ActivationRecords(first), onFailure);
   }
 
   /** The newest committed image. Never waits. */
@@ -152,7 +152,7 @@ public final class Controller implements AutoCloseable {
   public <A> CompletableFuture<A> submit(Command<A> command, int timeoutMs) {
     long waitNanos = Math.max(LEAST_WAIT_MS, timeoutMs) * MILLISECOND_NANOS;
     long now = world.clock().nanoTime();
-    Request<A> request = new Request<>(command, now, now + waitNanos);
+    ControllerRequest<A> request = new ControllerRequest<>(command, now, now + waitNanos);
     loop.add(request);
     return request.answer();
   }

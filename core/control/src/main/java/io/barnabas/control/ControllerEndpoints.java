@@ -1,8 +1,8 @@
 package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.ControllerImage;
-import io.barnabas.metadata.Fact.Endpoint;
+import io.barnabas.metadata.MetadataRecord.ControllerImage;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.barnabas.control;
 
-import io.barnabas.metadata.AssignReplicasToDirs;
-import io.barnabas.metadata.AssignReplicasToDirs.Assignment;
-import io.barnabas.metadata.AssignReplicasToDirs.Result;
+import io.barnabas.metadata.partition.AssignReplicasToDirs;
+import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
+import io.barnabas.metadata.partition.AssignReplicasToDirs.Result;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

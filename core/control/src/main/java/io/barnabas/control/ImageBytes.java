@@ -6,7 +6,7 @@ import static io.barnabas.world.HeapShare.PARTITIONS;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.metadata.SecurityImage.StoredScramCredential;
@@ -52,13 +52,14 @@ final class ImageBytes {
   }
 
   /** The bytes that some facts add to each share. Some deletions are not subtracted. */
-  static Map<HeapShare, Long> growth(ClusterImage before, List<Fact> facts, ClusterImage after) {
+  static Map<HeapShare, Long> growth(
+      ClusterImage before, List<MetadataRecord> facts, ClusterImage after) {
     Map<HeapShare, Long> growth = new EnumMap<>(HeapShare.class);
-    for (Fact fact : facts) {
+    for (MetadataRecord fact : facts) {
       HeapShare share =
           switch (fact) {
-            case Fact.TopicCreated _, Fact.PartitionAdded _ -> PARTITIONS;
-            case Fact.DelegationTokenChanged _ -> DELEGATION_TOKENS;
+            case MetadataRecord.TopicCreated _, MetadataRecord.PartitionAdded _ -> PARTITIONS;
+            case MetadataRecord.DelegationTokenChanged _ -> DELEGATION_TOKENS;
             default -> CONFIGS;
           };
       growth.merge(share, ofSubject(fact, after) - ofSubject(fact, before), Long::sum);
@@ -67,12 +68,12 @@ final class ImageBytes {
   }
 
   /** The bytes that an image has for the one entry that a fact is about. */
-  private static long ofSubject(Fact fact, ClusterImage image) {
+  private static long ofSubject(MetadataRecord fact, ClusterImage image) {
     SecurityImage security = image.security();
     return switch (fact) {
-      case Fact.TopicCreated topic ->
+      case MetadataRecord.TopicCreated topic ->
           ofEntry(image.topics(), topic.id(), (_, known) -> ofName(known));
-      case Fact.PartitionAdded added ->
+      case MetadataRecord.PartitionAdded added ->
           image
               .topicById(added.topicId())
               .map(
@@ -82,20 +83,21 @@ final class ImageBytes {
                           added.partition(),
                           (_, partition) -> ofPartition(topic, partition, image)))
               .orElse(0L);
-      case Fact.ConfigChanged config ->
+      case MetadataRecord.ConfigChanged config ->
           ofEntry(
               image.configsOf(config.resource()),
               config.name(),
               (name, value) -> ofConfig(config.resource(), name, value));
-      case Fact.AclAdded acl -> ofEntry(security.acls(), acl.id(), (_, known) -> ofAcl(known));
-      case Fact.QuotaChanged quota ->
+      case MetadataRecord.AclAdded acl ->
+          ofEntry(security.acls(), acl.id(), (_, known) -> ofAcl(known));
+      case MetadataRecord.QuotaChanged quota ->
           ofEntry(
               security.quotas(),
               quota.entity(),
               (entity, values) -> values.containsKey(quota.key()) ? ofQuota(entity) : 0);
-      case Fact.ScramCredentialChanged changed ->
+      case MetadataRecord.ScramCredentialChanged changed ->
           ofEntry(security.scramCredentials(), changed.user(), ImageBytes::ofCredential);
-      case Fact.DelegationTokenChanged token ->
+      case MetadataRecord.DelegationTokenChanged token ->
           ofEntry(security.delegationTokens(), token.id(), (_, known) -> ofToken(known));
       default -> 0;
     };
@@ -138,7 +140,8 @@ final class ImageBytes {
             .sum();
   }
 
-  private static long ofCredential(Fact.ScramUser user, StoredScramCredential credential) {
+  private static long ofCredential(
+      MetadataRecord.ScramUser user, StoredScramCredential credential) {
     return ENTRY_BYTES + ofText(user.name()) + ofValue(credential.salt().length);
   }
 

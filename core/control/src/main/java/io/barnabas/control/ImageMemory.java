@@ -5,7 +5,7 @@ import static io.barnabas.world.HeapShare.DELEGATION_TOKENS;
 import static io.barnabas.world.HeapShare.PARTITIONS;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.Clock;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.RareLog;
@@ -63,7 +63,7 @@ final class ImageMemory {
    * @throws PolicyViolationException if the heap has no room for it
    */
   @SuppressWarnings("ReferenceEquality") // To compare images costs more than to count them.
-  void take(ClusterImage before, List<Fact> facts, ClusterImage after) {
+  void take(ClusterImage before, List<MetadataRecord> facts, ClusterImage after) {
     refusedAt.values().removeIf(image -> image != before);
     if (!before.activeController().equals(countedUnder)) {
       countedUnder = before.activeController();
@@ -102,11 +102,11 @@ final class ImageMemory {
     usedBytes.put(share, used + bytes);
   }
 
-  private static boolean createsInternalTopicsOnly(List<Fact> facts) {
+  private static boolean createsInternalTopicsOnly(List<MetadataRecord> facts) {
     List<String> created =
         facts.stream()
-            .filter(Fact.TopicCreated.class::isInstance)
-            .map(fact -> ((Fact.TopicCreated) fact).name())
+            .filter(MetadataRecord.TopicCreated.class::isInstance)
+            .map(fact -> ((MetadataRecord.TopicCreated) fact).name())
             .toList();
     return !created.isEmpty() && created.stream().allMatch(Topic::isInternal);
   }

@@ -1,9 +1,9 @@
 package io.barnabas.control;
 
-import io.barnabas.metadata.AlterPartition;
-import io.barnabas.metadata.AlterPartition.Change;
-import io.barnabas.metadata.AlterPartition.Member;
-import io.barnabas.metadata.AlterPartition.Result;
+import io.barnabas.metadata.partition.AlterPartition;
+import io.barnabas.metadata.partition.AlterPartition.Change;
+import io.barnabas.metadata.partition.AlterPartition.Member;
+import io.barnabas.metadata.partition.AlterPartition.Result;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.barnabas.control;
 
-import io.barnabas.metadata.RestorePreferredLeaders;
+import io.barnabas.metadata.partition.RestorePreferredLeaders;
 import io.barnabas.world.World;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -20,12 +20,12 @@ public final class PreferredLeaders {
   private PreferredLeaders() {}
 
   /** Begins after one interval. */
-  public static RepeatedCommand<?> start(World world, Controller controller, Duration interval) {
-    return RepeatedCommand.start(
+  public static PeriodicCommand<?> start(World world, Controller controller, Duration interval) {
+    return PeriodicCommand.start(
         world,
         controller,
         interval,
-        new RepeatedCommand.Task<>(
+        new PeriodicCommand.Task<>(
             new RestorePreferredLeaders(MOST_AT_ONCE),
             restored -> {
               tell(restored);

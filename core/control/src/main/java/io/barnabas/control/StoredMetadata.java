@@ -1,12 +1,13 @@
 package io.barnabas.control;
 
+import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.FoundTopic;
-import io.barnabas.metadata.GivenUpBrokers;
 import io.barnabas.metadata.ImageCodec;
-import io.barnabas.metadata.RestoredMetadata;
-import io.barnabas.metadata.SkippedNumbers;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.cluster.RebootstrappedBrokers;
+import io.barnabas.metadata.cluster.RecoveredTopic;
+import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.metadata.partition.RestoredMetadata;
 import io.barnabas.quorum.Origin;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
@@ -53,7 +54,8 @@ public final class StoredMetadata {
    *
    * @param folder of the metadata; created if it is missing
    */
-  public static void add(World world, DirectoryIdentity node, Path folder, List<FoundTopic> topics)
+  public static void add(
+      World world, DirectoryIdentity node, Path folder, List<RecoveredTopic> topics)
       throws IOException {
     String clusterId = node.clusterId().orElseThrow();
     CommittedState state =
@@ -62,10 +64,10 @@ public final class StoredMetadata {
     try (SingleNodeQuorum quorum =
         SingleNodeQuorum.open(world, self, folder, SingleNodeOptions.defaults())) {
       quorum.start(state);
-      for (FoundTopic topic : topics) {
+      for (RecoveredTopic topic : topics) {
         ClusterImage image = state.image();
         byte[] entry =
-            Entry.encoded(
+            MetadataEntry.encoded(
                 image, image.activeController().epoch(), topic.facts(image, node.nodeId()));
         quorum.propose(image.version(), entry).join();
         if (state.failure().isPresent()) {
@@ -88,11 +90,13 @@ public final class StoredMetadata {
     // A lone node begins an epoch with each start and writes at least one entry in it, so no epoch
     // is above this.
     int lastEpoch = Math.toIntExact(alone.version() + 1);
-    List<Fact> facts = new ArrayList<>();
+    List<MetadataRecord> facts = new ArrayList<>();
     alone
         .brokers()
         .values()
-        .forEach(broker -> facts.add(new Fact.BrokerUnregistered(broker.id(), broker.epoch())));
+        .forEach(
+            broker ->
+                facts.add(new MetadataRecord.BrokerUnregistered(broker.id(), broker.epoch())));
     ClusterImage image = alone.apply(facts);
     return new Origin(image.version(), lastEpoch, ImageCodec.encode(image));
   }
@@ -108,8 +112,8 @@ public final class StoredMetadata {
       World world, String clusterId, StoredEntries stored, Set<Integer> givenUp, boolean restored)
       throws IOException {
     ClusterImage image = read(world, clusterId, stored);
-    ClusterImage numbered = image.apply(SkippedNumbers.after(image));
-    ClusterImage later = numbered.apply(GivenUpBrokers.facts(numbered, givenUp));
+    ClusterImage numbered = image.apply(SkippedEpochsAndIds.after(image));
+    ClusterImage later = numbered.apply(RebootstrappedBrokers.facts(numbered, givenUp));
     if (restored) {
       later = later.apply(RestoredMetadata.facts(later));
     }

@@ -2,10 +2,10 @@ package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
-import io.barnabas.metadata.UpdateFeatures;
-import io.barnabas.metadata.UpdateFeatures.Update;
-import io.barnabas.metadata.UpgradeObstacle;
-import io.barnabas.metadata.UpgradeProgress;
+import io.barnabas.metadata.cluster.UpdateFeatures;
+import io.barnabas.metadata.cluster.UpdateFeatures.Update;
+import io.barnabas.metadata.cluster.UpgradeObstacle;
+import io.barnabas.metadata.cluster.UpgradeProgress;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.time.Duration;

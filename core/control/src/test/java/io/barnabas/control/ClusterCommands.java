@@ -1,27 +1,27 @@
 package io.barnabas.control;
 
-import io.barnabas.metadata.AllocateProducerIds;
-import io.barnabas.metadata.AlterPartition;
-import io.barnabas.metadata.AlterPartitionReassignments;
-import io.barnabas.metadata.AssignReplicasToDirs;
-import io.barnabas.metadata.BrokerHeartbeat;
-import io.barnabas.metadata.BrokerSettings;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
-import io.barnabas.metadata.CreatePartitions;
-import io.barnabas.metadata.CreateTopics;
-import io.barnabas.metadata.DeleteTopics;
-import io.barnabas.metadata.ElectLeaders;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.FenceBrokers;
-import io.barnabas.metadata.GroupBounds;
-import io.barnabas.metadata.IncrementalAlterConfigs;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.RegisterBroker;
-import io.barnabas.metadata.RestorePreferredLeaders;
-import io.barnabas.metadata.TopicDefaults;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.metadata.UnregisterBroker;
+import io.barnabas.metadata.cluster.AllocateProducerIds;
+import io.barnabas.metadata.cluster.BrokerHeartbeat;
+import io.barnabas.metadata.cluster.FenceBrokers;
+import io.barnabas.metadata.cluster.RegisterBroker;
+import io.barnabas.metadata.cluster.UnregisterBroker;
+import io.barnabas.metadata.config.IncrementalAlterConfigs;
+import io.barnabas.metadata.partition.AlterPartition;
+import io.barnabas.metadata.partition.AssignReplicasToDirs;
+import io.barnabas.metadata.partition.ElectLeaders;
+import io.barnabas.metadata.partition.RestorePreferredLeaders;
+import io.barnabas.metadata.settings.BrokerSettings;
+import io.barnabas.metadata.settings.GroupBounds;
+import io.barnabas.metadata.topic.AlterPartitionReassignments;
+import io.barnabas.metadata.topic.CreatePartitions;
+import io.barnabas.metadata.topic.CreateTopics;
+import io.barnabas.metadata.topic.DeleteTopics;
+import io.barnabas.metadata.topic.TopicDefaults;
 import io.barnabas.world.Randomness;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +93,7 @@ final class ClusterCommands {
   }
 
   private RegisterBroker register(ClusterImage image, int id) {
-    Optional<Fact.BrokerImage> before = image.broker(id);
+    Optional<MetadataRecord.BrokerImage> before = image.broker(id);
     Uuid incarnation =
         before.isPresent() && oneIn(4) ? before.get().incarnation() : new Uuid(2, ++lastId);
     List<Uuid> directories = id % 2 == 0 ? List.of() : List.of(new Uuid(3, id));
@@ -249,7 +249,7 @@ final class ClusterCommands {
   }
 
   private long epoch(ClusterImage image, int id) {
-    return image.broker(id).map(Fact.BrokerImage::epoch).orElse(0L) - (oneIn(25) ? 1 : 0);
+    return image.broker(id).map(MetadataRecord.BrokerImage::epoch).orElse(0L) - (oneIn(25) ? 1 : 0);
   }
 
   private int broker() {

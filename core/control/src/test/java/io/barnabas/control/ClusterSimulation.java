@@ -1,13 +1,13 @@
 package io.barnabas.control;
 
-import io.barnabas.metadata.AllocateProducerIds;
-import io.barnabas.metadata.AlterPartition;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.ElectLeaders;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.cluster.AllocateProducerIds;
+import io.barnabas.metadata.partition.AlterPartition;
+import io.barnabas.metadata.partition.ElectLeaders;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
@@ -155,7 +155,7 @@ final class ClusterSimulation {
   private final class Tracked<A> implements Command<A> {
     private final Command<A> command;
     private final Set<Uuid> topics = new HashSet<>();
-    private List<Fact> facts = List.of();
+    private List<MetadataRecord> facts = List.of();
 
     Tracked(Command<A> command) {
       this.command = command;
@@ -165,8 +165,8 @@ final class ClusterSimulation {
     public Decision<A> decide(ClusterImage image, long nowMs) {
       Decision<A> decision = command.decide(image, nowMs);
       facts = decision.facts();
-      for (Fact fact : facts) {
-        if (fact instanceof Fact.TopicCreated created) {
+      for (MetadataRecord fact : facts) {
+        if (fact instanceof MetadataRecord.TopicCreated created) {
           topics.add(created.id());
         }
       }
@@ -177,10 +177,10 @@ final class ClusterSimulation {
     }
   }
 
-  private void rememberReigns(List<Fact> facts) {
-    for (Fact fact : facts) {
-      if (fact instanceof Fact.LeadersChanged changed) {
-        for (Fact.LeaderAndIsr each : changed.partitions()) {
+  private void rememberReigns(List<MetadataRecord> facts) {
+    for (MetadataRecord fact : facts) {
+      if (fact instanceof MetadataRecord.LeadersChanged changed) {
+        for (MetadataRecord.LeaderAndIsr each : changed.partitions()) {
           history.uncleanByHand.add(
               new ImageInvariants.Reign(changed.topicId(), each.partition(), each.leaderEpoch()));
         }

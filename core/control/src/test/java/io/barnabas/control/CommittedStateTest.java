@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.RealWorld;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,21 +15,25 @@ class CommittedStateTest {
     CommittedState state =
         new CommittedState(
             RealWorld.create().threads().newMonitor(), ClusterImage.empty("cluster"));
-    Fact.ProducerIdsAllocated late = new Fact.ProducerIdsAllocated(500);
+    MetadataRecord.ProducerIdsAllocated late = new MetadataRecord.ProducerIdsAllocated(500);
     state.committed(
-        1, Entry.encoded(state.image(), 3, List.of(new Fact.ControllerActivated(1, 3))));
+        1,
+        MetadataEntry.encoded(
+            state.image(), 3, List.of(new MetadataRecord.ControllerActivated(1, 3))));
     state.committed(
-        2, Entry.encoded(state.image(), 5, List.of(new Fact.ControllerActivated(2, 5))));
+        2,
+        MetadataEntry.encoded(
+            state.image(), 5, List.of(new MetadataRecord.ControllerActivated(2, 5))));
     for (int epoch : new int[] {3, 4, 6}) {
       ClusterImage before = state.image();
-      byte[] entry = Entry.encoded(before, epoch, List.of(late));
+      byte[] entry = MetadataEntry.encoded(before, epoch, List.of(late));
       state.expect(before.version() + 1, entry);
       state.committed(before.version() + 1, entry);
       assertThat(state.image().version()).isEqualTo(before.version() + 1);
       assertThat(state.image().digest()).isEqualTo(before.digest());
       assertThat(state.fate()).isEqualTo(CommittedState.Fate.LOST);
     }
-    byte[] entry = Entry.encoded(state.image(), 5, List.of(late));
+    byte[] entry = MetadataEntry.encoded(state.image(), 5, List.of(late));
     state.expect(6, entry);
     state.committed(6, entry);
     assertThat(state.image().nextProducerId()).isEqualTo(500);

@@ -30,7 +30,7 @@ class ControllerMutationsTest {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerMutationsTest.class);
   private static final int SEEDS = 2_000;
   private static final String CONTROL = "io.barnabas.control.";
-  private static final String CHANGE = "io.barnabas.metadata.PartitionChange";
+  private static final String CHANGE = "io.barnabas.metadata.partition.PartitionChange";
   private static final ClassDesc PARTITION = ClassDesc.of("io.barnabas.metadata.PartitionImage");
 
   private static List<SafetyRule> elections() {

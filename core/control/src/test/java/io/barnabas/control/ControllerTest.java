@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.quorum.NotAppendedException;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
@@ -46,7 +46,7 @@ class ControllerTest {
   private static final Command<Long> COUNT =
       (image, nowMs) ->
           new Decision<>(
-              List.of(new Fact.ProducerIdsAllocated(image.nextProducerId() + 1)),
+              List.of(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId() + 1)),
               image.nextProducerId());
 
   private final List<IOException> failures = new ArrayList<>();
@@ -88,10 +88,10 @@ class ControllerTest {
     control(
         seed,
         (world, quorum, controller) -> {
-          quorum.letAnotherComeFirst(new Fact.ProducerIdsAllocated(500));
-          quorum.letAnotherComeFirst(new Fact.FeatureLevelSet("f", (short) 3));
+          quorum.letAnotherComeFirst(new MetadataRecord.ProducerIdsAllocated(500));
+          quorum.letAnotherComeFirst(new MetadataRecord.FeatureLevelSet("f", (short) 3));
           assertThat(controller.submit(COUNT).join()).isEqualTo(500);
-          quorum.letAnotherComeFirst(new Fact.ProducerIdsAllocated(700));
+          quorum.letAnotherComeFirst(new MetadataRecord.ProducerIdsAllocated(700));
           CompletableFuture<Long> first = controller.submit(COUNT);
           CompletableFuture<Long> second = controller.submit(COUNT);
           assertThat(List.of(first.join(), second.join())).containsExactly(700L, 701L);
@@ -125,7 +125,7 @@ class ControllerTest {
             world.threads().sleep(world.randomness().nextInt(4_000_000));
           }
           answers.forEach(CompletableFuture::join);
-          quorum.commitOfAnother(new Fact.ProducerIdsAllocated(900));
+          quorum.commitOfAnother(new MetadataRecord.ProducerIdsAllocated(900));
           world.threads().sleep(1_000_000_000);
           assertThat(told).isSorted().doesNotHaveDuplicates().endsWith(900L);
         });
@@ -152,7 +152,7 @@ class ControllerTest {
           Command<Long> ask = (image, nowMs) -> new Decision<>(List.of(), image.nextProducerId());
           assertThat(controller.submit(ask).join()).isEqualTo(1);
           assertThat(controller.isProven()).isTrue();
-          quorum.commitUnheard(new Fact.ProducerIdsAllocated(500));
+          quorum.commitUnheard(new MetadataRecord.ProducerIdsAllocated(500));
           CompletableFuture<Long> asked = controller.submit(ask);
           world.threads().sleep(2_000_000_000);
           assertThat(asked).isNotDone();
@@ -197,13 +197,13 @@ class ControllerTest {
         1,
         (world, quorum, controller) -> {
           controller.onImage(image -> world.threads().sleep(1_000_000_000L));
-          for (int i = 0; i < Waiting.MOST; i++) {
+          for (int i = 0; i < RequestQueues.MOST; i++) {
             CompletableFuture<Long> _ = controller.submit(COUNT);
           }
           assertThatThrownBy(controller.submit(COUNT)::join)
               .hasCauseInstanceOf(ThrottlingQuotaExceededException.class);
           assertThat(controller.submit(new OfMember()).join())
-              .isLessThanOrEqualTo(2 * Waiting.MOST_CLIENTS_AT_ONCE);
+              .isLessThanOrEqualTo(2 * RequestQueues.MOST_CLIENTS_AT_ONCE);
         });
   }
 
@@ -289,7 +289,8 @@ class ControllerTest {
   private static Command<ClusterImage> setting(String name, int length) {
     return (image, nowMs) ->
         new Decision<>(
-            List.of(new Fact.ConfigChanged(TOPIC, name, Optional.of("x".repeat(length)))), image);
+            List.of(new MetadataRecord.ConfigChanged(TOPIC, name, Optional.of("x".repeat(length)))),
+            image);
   }
 
   @Test
@@ -299,13 +300,13 @@ class ControllerTest {
         (world, quorum, controller) -> {
           controller.onImage(image -> world.threads().sleep(1_000_000_000L));
           List<CompletableFuture<Long>> answers = new ArrayList<>();
-          for (int i = 0; i < Waiting.MOST; i++) {
+          for (int i = 0; i < RequestQueues.MOST; i++) {
             answers.add(controller.submit(COUNT));
           }
           assertThatThrownBy(controller.submit(COUNT)::join)
               .hasCauseInstanceOf(ThrottlingQuotaExceededException.class);
           answers.forEach(CompletableFuture::join);
-          assertThat(controller.submit(COUNT).join()).isEqualTo(Waiting.MOST);
+          assertThat(controller.submit(COUNT).join()).isEqualTo(RequestQueues.MOST);
         });
   }
 
@@ -359,9 +360,10 @@ class ControllerTest {
         (world, quorum, controller) -> {
           controller.submit(COUNT).join();
           ClusterImage here = controller.image();
-          List<Fact> facts = List.of(new Fact.ProducerIdsAllocated(7));
+          List<MetadataRecord> facts = List.of(new MetadataRecord.ProducerIdsAllocated(7));
           quorum.commitBroken(
-              new Entry(1, here.version(), ClusterImage.DIGEST_FORMAT, here.digest() + 1, facts)
+              new MetadataEntry(
+                      1, here.version(), ClusterImage.DIGEST_FORMAT, here.digest() + 1, facts)
                   .encode((short) 0));
           world.threads().sleep(1_000_000_000);
           assertThat(controller.image()).isEqualTo(here);
@@ -383,9 +385,10 @@ class ControllerTest {
           controller.submit(COUNT).join();
           ClusterImage here = controller.image();
           byte other = (byte) (ClusterImage.DIGEST_FORMAT + 1);
-          List<Fact> facts = List.of(new Fact.ProducerIdsAllocated(7));
+          List<MetadataRecord> facts = List.of(new MetadataRecord.ProducerIdsAllocated(7));
           quorum.commitBroken(
-              new Entry(1, here.version(), other, here.digest() + 1, facts).encode((short) 0));
+              new MetadataEntry(1, here.version(), other, here.digest() + 1, facts)
+                  .encode((short) 0));
           world.threads().sleep(1_000_000_000);
           assertThat(controller.image().nextProducerId()).isEqualTo(7);
         });

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
@@ -122,8 +122,8 @@ class ControllersTest {
       return (image, nowMs) ->
           new Decision<>(
               List.of(
-                  new Fact.ConfigChanged(TOPIC, name, Optional.of("x")),
-                  new Fact.ProducerIdsAllocated(image.nextProducerId() + 1)),
+                  new MetadataRecord.ConfigChanged(TOPIC, name, Optional.of("x")),
+                  new MetadataRecord.ProducerIdsAllocated(image.nextProducerId() + 1)),
               image.nextProducerId());
     }
 

@@ -1,7 +1,7 @@
 package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -11,7 +11,7 @@ import java.util.Set;
 /** All entries that a simulated cluster has committed, as the first node saw each. */
 final class History {
   private final List<byte[]> entries = new ArrayList<>();
-  private final List<List<Fact>> facts = new ArrayList<>();
+  private final List<List<MetadataRecord>> facts = new ArrayList<>();
   private final List<ClusterImage> images = new ArrayList<>();
   private final ImageInvariants invariants;
 
@@ -39,7 +39,7 @@ final class History {
     if (index != entries.size() + 1) {
       throw new AssertionError("entry %s after %s".formatted(index, entries.size()));
     }
-    Entry decoded = Entry.decode(entry);
+    MetadataEntry decoded = MetadataEntry.decode(entry);
     ClusterImage before = images.getLast();
     ClusterImage after = decoded.applyTo(before);
     invariants.check(before, decoded.facts(), after);
@@ -69,7 +69,7 @@ final class History {
   }
 
   /** Whether these facts were committed together, at this version or before. */
-  boolean has(List<Fact> some, long version) {
+  boolean has(List<MetadataRecord> some, long version) {
     for (int index = (int) version - 1; index >= 0; index--) {
       if (ImageInvariants.contains(facts.get(index), some)) {
         return true;

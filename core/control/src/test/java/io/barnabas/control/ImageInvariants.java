@@ -1,8 +1,8 @@
 package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import java.util.Collections;
@@ -41,9 +41,9 @@ final class ImageInvariants {
    *
    * @throws AssertionError if it breaks a rule
    */
-  void check(ClusterImage before, List<Fact> facts, ClusterImage after) {
+  void check(ClusterImage before, List<MetadataRecord> facts, ClusterImage after) {
     ClusterImage image = before;
-    for (Fact fact : facts) {
+    for (MetadataRecord fact : facts) {
       ClusterImage next = image.apply(List.of(fact));
       checkStep(image, fact, next);
       image = next;
@@ -69,17 +69,17 @@ final class ImageInvariants {
     }
   }
 
-  private void checkStep(ClusterImage before, Fact fact, ClusterImage after) {
+  private void checkStep(ClusterImage before, MetadataRecord fact, ClusterImage after) {
     require(after.nextProducerId() >= before.nextProducerId(), "producer ids go back", fact, after);
     int epoch = before.activeController().epoch();
     require(after.activeController().epoch() >= epoch, "a controller's epoch goes back", fact, "");
     switch (fact) {
-      case Fact.BrokerRegistered _ -> checkBrokers(before, after);
-      case Fact.PartitionAdded(Uuid topic, int number, PartitionImage _) ->
+      case MetadataRecord.BrokerRegistered _ -> checkBrokers(before, after);
+      case MetadataRecord.PartitionAdded(Uuid topic, int number, PartitionImage _) ->
           checkReign(after, topic, number);
-      case Fact.PartitionChanged(Uuid topic, int number, PartitionImage _) ->
+      case MetadataRecord.PartitionChanged(Uuid topic, int number, PartitionImage _) ->
           checkChange(before, after, topic, number);
-      case Fact.LeadersChanged(Uuid topic, List<Fact.LeaderAndIsr> changes) ->
+      case MetadataRecord.LeadersChanged(Uuid topic, List<MetadataRecord.LeaderAndIsr> changes) ->
           changes.forEach(each -> checkChange(before, after, topic, each.partition()));
       default -> {}
     }
@@ -225,7 +225,7 @@ final class ImageInvariants {
   }
 
   /** Whether an entry contains all of these facts. */
-  static boolean contains(List<Fact> entry, List<Fact> facts) {
+  static boolean contains(List<MetadataRecord> entry, List<MetadataRecord> facts) {
     return Collections.indexOfSubList(entry, facts) >= 0;
   }
 }

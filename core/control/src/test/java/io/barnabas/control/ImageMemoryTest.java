@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -30,20 +30,20 @@ class ImageMemoryTest {
       new ImageMemory(
           new SimulatedWorld(1, SimulationOptions.defaults()).clock(), _ -> 100_000, this::count);
   private ClusterImage image =
-      ClusterImage.empty("c").apply(List.of(new Fact.ControllerActivated(CONTROLLER, 1)));
+      ClusterImage.empty("c").apply(List.of(new MetadataRecord.ControllerActivated(CONTROLLER, 1)));
 
   private long count(HeapShare share, ClusterImage counted) {
     counts++;
     return ImageBytes.of(share, counted);
   }
 
-  private void change(List<Fact> facts) {
+  private void change(List<MetadataRecord> facts) {
     ClusterImage after = image.apply(facts);
     memory.take(image, facts, after);
     image = after;
   }
 
-  private void assertRefused(List<Fact> facts, String contents) {
+  private void assertRefused(List<MetadataRecord> facts, String contents) {
     assertThatThrownBy(() -> change(facts))
         .isInstanceOf(PolicyViolationException.class)
         .hasMessageContaining(contents);
@@ -53,24 +53,25 @@ class ImageMemoryTest {
     return new Uuid(1, topic.hashCode());
   }
 
-  private static List<Fact> topic(String name, int partitions, int broker) {
-    List<Fact> facts = new ArrayList<>(List.of(new Fact.TopicCreated(name, id(name))));
+  private static List<MetadataRecord> topic(String name, int partitions, int broker) {
+    List<MetadataRecord> facts =
+        new ArrayList<>(List.of(new MetadataRecord.TopicCreated(name, id(name))));
     for (int i = 0; i < partitions; i++) {
       PartitionImage state = new PartitionImage(List.of(broker), List.of(broker), broker, 0, 0);
-      facts.add(new Fact.PartitionAdded(id(name), i, state));
+      facts.add(new MetadataRecord.PartitionAdded(id(name), i, state));
     }
     return facts;
   }
 
-  private static List<Fact> config(String group, String value) {
+  private static List<MetadataRecord> config(String group, String value) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
-    return List.of(new Fact.ConfigChanged(resource, "c", Optional.of(value)));
+    return List.of(new MetadataRecord.ConfigChanged(resource, "c", Optional.of(value)));
   }
 
-  private static List<Fact> token(int number, long expiryMs) {
+  private static List<MetadataRecord> token(int number, long expiryMs) {
     List<String> renewers = Collections.nCopies(10, "\u0100" + "r".repeat(510));
     DelegationTokenImage token = new DelegationTokenImage("o", "o", renewers, 0, expiryMs, 9);
-    return List.of(new Fact.DelegationTokenChanged("t" + number, Optional.of(token)));
+    return List.of(new MetadataRecord.DelegationTokenChanged("t" + number, Optional.of(token)));
   }
 
   @Test
@@ -79,7 +80,7 @@ class ImageMemoryTest {
     change(topic("a", 10, CONTROLLER));
     assertRefused(topic("b", 10, CONTROLLER), "topics and partitions");
 
-    change(List.of(new Fact.TopicDeleted(id("a"))));
+    change(List.of(new MetadataRecord.TopicDeleted(id("a"))));
     change(topic("b", 10, CONTROLLER));
   }
 
@@ -118,7 +119,7 @@ class ImageMemoryTest {
   void theChangesOfAnotherControllerCount() {
     change(topic("a", 1, CONTROLLER));
     image = image.apply(topic("b", 100, CONTROLLER));
-    image = image.apply(List.of(new Fact.ControllerActivated(CONTROLLER, 3)));
+    image = image.apply(List.of(new MetadataRecord.ControllerActivated(CONTROLLER, 3)));
     assertRefused(topic("c", 1, CONTROLLER), "topics and partitions");
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.simulated.RunEnd;
@@ -23,23 +23,24 @@ class PreferredLeadersTest {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /** Broker 1 is the preferred leader everywhere and in sync, but broker 2 leads. */
-  private static List<Fact> facts() {
-    List<Fact> facts = new ArrayList<>();
+  private static List<MetadataRecord> facts() {
+    List<MetadataRecord> facts = new ArrayList<>();
     for (int id = 1; id <= 2; id++) {
       facts.add(
-          new Fact.BrokerRegistered(
-              new Fact.BrokerImage(id, id, new Uuid(9, id), Optional.empty(), List.of())));
+          new MetadataRecord.BrokerRegistered(
+              new MetadataRecord.BrokerImage(
+                  id, id, new Uuid(9, id), Optional.empty(), List.of())));
     }
-    facts.add(new Fact.TopicCreated("t", TOPIC));
+    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
     for (int i = 0; i < PARTITIONS; i++) {
       facts.add(
-          new Fact.PartitionAdded(
+          new MetadataRecord.PartitionAdded(
               TOPIC, i, new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 5, 7)));
     }
     return facts;
   }
 
-  private static Command<Integer> all(List<Fact> facts) {
+  private static Command<Integer> all(List<MetadataRecord> facts) {
     return (image, nowMs) -> new Decision<>(facts, facts.size());
   }
 
@@ -75,7 +76,7 @@ class PreferredLeadersTest {
                       "cluster",
                       cause -> assertThat(cause).isNull())) {
                 controller.submit(all(facts())).join();
-                RepeatedCommand<?> restoring = PreferredLeaders.start(world, controller, INTERVAL);
+                PeriodicCommand<?> restoring = PreferredLeaders.start(world, controller, INTERVAL);
                 pass(world, INTERVAL.minusMillis(100));
                 assertThat(ledBy(controller, 1)).isZero();
                 pass(world, Duration.ofMillis(900));
@@ -91,8 +92,8 @@ class PreferredLeadersTest {
     assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
-  private static Fact broken() {
-    return new Fact.PartitionChanged(
+  private static MetadataRecord broken() {
+    return new MetadataRecord.PartitionChanged(
         TOPIC, 3, new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 100, 100));
   }
 }

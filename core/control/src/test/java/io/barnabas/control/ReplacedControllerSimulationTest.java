@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
@@ -107,7 +107,7 @@ class ReplacedControllerSimulationTest {
       Command<Long> next =
           (image, nowMs) ->
               new Decision<>(
-                  List.of(new Fact.ProducerIdsAllocated(image.nextProducerId() + 1)),
+                  List.of(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId() + 1)),
                   image.nextProducerId() + 1);
       acknowledged = controllers.get(id - 1).submit(next).join();
     }
@@ -126,7 +126,8 @@ class ReplacedControllerSimulationTest {
               .get(id - 1)
               .submit(
                   (image, nowMs) ->
-                      new Decision<>(List.<Fact>of(), Long.valueOf(image.nextProducerId())))
+                      new Decision<>(
+                          List.<MetadataRecord>of(), Long.valueOf(image.nextProducerId())))
               .whenComplete(
                   (value, failure) -> {
                     if (failure == null) {

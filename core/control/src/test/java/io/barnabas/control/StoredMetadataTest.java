@@ -3,9 +3,9 @@ package io.barnabas.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.Fact.BrokerImage;
 import io.barnabas.metadata.ImageCodec;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.quorum.Origin;
 import io.barnabas.world.RealWorld;
@@ -22,15 +22,15 @@ class StoredMetadataTest {
   /** Two of three nodes died at once, so the third node's metadata has them as alive. */
   @Test
   void inAClusterThatIsFoundedAnewNobodyPassesForAlive() throws Exception {
-    List<Fact> facts = new ArrayList<>();
+    List<MetadataRecord> facts = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       facts.add(
-          new Fact.BrokerRegistered(
+          new MetadataRecord.BrokerRegistered(
               new BrokerImage(id, id, new Uuid(7, id), Optional.empty(), List.of())));
     }
-    facts.add(new Fact.TopicCreated("words", TOPIC));
+    facts.add(new MetadataRecord.TopicCreated("words", TOPIC));
     List<Integer> all = List.of(1, 2, 3);
-    facts.add(new Fact.PartitionAdded(TOPIC, 0, new PartitionImage(all, all, 2, 5, 7)));
+    facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, new PartitionImage(all, all, 2, 5, 7)));
     ClusterImage image = ClusterImage.empty("cluster").apply(facts);
     Origin origin =
         StoredMetadata.perhapsIncomplete(

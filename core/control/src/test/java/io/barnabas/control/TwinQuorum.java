@@ -1,8 +1,8 @@
 package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
 import io.barnabas.metadata.ImageCodec;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.quorum.CommitListener;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.Quorum;
@@ -32,7 +32,7 @@ final class TwinQuorum implements Quorum {
   private final World world;
   private final Monitor monitor;
   private final Deque<Runnable> work = new ArrayDeque<>();
-  private final Deque<Fact> rivals = new ArrayDeque<>();
+  private final Deque<MetadataRecord> rivals = new ArrayDeque<>();
   private final List<byte[]> entries = new ArrayList<>();
   private ClusterImage image;
   private @Nullable CommitListener listener;
@@ -46,7 +46,7 @@ final class TwinQuorum implements Quorum {
   private int refused;
 
   /** Facts that others have committed and this node has not received. */
-  private final List<Fact> unheard = new ArrayList<>();
+  private final List<MetadataRecord> unheard = new ArrayList<>();
 
   TwinQuorum(World world, String clusterId) {
     this.world = world;
@@ -94,23 +94,23 @@ final class TwinQuorum implements Quorum {
   }
 
   /** Puts another node's entry before the next one that is proposed. */
-  void letAnotherComeFirst(Fact fact) {
+  void letAnotherComeFirst(MetadataRecord fact) {
     locked(() -> rivals.add(fact));
   }
 
   /** Commits another node's entry. */
-  void commitOfAnother(Fact fact) {
+  void commitOfAnother(MetadataRecord fact) {
     later(() -> commit(ofAnother(fact)));
   }
 
   /** Commits another node's entry without delivering it to this node. */
-  void commitUnheard(Fact fact) {
+  void commitUnheard(MetadataRecord fact) {
     locked(() -> unheard.add(fact));
   }
 
   /** Delivers the other nodes' entries to this node. */
   void letHear() {
-    for (Fact fact : List.copyOf(unheard)) {
+    for (MetadataRecord fact : List.copyOf(unheard)) {
       later(
           () -> {
             commit(ofAnother(fact));
@@ -124,8 +124,8 @@ final class TwinQuorum implements Quorum {
     later(() -> tell(entry));
   }
 
-  private byte[] ofAnother(Fact fact) {
-    return Entry.encoded(image, image.activeController().epoch(), List.of(fact));
+  private byte[] ofAnother(MetadataRecord fact) {
+    return MetadataEntry.encoded(image, image.activeController().epoch(), List.of(fact));
   }
 
   /** Makes the next proposal fail without changing the quorum. */
@@ -184,7 +184,7 @@ final class TwinQuorum implements Quorum {
     } else if (hidesNext) {
       hidesNext = false;
       hides = true;
-      image = Entry.decode(entry).applyTo(image);
+      image = MetadataEntry.decode(entry).applyTo(image);
       entries.add(entry);
       outcome.completeExceptionally(new IOException("The connection is gone"));
     } else if (hides) {
@@ -206,7 +206,7 @@ final class TwinQuorum implements Quorum {
   }
 
   private void commit(byte[] entry) {
-    image = Entry.decode(entry).applyTo(image);
+    image = MetadataEntry.decode(entry).applyTo(image);
     tell(entry);
   }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
 import io.barnabas.metadata.Features;
-import io.barnabas.metadata.UpgradeProgress;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.cluster.UpgradeProgress;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -25,13 +25,13 @@ class UpgradeClockTest {
   private static final short OLD = 0;
   private static final short NEW = Features.newestRelease();
 
-  private static Command<Integer> all(Fact... facts) {
+  private static Command<Integer> all(MetadataRecord... facts) {
     return (image, nowMs) -> new Decision<>(List.of(facts), facts.length);
   }
 
-  private static Fact broker(long epoch, List<Fact.FeatureRange> features) {
-    return new Fact.BrokerRegistered(
-        new Fact.BrokerImage(
+  private static MetadataRecord broker(long epoch, List<MetadataRecord.FeatureRange> features) {
+    return new MetadataRecord.BrokerRegistered(
+        new MetadataRecord.BrokerImage(
             2,
             epoch,
             new Uuid(9, epoch),
@@ -68,7 +68,9 @@ class UpgradeClockTest {
                       new TwinQuorum(world, "cluster"),
                       "cluster",
                       cause -> assertThat(cause).isNull())) {
-                controller.submit(all(new Fact.FeatureLevelSet(Features.RELEASE, OLD))).join();
+                controller
+                    .submit(all(new MetadataRecord.FeatureLevelSet(Features.RELEASE, OLD)))
+                    .join();
                 body.accept(world, controller);
               }
             });
@@ -79,16 +81,16 @@ class UpgradeClockTest {
     return new UpgradeProgress(OLD, NEW, OptionalLong.empty(), obstacle);
   }
 
-  private static Fact fenced(long epoch, boolean fenced) {
-    return new Fact.BrokerChanged(2, epoch, fenced, false, false);
+  private static MetadataRecord fenced(long epoch, boolean fenced) {
+    return new MetadataRecord.BrokerChanged(2, epoch, fenced, false, false);
   }
 
   @Test
   void theLevelRisesADayAfterTheLastNodeIsNew() {
     run(
         (world, controller) -> {
-          List<Fact.FeatureRange> first =
-              List.of(new Fact.FeatureRange("metadata.version", (short) 33, (short) 33));
+          List<MetadataRecord.FeatureRange> first =
+              List.of(new MetadataRecord.FeatureRange("metadata.version", (short) 33, (short) 33));
           controller.submit(all(broker(1, first))).join();
           UpgradeClock upgrade = controller.upgrade();
           upgrade.start(DELAY);
@@ -133,7 +135,7 @@ class UpgradeClockTest {
           upgrade.start(Duration.ofMinutes(1));
           pass(world, Duration.ofMinutes(2));
           assertThat(upgrade.progress().level()).isEqualTo(NEW);
-          controller.submit(all(new Fact.FeatureLevelSet(Features.RELEASE, OLD))).join();
+          controller.submit(all(new MetadataRecord.FeatureLevelSet(Features.RELEASE, OLD))).join();
           pass(world, Duration.ofMinutes(3));
           assertThat(upgrade.progress())
               .isEqualTo(

@@ -15,7 +15,7 @@ public record CoordinatorRecord(Bytes key, Optional<Bytes> value) {
   private static final int OVERHEAD_BYTES = 32;
 
   /** A copy of a record of a log, which must have a key. */
-  static CoordinatorRecord of(Record read) {
+  public static CoordinatorRecord of(Record read) {
     return new CoordinatorRecord(
         Bytes.of(Utils.toArray(read.key())),
         read.hasValue() ? Optional.of(Bytes.of(Utils.toArray(read.value()))) : Optional.empty());

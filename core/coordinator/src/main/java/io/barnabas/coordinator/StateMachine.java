@@ -40,7 +40,7 @@ public interface StateMachine<S, C, T> {
    *
    * @param image of the cluster, at least as new as any that the records were decided with
    */
-  ShardDecision<S, T> loaded(S state, ClusterImage image, long nowMs);
+  CoordinatorDecision<S, T> loaded(S state, ClusterImage image, long nowMs);
 
   /**
    * Decides a command. This decision or a later one answers it by an {@link Effect.Answer}, exactly
@@ -50,23 +50,23 @@ public interface StateMachine<S, C, T> {
    * @param image of the cluster, the newest in which this node coordinates the partition
    * @param nowMs by the wall clock
    */
-  ShardDecision<S, T> decide(S state, C command, long waiter, ClusterImage image, long nowMs);
+  CoordinatorDecision<S, T> decide(S state, C command, long waiter, ClusterImage image, long nowMs);
 
   /**
    * Decides on topics that were deleted since the partition was loaded. The decision must have no
    * records, as the log could refuse them. A timer can write them: it runs out again until they are
    * appended.
    */
-  ShardDecision<S, T> deleted(S state, Set<NamedTopic> topics, long nowMs);
+  CoordinatorDecision<S, T> deleted(S state, Set<NamedTopic> topics, long nowMs);
 
   /** Decides on a timer that has run out. The timer is gone unless it is set again. */
-  ShardDecision<S, T> expired(S state, T timer, long nowMs);
+  CoordinatorDecision<S, T> expired(S state, T timer, long nowMs);
 
   /** An upper estimate of the heap that a state takes. */
   long bytes(S state);
 
   /** The change of {@link #bytes} by a command. Must cost no more than the command's decision. */
-  Growth growth(C command, S before, S after);
+  HeapGrowth growth(C command, S before, S after);
 
   /**
    * The heap that a command takes until it is decided. Zero if the network layer counts it, as it

@@ -1,11 +1,10 @@
 /**
- * State machines over internal topics. The node that leads a partition rebuilds its state from the
- * records. Pure functions decide each command on immutable values. The answer leaves when the
- * records of the decision are replicated. Knows nothing of sockets.
+ * Owns the contract of a state machine over an internal topic, and the values that such machines
+ * share. Pure functions decide each command on immutable state. Start at {@link
+ * io.barnabas.coordinator.StateMachine}; {@link io.barnabas.coordinator.RemoteTasks} is for
+ * machines that need other nodes.
  *
- * <p>Start at {@link io.barnabas.coordinator.StateMachine}, then {@link
- * io.barnabas.coordinator.Coordinator}, which runs one for each partition that this node leads.
- * {@link io.barnabas.coordinator.RemoteTasks} is for state machines that need other nodes.
+ * <p>The package {@code runtime} runs the machines. Groups and transactions are the two that exist.
  */
 @NullMarked
 package io.barnabas.coordinator;

@@ -22,7 +22,7 @@ import org.pcollections.PMap;
  * @param prefixLengths for each type of resource, the number of prefixed rules by the prefix's
  *     length
  */
-record AclIndex(
+public record AclIndex(
     PMap<Key, PMap<Uuid, AclBinding>> rules,
     PMap<ResourcePattern, Integer> patterns,
     PMap<ResourceType, PMap<Integer, Integer>> prefixLengths) {
@@ -73,7 +73,7 @@ record AclIndex(
   }
 
   /** The patterns that fit a resource and have rules for any principal. */
-  List<ResourcePattern> patternsOf(ResourceType type, String name) {
+  public List<ResourcePattern> patternsOf(ResourceType type, String name) {
     List<ResourcePattern> found = new ArrayList<>(2);
     Consumer<ResourcePattern> add =
         pattern -> {
@@ -97,7 +97,7 @@ record AclIndex(
   }
 
   /** The rules for one principal, as the rules write it. */
-  Collection<AclBinding> rules(ResourcePattern pattern, String principal) {
+  public Collection<AclBinding> rules(ResourcePattern pattern, String principal) {
     @Nullable PMap<Uuid, AclBinding> found = rules.get(new Key(pattern, principal));
     return found == null ? List.of() : found.values();
   }

@@ -25,9 +25,9 @@ public record ClusterImage(
     String clusterId,
     PMap<String, Uuid> topicIds,
     PMap<Uuid, TopicImage> topics,
-    PMap<Integer, Fact.BrokerImage> brokers,
+    PMap<Integer, MetadataRecord.BrokerImage> brokers,
     long lastBrokerEpoch,
-    PMap<Integer, Fact.ControllerImage> controllers,
+    PMap<Integer, MetadataRecord.ControllerImage> controllers,
     ActiveController activeController,
     PMap<ConfigResource, PMap<String, String>> configs,
     PMap<String, Short> features,
@@ -70,7 +70,7 @@ public record ClusterImage(
   }
 
   /** The same under another version. */
-  ClusterImage atVersion(long other) {
+  public ClusterImage atVersion(long other) {
     return new ImageChange(this, digest).result(other);
   }
 
@@ -90,7 +90,7 @@ public record ClusterImage(
   }
 
   /** The broker of this id, fenced or not. */
-  public Optional<Fact.BrokerImage> broker(int id) {
+  public Optional<MetadataRecord.BrokerImage> broker(int id) {
     return Optional.ofNullable(brokers.get(id));
   }
 
@@ -106,7 +106,7 @@ public record ClusterImage(
    * @throws IllegalStateException if a fact speaks of a topic, partition or broker that is not
    *     there, or creates one that exists
    */
-  public ClusterImage apply(List<Fact> facts) {
+  public ClusterImage apply(List<MetadataRecord> facts) {
     ImageChange change = new ImageChange(this, digest);
     facts.forEach(change::apply);
     return change.result(version + 1);

@@ -31,22 +31,22 @@ public record DelegationTokenImage(
     return Stream.concat(Stream.of(owner, requester), renewers.stream());
   }
 
-  boolean mayBeRenewedBy(String user) {
+  public boolean mayBeRenewedBy(String user) {
     return owner.equals(user) || renewers.contains(user);
   }
 
-  boolean hasExpired(long nowMs) {
+  public boolean hasExpired(long nowMs) {
     return expiryMs <= nowMs;
   }
 
   /** The same token, which ends after a period from now on, or at its latest time. */
-  DelegationTokenImage expiringIn(long periodMs, long nowMs) {
+  public DelegationTokenImage expiringIn(long periodMs, long nowMs) {
     return new DelegationTokenImage(
         owner, requester, renewers, issuedMs, Math.min(maxMs, after(nowMs, periodMs)), maxMs);
   }
 
   /** The end of a period. Operators and clients may give the greatest long to mean no limit. */
-  static long after(long nowMs, long periodMs) {
+  public static long after(long nowMs, long periodMs) {
     long endMs = nowMs + periodMs;
     return endMs < nowMs ? Long.MAX_VALUE : endMs;
   }

@@ -1,13 +1,13 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.Fact.FeatureRange;
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Checks whether nodes support the features that the cluster uses. */
-final class FeatureLevels {
+public final class FeatureLevels {
   private FeatureLevels() {}
 
   /**
@@ -18,7 +18,7 @@ final class FeatureLevels {
    * @param ranges the levels that it supports; empty if it did not say
    * @throws UnsupportedVersionException with a sentence for its operator
    */
-  static void checkSupport(String kind, Map<String, Short> used, List<FeatureRange> ranges) {
+  public static void checkSupport(String kind, Map<String, Short> used, List<FeatureRange> ranges) {
     if (ranges.isEmpty()) {
       return;
     }

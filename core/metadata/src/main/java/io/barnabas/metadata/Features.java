@@ -1,6 +1,6 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.Fact.FeatureRange;
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,15 +68,16 @@ public final class Features {
   }
 
   /** The level of {@code barnabas.version} that a cluster has after some facts. */
-  public static short release(ClusterImage image, List<Fact> facts) {
+  public static short release(ClusterImage image, List<MetadataRecord> facts) {
     return level(RELEASE, image, facts);
   }
 
   /** The level of a feature that a cluster has after some facts. */
-  static short level(String name, ClusterImage image, List<Fact> facts) {
+  public static short level(String name, ClusterImage image, List<MetadataRecord> facts) {
     short level = image.features().getOrDefault(name, (short) 0);
-    for (Fact fact : facts) {
-      if (fact instanceof Fact.FeatureLevelSet(String feature, short set) && feature.equals(name)) {
+    for (MetadataRecord fact : facts) {
+      if (fact instanceof MetadataRecord.FeatureLevelSet(String feature, short set)
+          && feature.equals(name)) {
         level = set;
       }
     }
@@ -99,11 +100,11 @@ public final class Features {
   }
 
   /** The levels that this release supports of a feature. */
-  static Optional<FeatureRange> supported(String feature) {
+  public static Optional<FeatureRange> supported(String feature) {
     return find(SUPPORTED, feature);
   }
 
-  static Optional<FeatureRange> find(List<FeatureRange> ranges, String feature) {
+  public static Optional<FeatureRange> find(List<FeatureRange> ranges, String feature) {
     return ranges.stream().filter(range -> range.name().equals(feature)).findFirst();
   }
 
@@ -111,11 +112,11 @@ public final class Features {
    * The newest level of each feature, for a cluster that has no levels yet. Its first controller
    * decides these facts before all others. Empty for any other cluster.
    */
-  public static List<Fact> founding(ClusterImage image) {
-    List<Fact> facts = new ArrayList<>();
+  public static List<MetadataRecord> founding(ClusterImage image) {
+    List<MetadataRecord> facts = new ArrayList<>();
     if (image.features().isEmpty()) {
       SUPPORTED.forEach(
-          range -> facts.add(new Fact.FeatureLevelSet(range.name(), range.maxLevel())));
+          range -> facts.add(new MetadataRecord.FeatureLevelSet(range.name(), range.maxLevel())));
     }
     return facts;
   }

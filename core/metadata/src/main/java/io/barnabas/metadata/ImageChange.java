@@ -12,9 +12,9 @@ final class ImageChange {
   private final String clusterId;
   private PMap<String, Uuid> topicIds;
   private PMap<Uuid, TopicImage> topics;
-  private PMap<Integer, Fact.BrokerImage> brokers;
+  private PMap<Integer, MetadataRecord.BrokerImage> brokers;
   private long lastBrokerEpoch;
-  private PMap<Integer, Fact.ControllerImage> controllers;
+  private PMap<Integer, MetadataRecord.ControllerImage> controllers;
   private ClusterImage.ActiveController activeController;
   private PMap<ConfigResource, PMap<String, String>> configs;
   private PMap<String, Short> features;
@@ -59,87 +59,88 @@ final class ImageChange {
         digest.value());
   }
 
-  void apply(Fact fact) {
+  void apply(MetadataRecord fact) {
     switch (fact) {
-      case Fact.TopicCreated created -> create(created);
-      case Fact.PartitionAdded added -> add(added);
-      case Fact.PartitionChanged changed -> change(changed);
-      case Fact.LeadersChanged changed -> change(changed);
-      case Fact.TopicDeleted deleted -> delete(deleted);
-      case Fact.ConfigChanged changed -> configure(changed);
-      case Fact.BrokerRegistered(Fact.BrokerImage broker) -> register(broker);
-      case Fact.BrokerChanged changed -> change(changed);
-      case Fact.BrokerUnregistered(int id, long epoch) -> {
-        digest.replace(new Fact.BrokerRegistered(existingBroker(id, epoch)), null);
+      case MetadataRecord.TopicCreated created -> create(created);
+      case MetadataRecord.PartitionAdded added -> add(added);
+      case MetadataRecord.PartitionChanged changed -> change(changed);
+      case MetadataRecord.LeadersChanged changed -> change(changed);
+      case MetadataRecord.TopicDeleted deleted -> delete(deleted);
+      case MetadataRecord.ConfigChanged changed -> configure(changed);
+      case MetadataRecord.BrokerRegistered(MetadataRecord.BrokerImage broker) -> register(broker);
+      case MetadataRecord.BrokerChanged changed -> change(changed);
+      case MetadataRecord.BrokerUnregistered(int id, long epoch) -> {
+        digest.replace(new MetadataRecord.BrokerRegistered(existingBroker(id, epoch)), null);
         brokers = brokers.minus(id);
       }
-      case Fact.BrokerEpochsUsed(long last) -> useBrokerEpochs(last);
-      case Fact.ControllerRegistered(Fact.ControllerImage controller) -> register(controller);
-      case Fact.ControllerUnregistered(int id) -> {
+      case MetadataRecord.BrokerEpochsUsed(long last) -> useBrokerEpochs(last);
+      case MetadataRecord.ControllerRegistered(MetadataRecord.ControllerImage controller) ->
+          register(controller);
+      case MetadataRecord.ControllerUnregistered(int id) -> {
         digest.replace(registered(controllers.get(id)), null);
         controllers = controllers.minus(id);
       }
-      case Fact.ControllerActivated activated -> activate(activated);
-      case Fact.FeatureLevelSet set -> set(set);
-      case Fact.ProducerIdsAllocated allocated -> {
-        digest.replace(new Fact.ProducerIdsAllocated(nextProducerId), allocated);
+      case MetadataRecord.ControllerActivated activated -> activate(activated);
+      case MetadataRecord.FeatureLevelSet set -> set(set);
+      case MetadataRecord.ProducerIdsAllocated allocated -> {
+        digest.replace(new MetadataRecord.ProducerIdsAllocated(nextProducerId), allocated);
         nextProducerId = allocated.nextProducerId();
       }
-      case Fact.AclAdded _,
-          Fact.AclRemoved _,
-          Fact.QuotaChanged _,
-          Fact.ScramCredentialChanged _,
-          Fact.DelegationTokenChanged _,
-          Fact.DelegationTokensUsed _ ->
+      case MetadataRecord.AclAdded _,
+          MetadataRecord.AclRemoved _,
+          MetadataRecord.QuotaChanged _,
+          MetadataRecord.ScramCredentialChanged _,
+          MetadataRecord.DelegationTokenChanged _,
+          MetadataRecord.DelegationTokensUsed _ ->
           secure(fact);
     }
   }
 
-  private void secure(Fact fact) {
+  private void secure(MetadataRecord fact) {
     switch (fact) {
-      case Fact.AclAdded added -> {
+      case MetadataRecord.AclAdded added -> {
         digest.replace(security.aclFact(added.id()), added);
         security = security.with(added);
       }
-      case Fact.AclRemoved removed -> {
+      case MetadataRecord.AclRemoved removed -> {
         digest.replace(security.aclFact(removed.id()), null);
         security = security.with(removed);
       }
-      case Fact.QuotaChanged changed -> {
+      case MetadataRecord.QuotaChanged changed -> {
         digest.replace(
             security.quotaFact(changed.entity(), changed.key()),
             changed.value().isPresent() ? changed : null);
         security = security.with(changed);
       }
-      case Fact.ScramCredentialChanged changed -> {
+      case MetadataRecord.ScramCredentialChanged changed -> {
         digest.replace(
             security.credentialFact(changed.user()),
             changed.credential().isPresent() ? changed : null);
         security = security.with(changed);
       }
-      case Fact.DelegationTokenChanged changed -> {
+      case MetadataRecord.DelegationTokenChanged changed -> {
         useDelegationTokens();
         digest.replace(
             security.delegationTokenFact(changed.id()),
             changed.token().isPresent() ? changed : null);
         security = security.with(changed);
       }
-      case Fact.DelegationTokensUsed _ -> useDelegationTokens();
+      case MetadataRecord.DelegationTokensUsed _ -> useDelegationTokens();
       default -> throw new IllegalStateException(fact.toString());
     }
   }
 
   private void useDelegationTokens() {
     if (!security.hadDelegationTokens()) {
-      digest.replace(null, new Fact.DelegationTokensUsed());
+      digest.replace(null, new MetadataRecord.DelegationTokensUsed());
       security = security.withDelegationTokens(security.delegationTokens());
     }
   }
 
-  private void set(Fact.FeatureLevelSet fact) {
+  private void set(MetadataRecord.FeatureLevelSet fact) {
     Short before = features.get(fact.feature());
     digest.replace(
-        before == null ? null : new Fact.FeatureLevelSet(fact.feature(), before),
+        before == null ? null : new MetadataRecord.FeatureLevelSet(fact.feature(), before),
         fact.level() == 0 ? null : fact);
     features =
         fact.level() == 0
@@ -147,11 +148,11 @@ final class ImageChange {
             : features.plus(fact.feature(), fact.level());
   }
 
-  private void register(Fact.BrokerImage broker) {
-    Fact.BrokerImage before = brokers.get(broker.id());
+  private void register(MetadataRecord.BrokerImage broker) {
+    MetadataRecord.BrokerImage before = brokers.get(broker.id());
     digest.replace(
-        before == null ? null : new Fact.BrokerRegistered(before),
-        new Fact.BrokerRegistered(broker));
+        before == null ? null : new MetadataRecord.BrokerRegistered(before),
+        new MetadataRecord.BrokerRegistered(broker));
     brokers = brokers.plus(broker.id(), broker);
     useBrokerEpochs(broker.epoch());
   }
@@ -159,22 +160,23 @@ final class ImageChange {
   private void useBrokerEpochs(long last) {
     if (last > lastBrokerEpoch) {
       digest.replace(
-          lastBrokerEpoch == 0 ? null : new Fact.BrokerEpochsUsed(lastBrokerEpoch),
-          new Fact.BrokerEpochsUsed(last));
+          lastBrokerEpoch == 0 ? null : new MetadataRecord.BrokerEpochsUsed(lastBrokerEpoch),
+          new MetadataRecord.BrokerEpochsUsed(last));
       lastBrokerEpoch = last;
     }
   }
 
-  private void register(Fact.ControllerImage controller) {
+  private void register(MetadataRecord.ControllerImage controller) {
     digest.replace(registered(controllers.get(controller.id())), registered(controller));
     controllers = controllers.plus(controller.id(), controller);
   }
 
-  private static @Nullable Fact registered(Fact.@Nullable ControllerImage controller) {
-    return controller == null ? null : new Fact.ControllerRegistered(controller);
+  private static @Nullable MetadataRecord registered(
+      MetadataRecord.@Nullable ControllerImage controller) {
+    return controller == null ? null : new MetadataRecord.ControllerRegistered(controller);
   }
 
-  private void create(Fact.TopicCreated fact) {
+  private void create(MetadataRecord.TopicCreated fact) {
     if (topicIds.containsKey(fact.name()) || topics.containsKey(fact.id())) {
       throw new IllegalStateException("Topic " + fact.name() + " is created twice");
     }
@@ -183,7 +185,7 @@ final class ImageChange {
     topics = topics.plus(fact.id(), new TopicImage(fact.name(), fact.id(), HashTreePMap.empty()));
   }
 
-  private void add(Fact.PartitionAdded fact) {
+  private void add(MetadataRecord.PartitionAdded fact) {
     TopicImage topic = existingTopic(fact.topicId());
     if (topic.partitions().containsKey(fact.partition())) {
       throw new IllegalStateException(
@@ -193,17 +195,17 @@ final class ImageChange {
     put(topic, fact.partition(), fact.state());
   }
 
-  private void change(Fact.PartitionChanged fact) {
+  private void change(MetadataRecord.PartitionChanged fact) {
     TopicImage topic = existingTopic(fact.topicId());
     PartitionImage before = existingPartition(topic, fact.partition());
     checkAndCount(topic, fact.partition(), before, fact.state());
     put(topic, fact.partition(), fact.state());
   }
 
-  private void change(Fact.LeadersChanged fact) {
+  private void change(MetadataRecord.LeadersChanged fact) {
     TopicImage topic = existingTopic(fact.topicId());
     PMap<Integer, PartitionImage> partitions = topic.partitions();
-    for (Fact.LeaderAndIsr each : fact.partitions()) {
+    for (MetadataRecord.LeaderAndIsr each : fact.partitions()) {
       PartitionImage before = existingPartition(topic, each.partition());
       PartitionImage after = before.led(each);
       checkAndCount(topic, each.partition(), before, after);
@@ -230,8 +232,8 @@ final class ImageChange {
               .formatted(topic.name(), partition, after, before));
     }
     digest.replace(
-        new Fact.PartitionAdded(topic.id(), partition, before),
-        new Fact.PartitionAdded(topic.id(), partition, after));
+        new MetadataRecord.PartitionAdded(topic.id(), partition, before),
+        new MetadataRecord.PartitionAdded(topic.id(), partition, after));
   }
 
   private void put(TopicImage topic, int partition, PartitionImage state) {
@@ -240,15 +242,15 @@ final class ImageChange {
     topics = topics.plus(topic.id(), changed);
   }
 
-  private void delete(Fact.TopicDeleted fact) {
+  private void delete(MetadataRecord.TopicDeleted fact) {
     TopicImage topic = existingTopic(fact.id());
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
-    digest.replace(new Fact.TopicCreated(topic.name(), topic.id()), null);
+    digest.replace(new MetadataRecord.TopicCreated(topic.name(), topic.id()), null);
     topic
         .partitions()
         .forEach(
             (number, state) ->
-                digest.replace(new Fact.PartitionAdded(topic.id(), number, state), null));
+                digest.replace(new MetadataRecord.PartitionAdded(topic.id(), number, state), null));
     PMap<String, String> settings = configs.get(resource);
     if (settings != null) {
       settings.forEach((name, value) -> digest.replace(configured(resource, name, value), null));
@@ -258,7 +260,7 @@ final class ImageChange {
     configs = configs.minus(resource);
   }
 
-  private void configure(Fact.ConfigChanged fact) {
+  private void configure(MetadataRecord.ConfigChanged fact) {
     PMap<String, String> found = configs.get(fact.resource());
     PMap<String, String> before = found == null ? HashTreePMap.empty() : found;
     String value = before.get(fact.name());
@@ -273,24 +275,25 @@ final class ImageChange {
         after.isEmpty() ? configs.minus(fact.resource()) : configs.plus(fact.resource(), after);
   }
 
-  private static Fact configured(ConfigResource resource, String name, String value) {
-    return new Fact.ConfigChanged(resource, name, Optional.of(value));
+  private static MetadataRecord configured(ConfigResource resource, String name, String value) {
+    return new MetadataRecord.ConfigChanged(resource, name, Optional.of(value));
   }
 
-  private void change(Fact.BrokerChanged fact) {
+  private void change(MetadataRecord.BrokerChanged fact) {
     register(existingBroker(fact.id(), fact.epoch()).as(fact));
   }
 
-  private void activate(Fact.ControllerActivated fact) {
+  private void activate(MetadataRecord.ControllerActivated fact) {
     if (fact.epoch() <= activeController.epoch()) {
       throw new IllegalStateException(
           "Controller %s is activated at epoch %s after %s"
               .formatted(fact.id(), fact.epoch(), activeController));
     }
-    Fact before =
+    MetadataRecord before =
         activeController.epoch() == 0
             ? null
-            : new Fact.ControllerActivated(activeController.id(), activeController.epoch());
+            : new MetadataRecord.ControllerActivated(
+                activeController.id(), activeController.epoch());
     digest.replace(before, fact);
     activeController = new ClusterImage.ActiveController(fact.id(), fact.epoch());
   }
@@ -303,8 +306,8 @@ final class ImageChange {
     return topic;
   }
 
-  private Fact.BrokerImage existingBroker(int id, long epoch) {
-    Fact.@Nullable BrokerImage broker = brokers.get(id);
+  private MetadataRecord.BrokerImage existingBroker(int id, long epoch) {
+    MetadataRecord.@Nullable BrokerImage broker = brokers.get(id);
     if (broker == null || broker.epoch() != epoch) {
       throw new IllegalStateException("There is no broker %s of epoch %s".formatted(id, epoch));
     }

@@ -24,75 +24,75 @@ public final class ImageCodec {
 
   /** The bytes of an image, which nodes of the level that the cluster has can read. */
   public static byte[] encode(ClusterImage image) {
-    FactOutput out = new FactOutput();
+    RecordOutput out = new RecordOutput();
     out.count(FORMAT);
     out.int64(image.version());
     out.string(image.clusterId());
-    out.blob(FactCodec.encode(facts(image), Features.release(image)));
+    out.blob(RecordCodec.encode(facts(image), Features.release(image)));
     return out.toByteArray();
   }
 
   /**
    * The image in a snapshot.
    *
-   * @throws UnreadableFactException if the bytes are no image, or hold a fact that this release
+   * @throws UnreadableMetadataException if the bytes are no image, or hold a fact that this release
    *     does not know
    */
   public static ClusterImage decode(byte[] bytes) {
-    return FactInput.readAll(bytes, "A metadata snapshot", ImageCodec::read);
+    return RecordInput.readAll(bytes, "A metadata snapshot", ImageCodec::read);
   }
 
-  private static ClusterImage read(FactInput in) {
+  private static ClusterImage read(RecordInput in) {
     int format = in.count();
     if (format != FORMAT) {
-      throw new UnreadableFactException(
+      throw new UnreadableMetadataException(
           "A metadata snapshot in format %s; this release reads format %s"
               .formatted(format, FORMAT));
     }
     long version = in.int64();
     ClusterImage empty = ClusterImage.empty(in.string());
-    List<Fact> facts = FactCodec.decode(in.blob());
+    List<MetadataRecord> facts = RecordCodec.decode(in.blob());
     try {
       return empty.apply(facts).atVersion(version);
     } catch (IllegalStateException e) {
-      throw new UnreadableFactException("A metadata snapshot contradicts itself", e);
+      throw new UnreadableMetadataException("A metadata snapshot contradicts itself", e);
     }
   }
 
   /** The facts that lead from an empty image to this one, one for each of its objects. */
-  static List<Fact> facts(ClusterImage image) {
-    List<Fact> facts = new ArrayList<>();
+  static List<MetadataRecord> facts(ClusterImage image) {
+    List<MetadataRecord> facts = new ArrayList<>();
     new TreeMap<>(image.features())
-        .forEach((feature, level) -> facts.add(new Fact.FeatureLevelSet(feature, level)));
+        .forEach((feature, level) -> facts.add(new MetadataRecord.FeatureLevelSet(feature, level)));
     new TreeMap<>(image.controllers())
         .values()
-        .forEach(controller -> facts.add(new Fact.ControllerRegistered(controller)));
+        .forEach(controller -> facts.add(new MetadataRecord.ControllerRegistered(controller)));
     ClusterImage.ActiveController active = image.activeController();
     if (active.epoch() > 0) {
-      facts.add(new Fact.ControllerActivated(active.id(), active.epoch()));
+      facts.add(new MetadataRecord.ControllerActivated(active.id(), active.epoch()));
     }
     new TreeMap<>(image.brokers())
         .values()
-        .forEach(broker -> facts.add(new Fact.BrokerRegistered(broker)));
+        .forEach(broker -> facts.add(new MetadataRecord.BrokerRegistered(broker)));
     if (image.lastBrokerEpoch() > 0) {
-      facts.add(new Fact.BrokerEpochsUsed(image.lastBrokerEpoch()));
+      facts.add(new MetadataRecord.BrokerEpochsUsed(image.lastBrokerEpoch()));
     }
     for (Map.Entry<String, Uuid> topic : new TreeMap<>(image.topicIds()).entrySet()) {
-      facts.add(new Fact.TopicCreated(topic.getKey(), topic.getValue()));
+      facts.add(new MetadataRecord.TopicCreated(topic.getKey(), topic.getValue()));
       PMap<Integer, PartitionImage> partitions =
           image.topicById(topic.getValue()).orElseThrow().partitions();
       new TreeMap<>(partitions)
           .forEach(
               (number, state) ->
-                  facts.add(new Fact.PartitionAdded(topic.getValue(), number, state)));
+                  facts.add(new MetadataRecord.PartitionAdded(topic.getValue(), number, state)));
     }
     addConfigs(image, facts);
     addSecurity(image.security(), facts);
-    facts.add(new Fact.ProducerIdsAllocated(image.nextProducerId()));
+    facts.add(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId()));
     return facts;
   }
 
-  private static void addConfigs(ClusterImage image, List<Fact> facts) {
+  private static void addConfigs(ClusterImage image, List<MetadataRecord> facts) {
     TreeMap<String, ConfigResource> sorted = new TreeMap<>();
     for (ConfigResource resource : image.configs().keySet()) {
       sorted.put(resource.type().id() + "/" + resource.name(), resource);
@@ -101,13 +101,13 @@ public final class ImageCodec {
       new TreeMap<>(image.configsOf(resource))
           .forEach(
               (name, value) ->
-                  facts.add(new Fact.ConfigChanged(resource, name, Optional.of(value))));
+                  facts.add(new MetadataRecord.ConfigChanged(resource, name, Optional.of(value))));
     }
   }
 
-  private static void addSecurity(SecurityImage security, List<Fact> facts) {
+  private static void addSecurity(SecurityImage security, List<MetadataRecord> facts) {
     new TreeMap<>(security.acls())
-        .forEach((id, binding) -> facts.add(new Fact.AclAdded(id, binding)));
+        .forEach((id, binding) -> facts.add(new MetadataRecord.AclAdded(id, binding)));
     security.quotas().entrySet().stream()
         .sorted(Comparator.comparing(entry -> new TreeMap<>(named(entry.getKey())).toString()))
         .forEach(
@@ -116,21 +116,24 @@ public final class ImageCodec {
                     .forEach(
                         (key, value) ->
                             facts.add(
-                                new Fact.QuotaChanged(entry.getKey(), key, Optional.of(value)))));
+                                new MetadataRecord.QuotaChanged(
+                                    entry.getKey(), key, Optional.of(value)))));
     security.scramCredentials().entrySet().stream()
         .sorted(
-            Comparator.comparing((Map.Entry<Fact.ScramUser, ?> entry) -> entry.getKey().name())
+            Comparator.comparing(
+                    (Map.Entry<MetadataRecord.ScramUser, ?> entry) -> entry.getKey().name())
                 .thenComparing(entry -> entry.getKey().mechanism()))
         .forEach(
             entry ->
                 facts.add(
-                    new Fact.ScramCredentialChanged(
+                    new MetadataRecord.ScramCredentialChanged(
                         entry.getKey(), Optional.of(entry.getValue()))));
     if (security.hadDelegationTokens()) {
-      facts.add(new Fact.DelegationTokensUsed());
+      facts.add(new MetadataRecord.DelegationTokensUsed());
       new TreeMap<>(security.delegationTokens())
           .forEach(
-              (id, token) -> facts.add(new Fact.DelegationTokenChanged(id, Optional.of(token))));
+              (id, token) ->
+                  facts.add(new MetadataRecord.DelegationTokenChanged(id, Optional.of(token))));
     }
   }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * cluster's id and of the facts that lead to the image, one for each object. So it does not depend
  * on the image's history, and an update costs only as much as has changed. For use by one thread.
  */
-final class ImageDigest {
+public final class ImageDigest {
   /**
    * Grows whenever the same state gets another digest: by another hash, or by other bytes of a
    * fact. Digests of different formats say nothing about each other, so that nodes of two releases
@@ -15,7 +15,7 @@ final class ImageDigest {
    */
   static final byte FORMAT = 5;
 
-  private final FactOutput out = new FactOutput();
+  private final RecordOutput out = new RecordOutput();
   private long value;
 
   ImageDigest(long value) {
@@ -23,8 +23,8 @@ final class ImageDigest {
   }
 
   /** The digest of a whole image, from scratch. */
-  static long of(ClusterImage image) {
-    FactOutput id = new FactOutput();
+  public static long of(ClusterImage image) {
+    RecordOutput id = new RecordOutput();
     id.string(image.clusterId());
     ImageDigest digest = new ImageDigest(id.hash());
     ImageCodec.facts(image).forEach(fact -> digest.replace(null, fact));
@@ -40,7 +40,7 @@ final class ImageDigest {
    *
    * @param before the fact that leads to it from nothing, as a snapshot has it
    */
-  void replace(@Nullable Fact before, @Nullable Fact after) {
+  void replace(@Nullable MetadataRecord before, @Nullable MetadataRecord after) {
     if (before != null) {
       value -= hash(before);
     }
@@ -49,9 +49,9 @@ final class ImageDigest {
     }
   }
 
-  private long hash(Fact fact) {
+  private long hash(MetadataRecord fact) {
     out.clear();
-    FactCodec.writeContent(out, fact);
+    RecordCodec.writeContent(out, fact);
     return out.hash();
   }
 }

@@ -92,7 +92,7 @@ public record PartitionImage(
   }
 
   /** The same, led in this way. */
-  PartitionImage led(Fact.LeaderAndIsr state) {
+  PartitionImage led(MetadataRecord.LeaderAndIsr state) {
     return new PartitionImage(
         replicas,
         directories,

@@ -9,11 +9,11 @@ import org.apache.kafka.common.config.ConfigResource;
 /**
  * The settings that a cluster keeps out of its metadata until {@code barnabas.version} is at the
  * level of the release that brought them. New kinds and layouts of facts have their levels in
- * {@link FactLayouts}.
+ * {@link RecordLayouts}.
  */
-final class ReleaseLevels {
+public final class ReleaseLevels {
   /** The level from which on a cluster may have delegation tokens. */
-  static final short DELEGATION_TOKENS = 1;
+  public static final short DELEGATION_TOKENS = 1;
 
   /**
    * Settings of topics since level 1. Each has one value, its default, so nothing is lost if it is
@@ -36,15 +36,15 @@ final class ReleaseLevels {
   private ReleaseLevels() {}
 
   /** Leaves out the settings of a topic that the cluster does not store yet. */
-  static void removeNewer(ClusterImage image, Map<String, String> topicSettings) {
+  public static void removeNewer(ClusterImage image, Map<String, String> topicSettings) {
     if (Features.release(image) < 1) {
       topicSettings.keySet().removeAll(TOPIC_SETTINGS);
     }
   }
 
   /** Why a cluster cannot go back to a level, as a sentence for the operator. */
-  static Optional<String> obstacleBelow(ClusterImage image, short level) {
-    if (FactLayouts.ALL.hasNewerThan(level)) {
+  public static Optional<String> obstacleBelow(ClusterImage image, short level) {
+    if (RecordLayouts.ALL.hasNewerThan(level)) {
       return Optional.of(
           "The cluster's metadata may have facts that nodes of level %s cannot read."
               .formatted(level));

@@ -1,5 +1,6 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.security.Authorizer;
 import java.util.Arrays;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -20,7 +21,7 @@ public record SecurityImage(
     PMap<Uuid, AclBinding> acls,
     AclIndex aclIndex,
     PMap<ClientQuotaEntity, PMap<String, Double>> quotas,
-    PMap<Fact.ScramUser, StoredScramCredential> scramCredentials,
+    PMap<MetadataRecord.ScramUser, StoredScramCredential> scramCredentials,
     PMap<String, DelegationTokenImage> delegationTokens,
     boolean hadDelegationTokens) {
 
@@ -34,8 +35,8 @@ public record SecurityImage(
           HashTreePMap.empty(),
           false);
 
-  SecurityImage with(Fact.AclAdded fact) {
-    SecurityImage without = with(new Fact.AclRemoved(fact.id()));
+  public SecurityImage with(MetadataRecord.AclAdded fact) {
+    SecurityImage without = with(new MetadataRecord.AclRemoved(fact.id()));
     return new SecurityImage(
         without.acls.plus(fact.id(), fact.binding()),
         without.aclIndex.plus(fact.id(), fact.binding()),
@@ -45,7 +46,7 @@ public record SecurityImage(
         hadDelegationTokens);
   }
 
-  SecurityImage with(Fact.AclRemoved fact) {
+  public SecurityImage with(MetadataRecord.AclRemoved fact) {
     AclBinding removed = acls.get(fact.id());
     return removed == null
         ? this
@@ -58,7 +59,7 @@ public record SecurityImage(
             hadDelegationTokens);
   }
 
-  SecurityImage with(Fact.QuotaChanged fact) {
+  public SecurityImage with(MetadataRecord.QuotaChanged fact) {
     PMap<String, Double> found = quotas.get(fact.entity());
     PMap<String, Double> before = found == null ? HashTreePMap.empty() : found;
     PMap<String, Double> after =
@@ -74,7 +75,7 @@ public record SecurityImage(
         hadDelegationTokens);
   }
 
-  SecurityImage with(Fact.ScramCredentialChanged fact) {
+  public SecurityImage with(MetadataRecord.ScramCredentialChanged fact) {
     return new SecurityImage(
         acls,
         aclIndex,
@@ -86,7 +87,7 @@ public record SecurityImage(
         hadDelegationTokens);
   }
 
-  SecurityImage with(Fact.DelegationTokenChanged fact) {
+  public SecurityImage with(MetadataRecord.DelegationTokenChanged fact) {
     return withDelegationTokens(
         fact.token()
             .map(token -> delegationTokens.plus(fact.id(), token))
@@ -99,30 +100,30 @@ public record SecurityImage(
   }
 
   /** The fact that creates a delegation token; null if no token has this id. */
-  @Nullable Fact delegationTokenFact(String id) {
+  @Nullable MetadataRecord delegationTokenFact(String id) {
     DelegationTokenImage token = delegationTokens.get(id);
-    return token == null ? null : new Fact.DelegationTokenChanged(id, Optional.of(token));
+    return token == null ? null : new MetadataRecord.DelegationTokenChanged(id, Optional.of(token));
   }
 
   /** The fact that creates a rule; null if no rule has this id. */
-  @Nullable Fact aclFact(Uuid id) {
+  @Nullable MetadataRecord aclFact(Uuid id) {
     AclBinding binding = acls.get(id);
-    return binding == null ? null : new Fact.AclAdded(id, binding);
+    return binding == null ? null : new MetadataRecord.AclAdded(id, binding);
   }
 
   /** The fact that creates a quota; null if there is no such quota. */
-  @Nullable Fact quotaFact(ClientQuotaEntity entity, String key) {
+  @Nullable MetadataRecord quotaFact(ClientQuotaEntity entity, String key) {
     PMap<String, Double> found = quotas.get(entity);
     Double value = found == null ? null : found.get(key);
-    return value == null ? null : new Fact.QuotaChanged(entity, key, Optional.of(value));
+    return value == null ? null : new MetadataRecord.QuotaChanged(entity, key, Optional.of(value));
   }
 
   /** The fact that creates a credential; null if there is no such credential. */
-  @Nullable Fact credentialFact(Fact.ScramUser user) {
+  @Nullable MetadataRecord credentialFact(MetadataRecord.ScramUser user) {
     StoredScramCredential credential = scramCredentials.get(user);
     return credential == null
         ? null
-        : new Fact.ScramCredentialChanged(user, Optional.of(credential));
+        : new MetadataRecord.ScramCredentialChanged(user, Optional.of(credential));
   }
 
   /** The stored form of a password (RFC 5802). Immutable: arrays are copied in and out. */

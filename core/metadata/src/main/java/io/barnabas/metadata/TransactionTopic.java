@@ -22,7 +22,7 @@ public final class TransactionTopic {
   private TransactionTopic() {}
 
   /** Whether a topic with these settings of its own keeps its records. */
-  static boolean isFit(Map<String, String> own) {
+  public static boolean isFit(Map<String, String> own) {
     return COMPACT.equals(own.get(CLEANUP_POLICY));
   }
 

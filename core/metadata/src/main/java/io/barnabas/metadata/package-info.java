@@ -1,8 +1,10 @@
 /**
- * The cluster's state as an immutable image, and the facts that change it. Pure: no I/O, no
- * threads, no clock. Start at {@link io.barnabas.metadata.ClusterImage}; everything that can happen
- * to it is a {@link io.barnabas.metadata.Fact}, and everything the controller can be asked is a
- * {@link io.barnabas.metadata.Command}, which decides on facts and an answer.
+ * Owns the metadata image, the metadata records that change it, and their format. The whole module
+ * is pure: no I/O, no threads, no clock. Start at {@link io.barnabas.metadata.ClusterImage} and
+ * {@link io.barnabas.metadata.MetadataRecord}.
+ *
+ * <p>A request to the controller is a {@link io.barnabas.metadata.Command}, which decides on
+ * records and a response. The subpackages have the commands, by subject.
  */
 @NullMarked
 package io.barnabas.metadata;

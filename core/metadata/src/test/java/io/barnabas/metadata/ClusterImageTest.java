@@ -19,9 +19,9 @@ class ClusterImageTest {
       ClusterImage.empty("cluster")
           .apply(
               List.of(
-                  new Fact.TopicCreated("words", ID),
-                  new Fact.PartitionAdded(ID, 0, LED),
-                  new Fact.ConfigChanged(TOPIC, "retention.ms", Optional.of("5"))));
+                  new MetadataRecord.TopicCreated("words", ID),
+                  new MetadataRecord.PartitionAdded(ID, 0, LED),
+                  new MetadataRecord.ConfigChanged(TOPIC, "retention.ms", Optional.of("5"))));
 
   @Test
   void aBatchOfFactsIsOneVersion() {
@@ -32,7 +32,7 @@ class ClusterImageTest {
 
   @Test
   void aDeletedTopicLeavesNothingAndTheOldImageStays() {
-    ClusterImage deleted = created.apply(List.of(new Fact.TopicDeleted(ID)));
+    ClusterImage deleted = created.apply(List.of(new MetadataRecord.TopicDeleted(ID)));
     assertThat(deleted.version()).isEqualTo(2);
     assertThat(deleted.topicByName("words")).isEmpty();
     assertThat(deleted.topicById(ID)).isEmpty();
@@ -45,8 +45,8 @@ class ClusterImageTest {
     ClusterImage later =
         created.apply(
             List.of(
-                new Fact.ProducerIdsAllocated(1000),
-                new Fact.FeatureLevelSet("metadata.version", (short) 33)));
+                new MetadataRecord.ProducerIdsAllocated(1000),
+                new MetadataRecord.FeatureLevelSet("metadata.version", (short) 33)));
     assertThat(later.nextProducerId()).isEqualTo(1000);
     assertThat(later.features()).containsEntry("metadata.version", (short) 33);
     assertThat(later.topics()).isEqualTo(created.topics());
@@ -54,7 +54,8 @@ class ClusterImageTest {
 
   @Test
   void aFactAboutNoTopicIsRefused() {
-    assertThatThrownBy(() -> created.apply(List.of(new Fact.TopicDeleted(new Uuid(3, 4)))))
+    assertThatThrownBy(
+            () -> created.apply(List.of(new MetadataRecord.TopicDeleted(new Uuid(3, 4)))))
         .isInstanceOf(IllegalStateException.class);
   }
 }

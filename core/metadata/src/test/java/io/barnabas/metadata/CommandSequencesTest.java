@@ -2,6 +2,7 @@ package io.barnabas.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.settings.TopicSettings;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +27,7 @@ class CommandSequencesTest {
     for (int i = 0; i < COMMANDS; i++) {
       Command<?> command = commands.next(image);
       Decision<?> decision = command.decide(image, i);
-      assertThat(FactCodec.decode(FactCodec.encode(decision.facts(), Features.newestRelease())))
+      assertThat(RecordCodec.decode(RecordCodec.encode(decision.facts(), Features.newestRelease())))
           .as("facts of %s as bytes", command)
           .isEqualTo(decision.facts());
       ClusterImage next = image.apply(decision.facts());

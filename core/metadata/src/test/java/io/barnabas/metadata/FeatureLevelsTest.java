@@ -3,7 +3,7 @@ package io.barnabas.metadata;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.metadata.Fact.FeatureRange;
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.errors.UnsupportedVersionException;

@@ -63,7 +63,7 @@ class ImageCodecTest {
       byte[] wrong = Arrays.copyOf(whole, length);
       if (length != whole.length) {
         assertThatThrownBy(() -> ImageCodec.decode(wrong))
-            .isInstanceOf(UnreadableFactException.class);
+            .isInstanceOf(UnreadableMetadataException.class);
       }
     }
   }
@@ -73,22 +73,22 @@ class ImageCodecTest {
     byte[] later = ImageCodec.encode(ClusterImage.empty("cluster"));
     later[0] = 2;
     assertThatThrownBy(() -> ImageCodec.decode(later))
-        .isInstanceOf(UnreadableFactException.class)
+        .isInstanceOf(UnreadableMetadataException.class)
         .hasMessageContaining("format 2");
   }
 
   @Test
   void factsThatContradictEachOtherAreRefused() {
-    Fact orphan =
-        new Fact.PartitionAdded(
+    MetadataRecord orphan =
+        new MetadataRecord.PartitionAdded(
             new Uuid(1, 1), 0, new PartitionImage(List.of(1), List.of(1), 1, 0, 0));
-    FactOutput out = new FactOutput();
+    RecordOutput out = new RecordOutput();
     out.count(1);
     out.int64(7);
     out.string("cluster");
-    out.blob(FactCodec.encode(List.of(orphan), Features.newestRelease()));
+    out.blob(RecordCodec.encode(List.of(orphan), Features.newestRelease()));
     assertThatThrownBy(() -> ImageCodec.decode(out.toByteArray()))
-        .isInstanceOf(UnreadableFactException.class)
+        .isInstanceOf(UnreadableMetadataException.class)
         .hasMessageContaining("contradicts itself");
   }
 
@@ -100,53 +100,55 @@ class ImageCodecTest {
     return image;
   }
 
-  static Fact randomFact(Random random, ClusterImage image) {
+  static MetadataRecord randomFact(Random random, ClusterImage image) {
     List<Uuid> topics = new ArrayList<>(image.topics().keySet());
     int kind = random.nextInt(11);
     if (topics.isEmpty() || kind == 0) {
       Uuid id = new Uuid(random.nextLong(), random.nextLong());
-      return new Fact.TopicCreated("topic-" + id, id);
+      return new MetadataRecord.TopicCreated("topic-" + id, id);
     }
     Uuid topic = topics.get(random.nextInt(topics.size()));
     return switch (kind) {
       case 1 ->
           random.nextInt(3) == 0
-              ? new Fact.TopicDeleted(topic)
+              ? new MetadataRecord.TopicDeleted(topic)
               : put(image, topic, random.nextInt(20), random);
       case 2 -> put(image, topic, random.nextInt(1 << 20), random);
       case 3 ->
-          new Fact.ConfigChanged(
+          new MetadataRecord.ConfigChanged(
               new ConfigResource(CONFIGURED.get(random.nextInt(2)), "r" + random.nextInt(9)),
               "setting-" + random.nextInt(5),
               random.nextBoolean() ? Optional.of("välue " + random.nextInt()) : Optional.empty());
-      case 4 -> new Fact.BrokerRegistered(randomBroker(random));
-      case 5 -> new Fact.FeatureLevelSet("f" + random.nextInt(5), (short) random.nextInt(4));
+      case 4 -> new MetadataRecord.BrokerRegistered(randomBroker(random));
+      case 5 ->
+          new MetadataRecord.FeatureLevelSet("f" + random.nextInt(5), (short) random.nextInt(4));
       case 6 ->
-          new Fact.ControllerRegistered(
-              new Fact.ControllerImage(
+          new MetadataRecord.ControllerRegistered(
+              new MetadataRecord.ControllerImage(
                   random.nextInt(9),
                   new Uuid(random.nextLong(), random.nextLong()),
                   List.of(),
                   List.of()));
       case 7 ->
-          new Fact.ControllerActivated(random.nextInt(9), image.activeController().epoch() + 1);
+          new MetadataRecord.ControllerActivated(
+              random.nextInt(9), image.activeController().epoch() + 1);
       case 8 -> randomSecurity(random);
       case 9 ->
-          new Fact.ScramCredentialChanged(
-              new Fact.ScramUser("u" + random.nextInt(3), ScramMechanism.SCRAM_SHA_256),
+          new MetadataRecord.ScramCredentialChanged(
+              new MetadataRecord.ScramUser("u" + random.nextInt(3), ScramMechanism.SCRAM_SHA_256),
               Optional.of(
                   new SecurityImage.StoredScramCredential(
                       new byte[] {(byte) random.nextInt()}, new byte[2], new byte[3], 4096)));
-      default -> new Fact.ProducerIdsAllocated(random.nextLong());
+      default -> new MetadataRecord.ProducerIdsAllocated(random.nextLong());
     };
   }
 
-  private static Fact put(ClusterImage image, Uuid topic, int partition, Random random) {
+  private static MetadataRecord put(ClusterImage image, Uuid topic, int partition, Random random) {
     return image
         .partition(topic, partition)
-        .<Fact>map(
+        .<MetadataRecord>map(
             before ->
-                new Fact.PartitionChanged(
+                new MetadataRecord.PartitionChanged(
                     topic,
                     partition,
                     new PartitionImage(
@@ -161,16 +163,17 @@ class ImageCodecTest {
                         before.leaderEpoch() + 1,
                         before.partitionEpoch() + 1,
                         random.nextBoolean())))
-        .orElseGet(() -> new Fact.PartitionAdded(topic, partition, randomPartition(random)));
+        .orElseGet(
+            () -> new MetadataRecord.PartitionAdded(topic, partition, randomPartition(random)));
   }
 
-  private static Fact randomSecurity(Random random) {
+  private static MetadataRecord randomSecurity(Random random) {
     return random.nextBoolean()
-        ? new Fact.QuotaChanged(
+        ? new MetadataRecord.QuotaChanged(
             new ClientQuotaEntity(Map.of("user", "u" + random.nextInt(3))),
             "k" + random.nextInt(3),
             random.nextInt(3) == 0 ? Optional.empty() : Optional.of(random.nextDouble()))
-        : new Fact.AclAdded(
+        : new MetadataRecord.AclAdded(
             new Uuid(1, random.nextInt(5)),
             new AclBinding(
                 new ResourcePattern(
@@ -188,12 +191,14 @@ class ImageCodecTest {
         random.nextInt(1_000));
   }
 
-  private static Fact.BrokerImage randomBroker(Random random) {
-    return new Fact.BrokerImage(
+  private static MetadataRecord.BrokerImage randomBroker(Random random) {
+    return new MetadataRecord.BrokerImage(
         random.nextInt(9),
         random.nextLong(),
         new Uuid(random.nextLong(), random.nextLong()),
         random.nextBoolean() ? Optional.of("rack-" + random.nextInt()) : Optional.empty(),
-        List.of(new Fact.Endpoint("L" + random.nextInt(), "SSL", "h", random.nextInt(65_536))));
+        List.of(
+            new MetadataRecord.Endpoint(
+                "L" + random.nextInt(), "SSL", "h", random.nextInt(65_536))));
   }
 }

@@ -73,10 +73,10 @@ class ImageDigestTest {
 
   @Test
   void noTwoOfTheseAreTheSame() {
-    List<Fact> base = base();
+    List<MetadataRecord> base = base();
     Set<Long> digests = new HashSet<>(Set.of(digest(base)));
-    List<Fact> changes = changes();
-    for (Fact change : changes) {
+    List<MetadataRecord> changes = changes();
+    for (MetadataRecord change : changes) {
       ClusterImage image = ClusterImage.empty("cluster").apply(base).apply(List.of(change));
       assertThat(image.digest()).as(change.toString()).isEqualTo(ImageDigest.of(image));
       assertThat(digests.add(image.digest())).as(change.toString()).isTrue();
@@ -92,86 +92,95 @@ class ImageDigestTest {
 
   @Test
   void theOrderOfWhatHappenedIsNoMatter() {
-    List<Fact> base = base();
-    List<Fact> reversed =
+    List<MetadataRecord> base = base();
+    List<MetadataRecord> reversed =
         List.of(base.get(7), base.get(6), base.get(0), base.get(3), base.get(1), base.get(2));
-    List<Fact> ordered =
+    List<MetadataRecord> ordered =
         List.of(base.get(0), base.get(1), base.get(2), base.get(3), base.get(6), base.get(7));
     assertThat(digest(reversed)).isEqualTo(digest(ordered));
   }
 
-  private static long digest(List<Fact> facts) {
+  private static long digest(List<MetadataRecord> facts) {
     return ClusterImage.empty("cluster").apply(facts).digest();
   }
 
-  private static List<Fact> base() {
+  private static List<MetadataRecord> base() {
     return List.of(
-        new Fact.TopicCreated("t", ID),
-        new Fact.PartitionAdded(ID, 0, STATE),
-        new Fact.ConfigChanged(Clusters.topicResource("t"), "a", Optional.of("1")),
-        new Fact.BrokerRegistered(Clusters.broker(1, Optional.of("r"))),
-        new Fact.FeatureLevelSet("f", (short) 1),
-        new Fact.ControllerActivated(1, 1),
+        new MetadataRecord.TopicCreated("t", ID),
+        new MetadataRecord.PartitionAdded(ID, 0, STATE),
+        new MetadataRecord.ConfigChanged(Clusters.topicResource("t"), "a", Optional.of("1")),
+        new MetadataRecord.BrokerRegistered(Clusters.broker(1, Optional.of("r"))),
+        new MetadataRecord.FeatureLevelSet("f", (short) 1),
+        new MetadataRecord.ControllerActivated(1, 1),
         acl("User:a"),
-        new Fact.QuotaChanged(new ClientQuotaEntity(Map.of("user", "u")), "k", Optional.of(1.0)),
+        new MetadataRecord.QuotaChanged(
+            new ClientQuotaEntity(Map.of("user", "u")), "k", Optional.of(1.0)),
         credential(1));
   }
 
-  private static Fact acl(String user) {
-    return new Fact.AclAdded(
+  private static MetadataRecord acl(String user) {
+    return new MetadataRecord.AclAdded(
         ID,
         new AclBinding(
             new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
             new AccessControlEntry(user, "*", AclOperation.ALL, AclPermissionType.ALLOW)));
   }
 
-  private static Fact credential(int salt) {
-    return new Fact.ScramCredentialChanged(
-        new Fact.ScramUser("u", ScramMechanism.SCRAM_SHA_256),
+  private static MetadataRecord credential(int salt) {
+    return new MetadataRecord.ScramCredentialChanged(
+        new MetadataRecord.ScramUser("u", ScramMechanism.SCRAM_SHA_256),
         Optional.of(
             new SecurityImage.StoredScramCredential(
                 new byte[] {(byte) salt}, new byte[] {2}, new byte[] {3}, 4096)));
   }
 
-  private static List<Fact> changes() {
+  private static List<MetadataRecord> changes() {
     ConfigResource topic = Clusters.topicResource("t");
     return List.of(
-        new Fact.TopicDeleted(ID),
-        new Fact.TopicCreated("s", new Uuid(1, 3)),
-        new Fact.PartitionAdded(ID, 1, STATE),
-        new Fact.LeadersChanged(
-            ID, List.of(new Fact.LeaderAndIsr(0, 2, List.of(1), List.of(2), 3, 5, false))),
-        new Fact.LeadersChanged(
-            ID, List.of(new Fact.LeaderAndIsr(0, 1, List.of(2), List.of(2), 3, 5, false))),
-        new Fact.LeadersChanged(
-            ID, List.of(new Fact.LeaderAndIsr(0, 1, List.of(1), List.of(), 3, 5, false))),
-        new Fact.LeadersChanged(
-            ID, List.of(new Fact.LeaderAndIsr(0, 1, List.of(1), List.of(2), 4, 5, false))),
-        new Fact.LeadersChanged(
-            ID, List.of(new Fact.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 6, false))),
-        new Fact.LeadersChanged(
-            ID, List.of(new Fact.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 5, true))),
-        new Fact.ConfigChanged(topic, "a", Optional.of("2")),
-        new Fact.ConfigChanged(topic, "a", Optional.empty()),
-        new Fact.ConfigChanged(topic, "b", Optional.of("1")),
-        new Fact.BrokerRegistered(Clusters.broker(1, Optional.of("s"))),
-        new Fact.BrokerRegistered(Clusters.broker(2, Optional.of("r"))),
-        new Fact.BrokerChanged(1, 1, true, false, false),
-        new Fact.BrokerChanged(1, 1, false, true, false),
-        new Fact.BrokerChanged(1, 1, false, false, true),
-        new Fact.BrokerUnregistered(1, 1),
-        new Fact.ControllerRegistered(new Fact.ControllerImage(1, ID, List.of(), List.of())),
-        new Fact.ControllerActivated(1, 2),
-        new Fact.ControllerActivated(2, 2),
-        new Fact.FeatureLevelSet("f", (short) 2),
-        new Fact.FeatureLevelSet("f", (short) 0),
-        new Fact.FeatureLevelSet("g", (short) 1),
-        new Fact.ProducerIdsAllocated(1),
+        new MetadataRecord.TopicDeleted(ID),
+        new MetadataRecord.TopicCreated("s", new Uuid(1, 3)),
+        new MetadataRecord.PartitionAdded(ID, 1, STATE),
+        new MetadataRecord.LeadersChanged(
+            ID,
+            List.of(new MetadataRecord.LeaderAndIsr(0, 2, List.of(1), List.of(2), 3, 5, false))),
+        new MetadataRecord.LeadersChanged(
+            ID,
+            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(2), List.of(2), 3, 5, false))),
+        new MetadataRecord.LeadersChanged(
+            ID, List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(), 3, 5, false))),
+        new MetadataRecord.LeadersChanged(
+            ID,
+            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 4, 5, false))),
+        new MetadataRecord.LeadersChanged(
+            ID,
+            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 6, false))),
+        new MetadataRecord.LeadersChanged(
+            ID, List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 5, true))),
+        new MetadataRecord.ConfigChanged(topic, "a", Optional.of("2")),
+        new MetadataRecord.ConfigChanged(topic, "a", Optional.empty()),
+        new MetadataRecord.ConfigChanged(topic, "b", Optional.of("1")),
+        new MetadataRecord.BrokerRegistered(Clusters.broker(1, Optional.of("s"))),
+        new MetadataRecord.BrokerRegistered(Clusters.broker(2, Optional.of("r"))),
+        new MetadataRecord.BrokerChanged(1, 1, true, false, false),
+        new MetadataRecord.BrokerChanged(1, 1, false, true, false),
+        new MetadataRecord.BrokerChanged(1, 1, false, false, true),
+        new MetadataRecord.BrokerUnregistered(1, 1),
+        new MetadataRecord.ControllerRegistered(
+            new MetadataRecord.ControllerImage(1, ID, List.of(), List.of())),
+        new MetadataRecord.ControllerActivated(1, 2),
+        new MetadataRecord.ControllerActivated(2, 2),
+        new MetadataRecord.FeatureLevelSet("f", (short) 2),
+        new MetadataRecord.FeatureLevelSet("f", (short) 0),
+        new MetadataRecord.FeatureLevelSet("g", (short) 1),
+        new MetadataRecord.ProducerIdsAllocated(1),
         acl("User:b"),
-        new Fact.AclRemoved(ID),
-        new Fact.QuotaChanged(new ClientQuotaEntity(Map.of("user", "u")), "k", Optional.of(2.0)),
-        new Fact.QuotaChanged(new ClientQuotaEntity(Map.of("user", "u")), "k", Optional.empty()),
-        new Fact.QuotaChanged(new ClientQuotaEntity(Map.of("user", "v")), "k", Optional.of(1.0)),
+        new MetadataRecord.AclRemoved(ID),
+        new MetadataRecord.QuotaChanged(
+            new ClientQuotaEntity(Map.of("user", "u")), "k", Optional.of(2.0)),
+        new MetadataRecord.QuotaChanged(
+            new ClientQuotaEntity(Map.of("user", "u")), "k", Optional.empty()),
+        new MetadataRecord.QuotaChanged(
+            new ClientQuotaEntity(Map.of("user", "v")), "k", Optional.of(1.0)),
         credential(2));
   }
 }

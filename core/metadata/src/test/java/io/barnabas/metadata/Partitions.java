@@ -11,8 +11,8 @@ import org.apache.kafka.common.Uuid;
  * on brokers 1, 2 and 3, {@code "led by -"} one without a leader, and {@code "doubted led by -"}
  * one whose in-sync replicas may lack records. Brokers are 1 to 4.
  */
-final class Partitions {
-  static final Uuid TOPIC = new Uuid(1, 2);
+public final class Partitions {
+  public static final Uuid TOPIC = new Uuid(1, 2);
   static final int BROKERS = 4;
 
   private Partitions() {}
@@ -24,31 +24,33 @@ final class Partitions {
    *     down or with a disk that {@code h}angs
    * @param configs the topic's
    */
-  static ClusterImage cluster(String brokers, String partition, Map<String, String> configs) {
-    List<Fact> facts = new ArrayList<>();
+  public static ClusterImage cluster(
+      String brokers, String partition, Map<String, String> configs) {
+    List<MetadataRecord> facts = new ArrayList<>();
     for (int id = 1; id <= BROKERS; id++) {
       char state = brokers.charAt(id - 1);
-      facts.add(new Fact.BrokerRegistered(Clusters.broker(id, Optional.empty())));
-      facts.add(new Fact.BrokerChanged(id, 1, state == 'f', state == 's', state == 'h'));
+      facts.add(new MetadataRecord.BrokerRegistered(Clusters.broker(id, Optional.empty())));
+      facts.add(new MetadataRecord.BrokerChanged(id, 1, state == 'f', state == 's', state == 'h'));
     }
-    facts.add(new Fact.TopicCreated("words", TOPIC));
-    facts.add(new Fact.PartitionAdded(TOPIC, 0, read(partition)));
+    facts.add(new MetadataRecord.TopicCreated("words", TOPIC));
+    facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, read(partition)));
     configs.forEach(
         (name, value) ->
             facts.add(
-                new Fact.ConfigChanged(Clusters.topicResource("words"), name, Optional.of(value))));
+                new MetadataRecord.ConfigChanged(
+                    Clusters.topicResource("words"), name, Optional.of(value))));
     return ClusterImage.empty("cluster").apply(facts);
   }
 
-  static PartitionImage of(ClusterImage image) {
+  public static PartitionImage of(ClusterImage image) {
     return image.partition(TOPIC, 0).orElseThrow();
   }
 
-  static String show(ClusterImage image) {
+  public static String show(ClusterImage image) {
     return show(of(image));
   }
 
-  static String show(PartitionImage state) {
+  public static String show(PartitionImage state) {
     return digits(state.replicas())
         + part(" isr ", state.isr())
         + part(" elr ", state.elr())
@@ -81,7 +83,7 @@ final class Partitions {
     return place < 0 ? List.of() : digits(words[place + 1]);
   }
 
-  static List<Integer> digits(String text) {
+  public static List<Integer> digits(String text) {
     return text.chars().map(digit -> digit - '0').boxed().toList();
   }
 

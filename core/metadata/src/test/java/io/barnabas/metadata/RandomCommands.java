@@ -1,11 +1,20 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.CreatePartitions.Growth;
-import io.barnabas.metadata.CreateTopics.Assignment;
-import io.barnabas.metadata.CreateTopics.NewTopic;
-import io.barnabas.metadata.DeleteTopics.Named;
-import io.barnabas.metadata.IncrementalAlterConfigs.Change;
-import io.barnabas.metadata.IncrementalAlterConfigs.Op;
+import io.barnabas.metadata.cluster.AllocateProducerIds;
+import io.barnabas.metadata.cluster.RegisterBroker;
+import io.barnabas.metadata.config.IncrementalAlterConfigs;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.Change;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
+import io.barnabas.metadata.settings.BrokerSettings;
+import io.barnabas.metadata.settings.GroupBounds;
+import io.barnabas.metadata.topic.CreatePartitions;
+import io.barnabas.metadata.topic.CreatePartitions.Growth;
+import io.barnabas.metadata.topic.CreateTopics;
+import io.barnabas.metadata.topic.CreateTopics.Assignment;
+import io.barnabas.metadata.topic.CreateTopics.NewTopic;
+import io.barnabas.metadata.topic.DeleteTopics;
+import io.barnabas.metadata.topic.DeleteTopics.Named;
+import io.barnabas.metadata.topic.TopicDefaults;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -78,7 +87,7 @@ final class RandomCommands {
 
   private long epochOf(ClusterImage image) {
     return image.brokers().values().stream()
-        .mapToLong(Fact.BrokerImage::epoch)
+        .mapToLong(MetadataRecord.BrokerImage::epoch)
         .skip(Math.min(below(3), Math.max(0, image.brokers().size() - 1)))
         .findFirst()
         .orElse(0);

@@ -1,7 +1,7 @@
 package io.barnabas.replica;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,6 +20,6 @@ record NodeInImage(
   /** Whether the image contains the registration of this start of the node. */
   boolean isMember(ClusterImage image) {
     return incarnation.isEmpty()
-        || image.broker(nodeId).map(Fact.BrokerImage::incarnation).equals(incarnation);
+        || image.broker(nodeId).map(MetadataRecord.BrokerImage::incarnation).equals(incarnation);
   }
 }

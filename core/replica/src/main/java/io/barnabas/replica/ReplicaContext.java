@@ -1,7 +1,7 @@
 package io.barnabas.replica;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.Clock;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,7 +22,7 @@ record ReplicaContext(
     StandingAside aside) {
   /** The epoch of a broker's registration, as far as this node knows; -1 if it has none. */
   long brokerEpoch(int broker) {
-    return image.get().broker(broker).map(Fact.BrokerImage::epoch).orElse(-1L);
+    return image.get().broker(broker).map(MetadataRecord.BrokerImage::epoch).orElse(-1L);
   }
 
   /** Whether this is the epoch of the broker's present registration. */
@@ -35,7 +35,7 @@ record ReplicaContext(
    * registration.
    */
   boolean isEligible(int broker, long brokerEpoch) {
-    Optional<Fact.BrokerImage> known = image.get().broker(broker);
+    Optional<MetadataRecord.BrokerImage> known = image.get().broker(broker);
     return known.isPresent() && known.get().isActive() && brokerEpoch == known.get().epoch();
   }
 }

@@ -1,7 +1,7 @@
 package io.barnabas.replica;
 
 import io.barnabas.log.settings.LogConfig;
-import io.barnabas.metadata.TopicSettings;
+import io.barnabas.metadata.settings.TopicSettings;
 import java.util.HashMap;
 import java.util.Map;
 

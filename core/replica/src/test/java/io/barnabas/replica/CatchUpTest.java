@@ -6,7 +6,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.LeaderFetch.Fetched;
 import io.barnabas.world.simulated.RunEnd;
@@ -47,8 +47,8 @@ class CatchUpTest {
         ClusterImage.empty("c")
             .apply(
                 List.of(
-                    new Fact.TopicCreated("t", TOPIC),
-                    new Fact.PartitionAdded(TOPIC, 0, partition)));
+                    new MetadataRecord.TopicCreated("t", TOPIC),
+                    new MetadataRecord.PartitionAdded(TOPIC, 0, partition)));
     RunEnd end =
         world.run(
             () -> {

@@ -9,7 +9,7 @@ import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -67,12 +67,13 @@ class EarlierEpochTest {
   private static ClusterImage register(ClusterImage image, Uuid incarnation) {
     return image.apply(
         List.of(
-            new Fact.BrokerRegistered(
-                new Fact.BrokerImage(1, 1, incarnation, Optional.empty(), List.of()))));
+            new MetadataRecord.BrokerRegistered(
+                new MetadataRecord.BrokerImage(1, 1, incarnation, Optional.empty(), List.of()))));
   }
 
   private static ClusterImage lead(ClusterImage image, int leader, int epoch) {
-    return image.apply(List.of(new Fact.PartitionChanged(TOPIC, 0, Samples.led(leader, epoch))));
+    return image.apply(
+        List.of(new MetadataRecord.PartitionChanged(TOPIC, 0, Samples.led(leader, epoch))));
   }
 
   /** It may have lost records that it had in that epoch, and would give their offsets to others. */

@@ -6,7 +6,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.LeaderFetch.FetchOrder;
 import io.barnabas.replica.LeaderFetch.Fetched;
@@ -106,7 +106,9 @@ class ExpectedLeaderTest {
   private static ClusterImage image(PartitionImage state) {
     return ClusterImage.empty("c")
         .apply(
-            List.of(new Fact.TopicCreated("t", TOPIC), new Fact.PartitionAdded(TOPIC, 0, state)));
+            List.of(
+                new MetadataRecord.TopicCreated("t", TOPIC),
+                new MetadataRecord.PartitionAdded(TOPIC, 0, state)));
   }
 
   private static PartitionImage ledHere(int partitionEpoch, Integer... inSync) {

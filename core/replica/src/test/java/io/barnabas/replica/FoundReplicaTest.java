@@ -7,7 +7,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
@@ -51,7 +51,9 @@ class FoundReplicaTest {
             false);
     return ClusterImage.empty("c")
         .apply(
-            List.of(new Fact.TopicCreated("t", TOPIC), new Fact.PartitionAdded(TOPIC, 0, state)));
+            List.of(
+                new MetadataRecord.TopicCreated("t", TOPIC),
+                new MetadataRecord.PartitionAdded(TOPIC, 0, state)));
   }
 
   private interface Body {
@@ -80,8 +82,8 @@ class FoundReplicaTest {
   @ParameterizedTest
   @MethodSource("unknownPlaces")
   void ofTwoItKeepsTheOneThatTheBrokerHadLast(Uuid known) {
-    Fact.BrokerImage broker =
-        new Fact.BrokerImage(
+    MetadataRecord.BrokerImage broker =
+        new MetadataRecord.BrokerImage(
             1,
             7,
             new Uuid(3, 3),
@@ -102,7 +104,8 @@ class FoundReplicaTest {
                       TopicConfig.of("t", Map.of(), Map.of()).log());
                 }
               }
-              ClusterImage image = in(known).apply(List.of(new Fact.BrokerRegistered(broker)));
+              ClusterImage image =
+                  in(known).apply(List.of(new MetadataRecord.BrokerRegistered(broker)));
               withReplicas((first, replicas) -> replicas.reconcile(image).join());
               assertThat(world.disk().exists(Path.of("/a/t-0"))).isFalse();
               assertThat(world.disk().exists(Path.of("/b/t-0"))).isTrue();

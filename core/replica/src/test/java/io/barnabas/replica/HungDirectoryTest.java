@@ -7,7 +7,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
@@ -80,7 +80,7 @@ class HungDirectoryTest {
 
   /** Adds a topic with a partition in each of these directories. */
   private ClusterImage create(String name, Uuid id, int... directories) {
-    image = image.apply(List.of(new Fact.TopicCreated(name, id)));
+    image = image.apply(List.of(new MetadataRecord.TopicCreated(name, id)));
     for (int i = 0; i < directories.length; i++) {
       PartitionImage partition =
           new PartitionImage(
@@ -95,13 +95,13 @@ class HungDirectoryTest {
               0,
               0,
               false);
-      image = image.apply(List.of(new Fact.PartitionAdded(id, i, partition)));
+      image = image.apply(List.of(new MetadataRecord.PartitionAdded(id, i, partition)));
     }
     return image;
   }
 
   private ClusterImage delete(Uuid id) {
-    image = image.apply(List.of(new Fact.TopicDeleted(id)));
+    image = image.apply(List.of(new MetadataRecord.TopicDeleted(id)));
     return image;
   }
 

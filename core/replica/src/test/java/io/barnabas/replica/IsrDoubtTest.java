@@ -7,7 +7,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.IsrProposals.IsrAnswer;
 import io.barnabas.replica.IsrProposals.IsrProposal;
@@ -92,13 +92,14 @@ class IsrDoubtTest {
   }
 
   private static ClusterImage image(List<Integer> isr, int partitionEpoch) {
-    List<Fact> facts = new ArrayList<>();
+    List<MetadataRecord> facts = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       facts.add(
-          new Fact.BrokerRegistered(
-              new Fact.BrokerImage(id, id, new Uuid(9, id), Optional.empty(), List.of())));
+          new MetadataRecord.BrokerRegistered(
+              new MetadataRecord.BrokerImage(
+                  id, id, new Uuid(9, id), Optional.empty(), List.of())));
     }
-    facts.add(new Fact.TopicCreated("t", TOPIC));
+    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
     PartitionImage partition =
         new PartitionImage(
             List.of(1, 2, 3),
@@ -112,7 +113,7 @@ class IsrDoubtTest {
             0,
             partitionEpoch,
             false);
-    facts.add(new Fact.PartitionAdded(TOPIC, 0, partition));
+    facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, partition));
     return ClusterImage.empty("c").apply(facts);
   }
 

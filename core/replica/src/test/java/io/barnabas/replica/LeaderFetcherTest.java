@@ -7,7 +7,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.LeaderFetch.FetchOrder;
 import io.barnabas.replica.LeaderFetch.Fetched;
@@ -113,10 +113,10 @@ class LeaderFetcherTest {
   }
 
   private static ClusterImage image() {
-    List<Fact> facts = new ArrayList<>();
-    facts.add(new Fact.TopicCreated("t", TOPIC));
+    List<MetadataRecord> facts = new ArrayList<>();
+    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
     for (int i = 0; i < PARTITIONS; i++) {
-      facts.add(new Fact.PartitionAdded(TOPIC, i, ledBy(2, 0)));
+      facts.add(new MetadataRecord.PartitionAdded(TOPIC, i, ledBy(2, 0)));
     }
     return ClusterImage.empty("c").apply(facts);
   }
@@ -321,8 +321,8 @@ class LeaderFetcherTest {
           ClusterImage next =
               image.apply(
                   List.of(
-                      new Fact.PartitionChanged(TOPIC, 4, ledBy(1, 1)),
-                      new Fact.PartitionChanged(TOPIC, 5, ledBy(2, 1))));
+                      new MetadataRecord.PartitionChanged(TOPIC, 4, ledBy(1, 1)),
+                      new MetadataRecord.PartitionChanged(TOPIC, 5, ledBy(2, 1))));
           replicas.reconcile(next).join();
           FetchOrder order = afterAnswer();
           assertThat(order.unwanted()).containsExactly(id(4));
@@ -333,7 +333,8 @@ class LeaderFetcherTest {
   private static ClusterImage inNextEpoch(ClusterImage image, List<Integer> partitions) {
     return image.apply(
         partitions.stream()
-            .<Fact>map(each -> new Fact.PartitionChanged(TOPIC, each, ledBy(2, 1)))
+            .<MetadataRecord>map(
+                each -> new MetadataRecord.PartitionChanged(TOPIC, each, ledBy(2, 1)))
             .toList());
   }
 

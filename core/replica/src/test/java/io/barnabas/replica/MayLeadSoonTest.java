@@ -6,7 +6,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -30,7 +30,8 @@ class MayLeadSoonTest {
     return ClusterImage.empty("c")
         .apply(
             List.of(
-                new Fact.TopicCreated("t", TOPIC), new Fact.PartitionAdded(TOPIC, 0, partition)));
+                new MetadataRecord.TopicCreated("t", TOPIC),
+                new MetadataRecord.PartitionAdded(TOPIC, 0, partition)));
   }
 
   private static PartitionImage led(int leader, int epoch, List<Integer> isr) {

@@ -8,7 +8,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
@@ -139,8 +139,11 @@ class ReplicasFaultTest {
             withReplicas(
                 (directory, replicas) -> {
                   ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, "t");
-                  Fact bad = new Fact.ConfigChanged(resource, "segment.bytes", Optional.of("much"));
-                  Fact good = new Fact.ConfigChanged(resource, "segment.bytes", Optional.empty());
+                  MetadataRecord bad =
+                      new MetadataRecord.ConfigChanged(
+                          resource, "segment.bytes", Optional.of("much"));
+                  MetadataRecord good =
+                      new MetadataRecord.ConfigChanged(resource, "segment.bytes", Optional.empty());
                   ClusterImage image = topic(FIRST, 1);
                   for (int i = 0; i < 20; i++) {
                     image = Samples.topic(image, "u" + i, new Uuid(3, i), 1);
@@ -276,9 +279,9 @@ class ReplicasFaultTest {
               ClusterImage.empty("c")
                   .apply(
                       List.of(
-                          new Fact.TopicCreated("t", FIRST),
-                          new Fact.PartitionAdded(FIRST, 0, alone),
-                          new Fact.ConfigChanged(
+                          new MetadataRecord.TopicCreated("t", FIRST),
+                          new MetadataRecord.PartitionAdded(FIRST, 0, alone),
+                          new MetadataRecord.ConfigChanged(
                               new ConfigResource(ConfigResource.Type.TOPIC, "t"),
                               "min.insync.replicas",
                               Optional.of("2"))));

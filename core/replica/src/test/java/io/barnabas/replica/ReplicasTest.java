@@ -8,7 +8,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.RealWorld;
 import io.barnabas.world.World;
@@ -59,9 +59,10 @@ class ReplicasTest {
   }
 
   private static ClusterImage withTopic(Uuid id, PartitionImage... partitions) {
-    ClusterImage image = ClusterImage.empty("c").apply(List.of(new Fact.TopicCreated("t", id)));
+    ClusterImage image =
+        ClusterImage.empty("c").apply(List.of(new MetadataRecord.TopicCreated("t", id)));
     for (int i = 0; i < partitions.length; i++) {
-      image = image.apply(List.of(new Fact.PartitionAdded(id, i, partitions[i])));
+      image = image.apply(List.of(new MetadataRecord.PartitionAdded(id, i, partitions[i])));
     }
     return image;
   }
@@ -106,7 +107,8 @@ class ReplicasTest {
     ClusterImage image = withTopic(FIRST, Samples.led(1, 0));
     replicas.reconcile(image).join();
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
-    Fact change = new Fact.ConfigChanged(topic, "max.message.bytes", Optional.of("80"));
+    MetadataRecord change =
+        new MetadataRecord.ConfigChanged(topic, "max.message.bytes", Optional.of("80"));
     replicas.reconcile(image.apply(List.of(change))).join();
     Replica replica = replicas.require(T0);
     assertThatThrownBy(() -> replica.append(Samples.batch("x".repeat(50)), Origin.CLIENT, Acks.ALL))

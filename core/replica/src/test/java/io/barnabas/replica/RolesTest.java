@@ -7,7 +7,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -71,7 +71,8 @@ class RolesTest {
             replicas.reconcile(first).join();
             ClusterImage both =
                 Samples.topic(first, "u", SECOND, 1)
-                    .apply(List.of(new Fact.PartitionChanged(FIRST, 0, Samples.led(1, 5))));
+                    .apply(
+                        List.of(new MetadataRecord.PartitionChanged(FIRST, 0, Samples.led(1, 5))));
             assertThatThrownBy(replicas.reconcile(both)::join).hasMessageContaining("a defect");
             sleepSeconds(20);
             assertThat(failed).hasSize(2);
@@ -106,8 +107,9 @@ class RolesTest {
                       topic(2)
                           .apply(
                               List.of(
-                                  new Fact.PartitionChanged(FIRST, 0, Samples.led(1, 7)),
-                                  new Fact.PartitionChanged(FIRST, 1, Samples.led(1, 7)))));
+                                  new MetadataRecord.PartitionChanged(FIRST, 0, Samples.led(1, 7)),
+                                  new MetadataRecord.PartitionChanged(
+                                      FIRST, 1, Samples.led(1, 7)))));
               sleepSeconds(5);
               assertThat(free.leaderEpoch()).isEqualTo(7);
               assertThat(told).isNotDone();

@@ -1,7 +1,7 @@
 package io.barnabas.replica;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,9 +23,10 @@ final class Samples {
 
   /** Adds a topic whose partitions are on broker 1 alone. */
   static ClusterImage topic(ClusterImage to, String name, Uuid id, int partitions) {
-    List<Fact> facts = new ArrayList<>(List.of(new Fact.TopicCreated(name, id)));
+    List<MetadataRecord> facts =
+        new ArrayList<>(List.of(new MetadataRecord.TopicCreated(name, id)));
     for (int i = 0; i < partitions; i++) {
-      facts.add(new Fact.PartitionAdded(id, i, led(1, 0)));
+      facts.add(new MetadataRecord.PartitionAdded(id, i, led(1, 0)));
     }
     return to.apply(facts);
   }

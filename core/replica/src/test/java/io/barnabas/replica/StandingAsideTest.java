@@ -9,7 +9,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -62,9 +62,9 @@ class StandingAsideTest {
     return ClusterImage.empty("c")
         .apply(
             List.of(
-                new Fact.TopicCreated("t", TOPIC),
-                new Fact.PartitionAdded(TOPIC, SHARED, led(List.of(SELF, 2))),
-                new Fact.PartitionAdded(TOPIC, ALONE, led(List.of(SELF)))));
+                new MetadataRecord.TopicCreated("t", TOPIC),
+                new MetadataRecord.PartitionAdded(TOPIC, SHARED, led(List.of(SELF, 2))),
+                new MetadataRecord.PartitionAdded(TOPIC, ALONE, led(List.of(SELF)))));
   }
 
   private static PartitionImage led(List<Integer> isr) {
@@ -159,7 +159,8 @@ class StandingAsideTest {
           assertThat(shared.standsAside()).isTrue();
           PartitionImage left = new PartitionImage(List.of(SELF, 2, 3), List.of(SELF), SELF, 0, 1);
           replicas
-              .reconcile(image().apply(List.of(new Fact.PartitionChanged(TOPIC, SHARED, left))))
+              .reconcile(
+                  image().apply(List.of(new MetadataRecord.PartitionChanged(TOPIC, SHARED, left))))
               .join();
           assertThat(shared.standsAside()).isFalse();
           assertThat(replicas.standsAside(SELF)).isFalse();

@@ -3,7 +3,7 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.server.Node;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.RealWorld;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.CommittedOffset;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
@@ -16,11 +16,11 @@ import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replicas;
 import io.barnabas.server.api.GroupCoordination;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.RealWorld;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -169,9 +169,9 @@ class TransactionalOffsetsTest {
           ClusterImage.empty("cluster")
               .apply(
                   List.of(
-                      new Fact.TopicCreated(TOPIC, topic),
-                      new Fact.TopicCreated(OFFSETS, offsets),
-                      new Fact.PartitionAdded(offsets, 0, partition)));
+                      new MetadataRecord.TopicCreated(TOPIC, topic),
+                      new MetadataRecord.TopicCreated(OFFSETS, offsets),
+                      new MetadataRecord.PartitionAdded(offsets, 0, partition)));
       replicas.reconcile(image).get();
       groups.accept(image);
       Await.until("the groups are loaded", 180_000, this::isLoaded);

@@ -209,7 +209,7 @@ enum AclPreset {
   abstract void addTo(Rules rules, String name);
 
   /** Collects rules that allow something to one user. */
-  record Rules(String principal, String host, List<AclBinding> all) {
+  public record Rules(String principal, String host, List<AclBinding> all) {
     void addTopic(String name, AclOperation... operations) {
       add(ResourceType.TOPIC, name, PatternType.LITERAL, operations);
     }

@@ -1,12 +1,12 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.cli.text.Output;
-import io.barnabas.metadata.Authorizer;
-import io.barnabas.metadata.Authorizer.Subject;
-import io.barnabas.metadata.Authorizer.Verdict;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.SecurityImage;
+import io.barnabas.metadata.security.Authorizer;
+import io.barnabas.metadata.security.Authorizer.Subject;
+import io.barnabas.metadata.security.Authorizer.Verdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -101,9 +101,9 @@ final class AclsTest extends ClusterCommand {
   }
 
   private static Rules rules(Admin admin) {
-    List<Fact> facts = new ArrayList<>();
+    List<MetadataRecord> facts = new ArrayList<>();
     for (AclBinding rule : Cluster.await(admin.describeAcls(AclBindingFilter.ANY).values())) {
-      facts.add(new Fact.AclAdded(new Uuid(0, facts.size()), rule));
+      facts.add(new MetadataRecord.AclAdded(new Uuid(0, facts.size()), rule));
     }
     Node node = Cluster.await(admin.describeCluster().nodes()).iterator().next();
     ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, node.idString());

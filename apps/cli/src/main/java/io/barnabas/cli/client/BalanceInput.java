@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.metadata.BalancePlan;
+import io.barnabas.metadata.balance.BalancePlan;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
 import io.barnabas.cli.PropertiesFile;
-import io.barnabas.metadata.SimilarName;
+import io.barnabas.metadata.settings.SimilarName;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

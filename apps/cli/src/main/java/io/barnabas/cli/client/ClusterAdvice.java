@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import io.barnabas.cli.client.ClusterView.Member;
 import io.barnabas.cli.client.QuorumView.Controller;
 import io.barnabas.cli.text.Amounts;
-import io.barnabas.metadata.IntendedVoters;
+import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -4,7 +4,7 @@ import io.barnabas.cli.WrongUsageException;
 import io.barnabas.cli.text.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
-import io.barnabas.metadata.BalancePlan;
+import io.barnabas.metadata.balance.BalancePlan;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import io.barnabas.cli.CliException;
 import io.barnabas.cli.text.Amounts;
 import io.barnabas.cli.text.Output;
-import io.barnabas.metadata.BalancePlan.Move;
+import io.barnabas.metadata.balance.BalancePlan.Move;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

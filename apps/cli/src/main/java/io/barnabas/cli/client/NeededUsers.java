@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
-import io.barnabas.metadata.UserRole;
+import io.barnabas.metadata.security.UserRole;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
-import io.barnabas.metadata.IntendedVoters;
-import io.barnabas.metadata.UpgradeProgress;
+import io.barnabas.metadata.cluster.IntendedVoters;
+import io.barnabas.metadata.cluster.UpgradeProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

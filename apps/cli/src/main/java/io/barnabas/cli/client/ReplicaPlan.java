@@ -1,9 +1,9 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
-import io.barnabas.metadata.BalancePlan.Broker;
-import io.barnabas.metadata.BalancePlan.Move;
-import io.barnabas.metadata.BalancePlan.Partition;
+import io.barnabas.metadata.balance.BalancePlan.Broker;
+import io.barnabas.metadata.balance.BalancePlan.Move;
+import io.barnabas.metadata.balance.BalancePlan.Partition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import io.barnabas.cli.text.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.cli.text.Times;
-import io.barnabas.metadata.ExpireDelegationToken;
+import io.barnabas.metadata.security.ExpireDelegationToken;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import io.barnabas.cli.CliException;
 import io.barnabas.cli.WrongUsageException;
 import io.barnabas.cli.text.Amounts;
 import io.barnabas.cli.text.Output;
-import io.barnabas.metadata.BalancePlan.Move;
+import io.barnabas.metadata.balance.BalancePlan.Move;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

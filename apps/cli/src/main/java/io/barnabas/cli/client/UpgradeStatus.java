@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
 import io.barnabas.cli.text.Amounts;
-import io.barnabas.metadata.UpgradeProgress;
+import io.barnabas.metadata.cluster.UpgradeProgress;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.barnabas.cli.client;
 
 import io.barnabas.cli.CliException;
 import io.barnabas.cli.text.Output;
-import io.barnabas.metadata.ExpireDelegationToken;
+import io.barnabas.metadata.security.ExpireDelegationToken;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.cli.WrongUsageException;
-import io.barnabas.metadata.Authorizer;
-import io.barnabas.metadata.Authorizer.Subject;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.security.Authorizer;
+import io.barnabas.metadata.security.Authorizer.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,9 +67,9 @@ class AclPresetTest {
       ResourceType type,
       String resource,
       boolean isAllowed) {
-    List<Fact> facts = new ArrayList<>();
+    List<MetadataRecord> facts = new ArrayList<>();
     for (AclBinding rule : AclPreset.of(program).rules(USER, "*", Optional.ofNullable(name))) {
-      facts.add(new Fact.AclAdded(new Uuid(1, facts.size()), rule));
+      facts.add(new MetadataRecord.AclAdded(new Uuid(1, facts.size()), rule));
     }
     assertThat(
             new Authorizer(Set.of(), false)

@@ -2,7 +2,7 @@ package io.barnabas.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.BalancePlan.Move;
+import io.barnabas.metadata.balance.BalancePlan.Move;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

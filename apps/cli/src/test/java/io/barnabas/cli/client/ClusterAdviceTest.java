@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.cli.client.ClusterView.Member;
 import io.barnabas.cli.client.QuorumView.Controller;
 import io.barnabas.cli.client.QuorumView.State;
-import io.barnabas.metadata.IntendedVoters;
+import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

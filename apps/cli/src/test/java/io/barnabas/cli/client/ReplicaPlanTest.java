@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.cli.CliException;
-import io.barnabas.metadata.BalancePlan.Broker;
-import io.barnabas.metadata.BalancePlan.Move;
-import io.barnabas.metadata.BalancePlan.Partition;
+import io.barnabas.metadata.balance.BalancePlan.Broker;
+import io.barnabas.metadata.balance.BalancePlan.Move;
+import io.barnabas.metadata.balance.BalancePlan.Partition;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.cli.client.ClusterView.Member;
 import io.barnabas.cli.client.QuorumView.Controller;
 import io.barnabas.cli.client.QuorumView.State;
-import io.barnabas.metadata.IntendedVoters;
+import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -13,7 +13,7 @@ import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.server.Node;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.RealWorld;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Constructor;

@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.cli.text.Json;
-import io.barnabas.metadata.UpgradeProgress;
+import io.barnabas.metadata.cluster.UpgradeProgress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

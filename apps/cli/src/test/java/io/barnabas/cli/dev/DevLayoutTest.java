@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.cli.PropertiesFile;
 import io.barnabas.cli.WrongUsageException;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

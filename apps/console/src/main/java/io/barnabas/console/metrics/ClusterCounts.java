@@ -2,7 +2,7 @@ package io.barnabas.console.metrics;
 
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.Producer;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.transaction.Partitions;
 import io.barnabas.coordinator.transaction.PartitionsAnswer;
 import io.barnabas.coordinator.transaction.TransactionCommand;

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.Failures;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.transaction.Partitions;
 import io.barnabas.coordinator.transaction.PartitionsAnswer;
@@ -123,7 +123,8 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
                   asked.verifyOnly(),
                   isOfClient,
                   (short) Transactions.clientVersion(!isOfClient)))
-          .exceptionally(failure -> new PartitionsAnswer(Failures.error(failure), Partitions.NONE))
+          .exceptionally(
+              failure -> new PartitionsAnswer(FutureFailures.error(failure), Partitions.NONE))
           .thenApply(answer -> with(errors, answer, call.version()));
     }
     return CompletableFuture.completedFuture(errors);

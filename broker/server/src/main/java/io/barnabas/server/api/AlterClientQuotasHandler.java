@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.AlterClientQuotas;
-import io.barnabas.metadata.AlterClientQuotas.Alteration;
-import io.barnabas.metadata.AlterClientQuotas.EntityResult;
-import io.barnabas.metadata.AlterClientQuotas.Op;
+import io.barnabas.metadata.security.AlterClientQuotas;
+import io.barnabas.metadata.security.AlterClientQuotas.Alteration;
+import io.barnabas.metadata.security.AlterClientQuotas.EntityResult;
+import io.barnabas.metadata.security.AlterClientQuotas.Op;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.AlterPartitionReassignments;
-import io.barnabas.metadata.AlterPartitionReassignments.Result;
-import io.barnabas.metadata.AlterPartitionReassignments.Target;
+import io.barnabas.metadata.topic.AlterPartitionReassignments;
+import io.barnabas.metadata.topic.AlterPartitionReassignments.Result;
+import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.Iterator;

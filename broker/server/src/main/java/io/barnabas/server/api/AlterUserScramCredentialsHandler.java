@@ -1,10 +1,10 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.AlterScramCredentials;
-import io.barnabas.metadata.AlterScramCredentials.Secret;
-import io.barnabas.metadata.AlterScramCredentials.Upsertion;
-import io.barnabas.metadata.AlterScramCredentials.UserResult;
-import io.barnabas.metadata.Fact.ScramUser;
+import io.barnabas.metadata.MetadataRecord.ScramUser;
+import io.barnabas.metadata.security.AlterScramCredentials;
+import io.barnabas.metadata.security.AlterScramCredentials.Secret;
+import io.barnabas.metadata.security.AlterScramCredentials.Upsertion;
+import io.barnabas.metadata.security.AlterScramCredentials.UserResult;
 import io.barnabas.net.Call;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.IncrementalAlterConfigs.Change;
-import io.barnabas.metadata.IncrementalAlterConfigs.Op;
-import io.barnabas.metadata.IncrementalAlterConfigs.ResourceResult;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.Change;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
 import io.barnabas.net.Access;
 import java.util.ArrayList;
 import java.util.HashMap;

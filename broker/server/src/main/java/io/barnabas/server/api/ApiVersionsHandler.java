@@ -1,8 +1,8 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.FeatureRange;
 import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.ClientSoftware;

@@ -1,13 +1,13 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.ClientMetricsSettings;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.GroupSettings;
-import io.barnabas.metadata.TopicSetting;
-import io.barnabas.metadata.TopicSettings;
-import io.barnabas.server.settings.LiveSettings;
-import io.barnabas.server.settings.LiveSettings.Value;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.metadata.settings.ClientMetricsSettings;
+import io.barnabas.metadata.settings.GroupSettings;
+import io.barnabas.metadata.settings.TopicSetting;
+import io.barnabas.metadata.settings.TopicSettings;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.LiveSettings.Value;
+import io.barnabas.settings.NodeSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,10 +4,10 @@ import io.barnabas.control.BrokerRequests;
 import io.barnabas.control.Controller;
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.log.LogDirectories;
-import io.barnabas.metadata.AllocateProducerIds;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.cluster.AllocateProducerIds;
 import io.barnabas.net.Access;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
@@ -18,8 +18,8 @@ import io.barnabas.replica.Replicas;
 import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.server.forwarding.Forwarder;
 import io.barnabas.server.quotas.Quotas;
-import io.barnabas.server.settings.LiveSettings;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -204,7 +204,7 @@ public record ControlContext(
 
   /** Asks for a block of producer ids that only this node gets. */
   CompletableFuture<AllocateProducerIds.Block> newProducerIds() {
-    Fact.BrokerImage self = image().brokers().get(nodeId());
+    MetadataRecord.BrokerImage self = image().brokers().get(nodeId());
     AllocateProducerIdsRequestData request =
         new AllocateProducerIdsRequestData()
             .setBrokerId(nodeId())

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.NewIds;
-import io.barnabas.metadata.CreateAcls;
+import io.barnabas.control.identity.NewIds;
+import io.barnabas.metadata.security.CreateAcls;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.Collections;

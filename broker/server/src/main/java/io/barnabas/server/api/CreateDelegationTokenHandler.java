@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.NewIds;
-import io.barnabas.metadata.CreateDelegationToken;
+import io.barnabas.control.identity.NewIds;
+import io.barnabas.metadata.security.CreateDelegationToken;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import java.nio.ByteBuffer;

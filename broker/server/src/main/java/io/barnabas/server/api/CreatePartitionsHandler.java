@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.CreatePartitions;
-import io.barnabas.metadata.CreatePartitions.Growth;
+import io.barnabas.metadata.topic.CreatePartitions;
+import io.barnabas.metadata.topic.CreatePartitions.Growth;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.CreateTopics;
-import io.barnabas.metadata.TopicSetting;
+import io.barnabas.metadata.settings.TopicSetting;
+import io.barnabas.metadata.topic.CreateTopics;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import java.util.Optional;
@@ -21,7 +21,8 @@ final class CurrentLeaders {
    * @param epoch -1 if the partition is unknown, or its leader stands aside
    * @param endpoint the leader's address at the client's listener
    */
-  record Leader(int id, int epoch, Optional<Fact.Endpoint> endpoint, Optional<String> rack) {}
+  record Leader(
+      int id, int epoch, Optional<MetadataRecord.Endpoint> endpoint, Optional<String> rack) {}
 
   private static final Leader UNKNOWN = new Leader(-1, -1, Optional.empty(), Optional.empty());
 
@@ -48,11 +49,11 @@ final class CurrentLeaders {
     if (state == null || absent.test(state.leader())) {
       return UNKNOWN;
     }
-    Fact.BrokerImage broker = image.brokers().get(state.leader());
+    MetadataRecord.BrokerImage broker = image.brokers().get(state.leader());
     if (broker == null) {
       return new Leader(state.leader(), state.leaderEpoch(), Optional.empty(), Optional.empty());
     }
-    Optional<Fact.Endpoint> endpoint =
+    Optional<MetadataRecord.Endpoint> endpoint =
         broker.endpoints().stream().filter(e -> e.listener().equals(listener)).findFirst();
     return new Leader(state.leader(), state.leaderEpoch(), endpoint, broker.rack());
   }

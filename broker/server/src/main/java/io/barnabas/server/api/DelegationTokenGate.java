@@ -1,10 +1,10 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.CreateDelegationToken;
+import io.barnabas.metadata.security.CreateDelegationToken;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;

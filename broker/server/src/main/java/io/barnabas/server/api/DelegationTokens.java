@@ -1,8 +1,8 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.CreateDelegationToken;
-import io.barnabas.server.settings.DelegationTokenSettings;
+import io.barnabas.metadata.security.CreateDelegationToken;
+import io.barnabas.settings.DelegationTokenSettings;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.DeleteAcls;
-import io.barnabas.metadata.DeleteAcls.FilterResult;
+import io.barnabas.metadata.security.DeleteAcls;
+import io.barnabas.metadata.security.DeleteAcls.FilterResult;
 import io.barnabas.net.Call;
 import java.util.Collections;
 import java.util.List;

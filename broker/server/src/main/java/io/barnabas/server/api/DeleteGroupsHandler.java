@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.Failures;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.net.Call;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ final class DeleteGroupsHandler extends Handler<DeleteGroupsRequestData> {
         : groups
             .coordinator()
             .<Errors>submit(group, new GroupCommand.DeleteGroup(group))
-            .exceptionally(Failures::error);
+            .exceptionally(FutureFailures::error);
   }
 
   private static DeleteGroupsResponseData answer(Map<String, CompletableFuture<Errors>> deletions) {

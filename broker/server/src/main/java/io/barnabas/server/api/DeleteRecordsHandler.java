@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.Failures;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Replicas;
 import io.barnabas.world.World;
@@ -134,7 +134,7 @@ final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {
   }
 
   private static Errors error(Throwable failure) {
-    return Errors.forException(Failures.cause(failure));
+    return Errors.forException(FutureFailures.cause(failure));
   }
 
   private record Outcome(Errors error, long lowWatermark) {}

@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.DeleteTopics;
-import io.barnabas.metadata.DeleteTopics.Named;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.topic.DeleteTopics;
+import io.barnabas.metadata.topic.DeleteTopics.Named;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.ClientQuotas;
-import io.barnabas.metadata.Refusal;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.security.ClientQuotas;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ final class DescribeClientQuotasHandler extends Handler<DescribeClientQuotasRequ
       call.answer(
           new DescribeClientQuotasResponseData()
               .setErrorCode(Errors.forException(e).code())
-              .setErrorMessage(Refusal.messageOf(e))
+              .setErrorMessage(ErrorMessages.messageOf(e))
               .setEntries(null));
     }
   }

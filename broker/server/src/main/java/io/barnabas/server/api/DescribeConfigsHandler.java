@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Refusal;
+import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.HashSet;
@@ -117,7 +117,7 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
     } catch (ApiException e) {
       return result
           .setErrorCode(Errors.forException(e).code())
-          .setErrorMessage(Refusal.messageOf(e));
+          .setErrorMessage(ErrorMessages.messageOf(e));
     }
   }
 

@@ -2,7 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.ControllerImage;
+import io.barnabas.metadata.MetadataRecord.ControllerImage;
 import io.barnabas.net.Call;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.IntendedVoters;
+import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.net.Call;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
-import io.barnabas.server.settings.ClusterSettings;
-import io.barnabas.server.settings.ClusterSettings.Voter;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.ClusterSettings.Voter;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;

@@ -1,10 +1,10 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.ExpireDelegationToken;
-import io.barnabas.metadata.UserRole;
+import io.barnabas.metadata.security.ExpireDelegationToken;
+import io.barnabas.metadata.security.UserRole;
 import io.barnabas.net.Call;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.membership.ReplicaEnds;
+import io.barnabas.control.membership.ReplicaEndOffsets;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.ElectLeaders;
-import io.barnabas.metadata.ElectLeaders.Result;
+import io.barnabas.metadata.partition.ElectLeaders;
+import io.barnabas.metadata.partition.ElectLeaders.Result;
 import io.barnabas.net.Call;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,14 +28,14 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
   private final ControlContext context;
-  private final Optional<ReplicaEnds> replicas;
+  private final Optional<ReplicaEndOffsets> replicas;
 
   /**
    * Elects through the controller.
    *
    * @param replicas asks other brokers for the ends of their logs; empty on a lone node
    */
-  ElectLeadersHandler(ControlContext context, Optional<ReplicaEnds> replicas) {
+  ElectLeadersHandler(ControlContext context, Optional<ReplicaEndOffsets> replicas) {
     super(ApiKeys.ELECT_LEADERS, 0, 2);
     this.context = context;
     this.replicas = replicas;

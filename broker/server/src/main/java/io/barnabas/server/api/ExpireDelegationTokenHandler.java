@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.ExpireDelegationToken;
+import io.barnabas.metadata.security.ExpireDelegationToken;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import java.time.Instant;

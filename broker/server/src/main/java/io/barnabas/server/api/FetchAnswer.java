@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.log.segment.LogSlice;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Call;
 import io.barnabas.net.StoredRecords;
 import io.barnabas.replica.CompactedEndField;
@@ -200,7 +200,7 @@ final class FetchAnswer {
     data.setCurrentLeader(
         new LeaderIdAndEpoch().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch()));
     if (leader.endpoint().isPresent() && response.nodeEndpoints().find(leader.id()) == null) {
-      Fact.Endpoint endpoint = leader.endpoint().get();
+      MetadataRecord.Endpoint endpoint = leader.endpoint().get();
       response
           .nodeEndpoints()
           .add(

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Call;
 import io.barnabas.replica.FollowerFetch;
 import io.barnabas.replica.Replicas;
@@ -163,7 +163,7 @@ final class FetchHandler extends Handler<FetchRequestData> {
       return Set.of();
     }
     Set<Integer> found = new HashSet<>();
-    for (Fact.BrokerImage broker : images.get().brokers().values()) {
+    for (MetadataRecord.BrokerImage broker : images.get().brokers().values()) {
       if (!broker.fenced()
           && broker.rack().filter(rack::equals).isPresent()
           && broker.endpoints().stream().anyMatch(each -> each.listener().equals(listener))) {

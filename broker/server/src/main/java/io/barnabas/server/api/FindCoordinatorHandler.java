@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.Coordinator;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
 import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
@@ -119,7 +119,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     if (partition == null || !view.brokers().containsKey(partition.leader())) {
       return notAvailable();
     }
-    Fact.Endpoint where = view.brokers().get(partition.leader()).endpoint();
+    MetadataRecord.Endpoint where = view.brokers().get(partition.leader()).endpoint();
     return new Found(Errors.NONE, "", partition.leader(), where.host(), where.port());
   }
 

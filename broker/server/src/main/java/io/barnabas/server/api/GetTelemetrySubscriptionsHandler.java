@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.NewIds;
+import io.barnabas.control.identity.NewIds;
 import io.barnabas.net.Call;
 import io.barnabas.server.telemetry.ClientTelemetry;
 import io.barnabas.server.telemetry.PushingClient;

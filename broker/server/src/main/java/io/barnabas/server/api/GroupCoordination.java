@@ -1,15 +1,15 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.Coordinator;
-import io.barnabas.coordinator.CoordinatorOptions;
-import io.barnabas.coordinator.StateMemory;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupLimits;
 import io.barnabas.coordinator.group.GroupMachine;
 import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.runtime.CoordinatorOptions;
+import io.barnabas.coordinator.runtime.StateMemory;
 import io.barnabas.replica.Replicas;
-import io.barnabas.server.settings.GroupCoordinatorSettings;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.GroupCoordinatorSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
 import org.apache.kafka.common.internals.Topic;

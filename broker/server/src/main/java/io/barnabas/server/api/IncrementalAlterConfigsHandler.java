@@ -1,10 +1,10 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.IncrementalAlterConfigs;
-import io.barnabas.metadata.IncrementalAlterConfigs.Op;
-import io.barnabas.metadata.IncrementalAlterConfigs.ResourceResult;
+import io.barnabas.metadata.config.IncrementalAlterConfigs;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
 import io.barnabas.net.Call;
-import io.barnabas.server.settings.LiveSettings;
+import io.barnabas.settings.LiveSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

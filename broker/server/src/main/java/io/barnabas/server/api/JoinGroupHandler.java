@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.NewIds;
+import io.barnabas.control.identity.NewIds;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.net.Call;
 import java.util.UUID;

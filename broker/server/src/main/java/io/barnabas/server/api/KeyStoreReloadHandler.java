@@ -2,7 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.Failures;
-import io.barnabas.metadata.Refusal;
+import io.barnabas.control.FutureFailures;
+import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.net.Call;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
@@ -59,7 +59,7 @@ final class Later {
       CompletableFuture<A> future,
       Function<A, ApiMessage> answer,
       Function<Errors, ApiMessage> refusal) {
-    answerOrFail(call, future, answer, failure -> refusal.apply(Failures.error(failure)));
+    answerOrFail(call, future, answer, failure -> refusal.apply(FutureFailures.error(failure)));
   }
 
   /** The same for the controller's decisions, where a refusal by policy has its own sentence. */
@@ -73,11 +73,11 @@ final class Later {
         future,
         answer,
         failure -> {
-          Errors error = Failures.error(failure);
+          Errors error = FutureFailures.error(failure);
           return refusal.apply(
               error,
-              Failures.cause(failure) instanceof PolicyViolationException violation
-                  ? Refusal.messageOf(violation)
+              FutureFailures.cause(failure) instanceof PolicyViolationException violation
+                  ? ErrorMessages.messageOf(violation)
                   : error.message());
         });
   }

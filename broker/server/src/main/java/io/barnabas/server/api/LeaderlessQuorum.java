@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.server.settings.ClusterSettings.Voter;
+import io.barnabas.settings.ClusterSettings.Voter;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.Set;

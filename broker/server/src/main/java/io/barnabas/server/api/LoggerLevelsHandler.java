@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.IncrementalAlterConfigs.Op;
-import io.barnabas.metadata.Refusal;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
 import io.barnabas.net.Access;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
@@ -128,7 +128,7 @@ final class LoggerLevelsHandler implements ApiHandler<IncrementalAlterConfigsReq
           wanted.type(),
           wanted.name(),
           Errors.forException(e),
-          Optional.ofNullable(Refusal.messageOf(e)).orElse(""));
+          Optional.ofNullable(ErrorMessages.messageOf(e)).orElse(""));
     }
   }
 

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.PartitionQuota;
+import io.barnabas.metadata.topic.PartitionQuota;
 import io.barnabas.net.Call;
 import io.barnabas.server.quotas.Quota;
 import io.barnabas.server.quotas.QuotaKind;

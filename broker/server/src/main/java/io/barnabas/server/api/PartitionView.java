@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class PartitionView {
    */
   PartitionView(ClusterImage image, String listenerName, IntPredicate absent) {
     this.image = image;
-    for (Fact.BrokerImage broker : image.brokers().values()) {
+    for (MetadataRecord.BrokerImage broker : image.brokers().values()) {
       if (absent.test(broker.id())) {
         away.add(broker.id());
       }
@@ -103,7 +103,7 @@ final class PartitionView {
   }
 
   /** A broker with its address at the listener. */
-  record Broker(Fact.Endpoint endpoint, Optional<String> rack, boolean fenced) {}
+  record Broker(MetadataRecord.Endpoint endpoint, Optional<String> rack, boolean fenced) {}
 
   /**
    * A partition.

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.AppendListener;
@@ -149,7 +149,7 @@ final class ProduceAnswer {
     partition.setCurrentLeader(
         new LeaderIdAndEpoch().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch()));
     if (leader.endpoint().isPresent() && response.nodeEndpoints().find(leader.id()) == null) {
-      Fact.Endpoint endpoint = leader.endpoint().get();
+      MetadataRecord.Endpoint endpoint = leader.endpoint().get();
       response
           .nodeEndpoints()
           .add(

@@ -4,7 +4,7 @@ import io.barnabas.log.batch.RefusedRecordsException;
 import io.barnabas.log.partition.Appended;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Refusal;
+import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Acks;
@@ -309,7 +309,7 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
       Errors error,
       ApiException reason,
       @Nullable Replica replica) {
-    response.setErrorCode(error.code()).setErrorMessage(Refusal.messageOf(reason));
+    response.setErrorCode(error.code()).setErrorMessage(ErrorMessages.messageOf(reason));
     if (replica != null) {
       replicas.traffic().add(replica.id().topic(), Traffic.Kind.WRITES, 1);
     }

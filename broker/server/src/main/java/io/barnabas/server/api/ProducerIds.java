@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.AllocateProducerIds;
+import io.barnabas.metadata.cluster.AllocateProducerIds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

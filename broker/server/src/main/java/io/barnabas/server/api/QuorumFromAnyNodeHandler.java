@@ -5,7 +5,7 @@ import io.barnabas.net.EnclosedRequest;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.server.forwarding.Forwarder;
-import io.barnabas.server.settings.ClusterSettings.Voter;
+import io.barnabas.settings.ClusterSettings.Voter;
 import io.barnabas.world.Clock;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.Failures;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.net.Call;
 import io.barnabas.quorum.MembershipException;
 import io.barnabas.quorum.NotLeadingException;
@@ -66,7 +66,7 @@ final class RaftVoters {
   }
 
   private static Refusal refusal(Throwable failure) {
-    Throwable cause = Failures.cause(failure);
+    Throwable cause = FutureFailures.cause(failure);
     String message = String.valueOf(cause.getMessage());
     return switch (cause) {
       case MembershipException refused ->

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.RenewDelegationToken;
+import io.barnabas.metadata.security.RenewDelegationToken;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.IncrementalAlterConfigs.Op;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
 import io.barnabas.server.api.Change.Deed;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Printable;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,8 +4,8 @@ import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.StreamsAnswer;
 import io.barnabas.coordinator.group.StreamsChecks;
 import io.barnabas.coordinator.streams.Topology;
+import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.Features;
-import io.barnabas.metadata.Refusal;
 import io.barnabas.net.Call;
 import java.util.Collections;
 import java.util.Optional;
@@ -41,7 +41,8 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
     try {
       command = command(request, call);
     } catch (ApiException e) {
-      call.answer(StreamsAnswer.refusal(Errors.forException(e), Refusal.messageOf(e)).response());
+      call.answer(
+          StreamsAnswer.refusal(Errors.forException(e), ErrorMessages.messageOf(e)).response());
       return;
     }
     groups.<StreamsGroupHeartbeatResponseData>answer(

@@ -1,14 +1,14 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.NewIds;
+import io.barnabas.control.identity.NewIds;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.CreateTopics;
-import io.barnabas.metadata.PartitionQuota;
-import io.barnabas.metadata.TopicDefaults;
 import io.barnabas.metadata.TransactionTopic;
+import io.barnabas.metadata.topic.CreateTopics;
+import io.barnabas.metadata.topic.PartitionQuota;
+import io.barnabas.metadata.topic.TopicDefaults;
 import io.barnabas.net.Call;
-import io.barnabas.server.settings.GroupCoordinatorSettings;
-import io.barnabas.server.settings.TransactionSettings;
+import io.barnabas.settings.GroupCoordinatorSettings;
+import io.barnabas.settings.TransactionSettings;
 import io.barnabas.world.RareLog;
 import java.util.HashMap;
 import java.util.List;

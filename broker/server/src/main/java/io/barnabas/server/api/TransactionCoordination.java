@@ -1,11 +1,11 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.Coordinator;
-import io.barnabas.coordinator.CoordinatorLogic;
-import io.barnabas.coordinator.CoordinatorOptions;
-import io.barnabas.coordinator.StateMemory;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.runtime.CoordinatorLogic;
+import io.barnabas.coordinator.runtime.CoordinatorOptions;
+import io.barnabas.coordinator.runtime.StateMemory;
 import io.barnabas.coordinator.transaction.MarkerQueues;
 import io.barnabas.coordinator.transaction.MarkerTasks;
 import io.barnabas.coordinator.transaction.TransactionCommand;
@@ -15,7 +15,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
-import io.barnabas.server.settings.TransactionSettings;
+import io.barnabas.settings.TransactionSettings;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
 import java.util.Optional;

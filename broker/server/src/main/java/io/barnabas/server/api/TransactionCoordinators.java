@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.Coordinator;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;

@@ -1,8 +1,8 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.net.Call;
 import io.barnabas.net.peers.Peers;

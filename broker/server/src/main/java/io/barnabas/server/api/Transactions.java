@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.Producer;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.transaction.ProducerAnswer;
 import io.barnabas.coordinator.transaction.TransactionCommand;
 import io.barnabas.coordinator.transaction.TransactionsState;

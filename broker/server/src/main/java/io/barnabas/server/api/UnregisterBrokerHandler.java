@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.UnregisterBroker;
+import io.barnabas.metadata.cluster.UnregisterBroker;
 import io.barnabas.net.Call;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;

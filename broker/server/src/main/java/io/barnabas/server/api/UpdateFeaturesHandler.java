@@ -1,8 +1,8 @@
 package io.barnabas.server.api;
 
-import io.barnabas.metadata.UpdateFeatures;
-import io.barnabas.metadata.UpdateFeatures.Result;
-import io.barnabas.metadata.UpdateFeatures.Update;
+import io.barnabas.metadata.cluster.UpdateFeatures;
+import io.barnabas.metadata.cluster.UpdateFeatures.Result;
+import io.barnabas.metadata.cluster.UpdateFeatures.Update;
 import io.barnabas.net.Call;
 import java.util.List;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.Failures;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.net.Call;
 import io.barnabas.replica.AppendListener;
@@ -139,7 +139,7 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
 
   /** The coordinator of transactions knows the errors of partitions, not those of groups. */
   private static Errors error(@Nullable Throwable failure) {
-    Errors error = failure == null ? Errors.NONE : Failures.error(failure);
+    Errors error = failure == null ? Errors.NONE : FutureFailures.error(failure);
     return switch (error) {
       case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS ->
           Errors.NOT_LEADER_OR_FOLLOWER;

@@ -1,7 +1,7 @@
 package io.barnabas.server.forwarding;
 
 import io.barnabas.control.ActiveController.Destination;
-import io.barnabas.control.Failures;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.net.Access;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Client;
@@ -235,7 +235,7 @@ final class Forwarding {
   }
 
   private void failed(Throwable failure) {
-    Throwable cause = Failures.cause(failure);
+    Throwable cause = FutureFailures.cause(failure);
     if (cause instanceof NotSentException) {
       later();
     } else if (cause instanceof UnsupportedVersionException) {

@@ -1,8 +1,8 @@
 package io.barnabas.server.quotas;
 
-import io.barnabas.metadata.AppliedQuota;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
+import io.barnabas.metadata.security.AppliedQuota;
 import io.barnabas.net.Call;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Memo;

@@ -2,13 +2,13 @@ package io.barnabas.server.replication;
 
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
-import io.barnabas.control.Failures;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.control.membership.NodeIdentity;
-import io.barnabas.metadata.AssignReplicasToDirs.Assignment;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
 import io.barnabas.replica.DirectoryReporter;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -135,7 +135,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   }
 
   /** This start's registration. Empty until the cluster has it; reports would be refused before. */
-  private Optional<Fact.BrokerImage> registration() {
+  private Optional<MetadataRecord.BrokerImage> registration() {
     return looked
         .broker(self.id())
         .filter(broker -> broker.incarnation().equals(self.incarnation()));
@@ -269,7 +269,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
             (answer, failure) ->
                 failure == null
                     ? answered((AssignReplicasToDirsResponseData) answer)
-                    : Outcome.failed(String.valueOf(Failures.cause(failure).getMessage())));
+                    : Outcome.failed(String.valueOf(FutureFailures.cause(failure).getMessage())));
   }
 
   private static Outcome answered(AssignReplicasToDirsResponseData answer) {

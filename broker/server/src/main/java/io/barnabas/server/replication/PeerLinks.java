@@ -8,7 +8,7 @@ import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.replica.ReplicaLinks;
 import io.barnabas.replica.ThrottleSettings;
-import io.barnabas.server.settings.ReplicationSettings;
+import io.barnabas.settings.ReplicationSettings;
 import io.barnabas.world.World;
 import java.util.Optional;
 

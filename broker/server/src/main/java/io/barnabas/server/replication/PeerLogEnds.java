@@ -3,7 +3,7 @@ package io.barnabas.server.replication;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.replica.LogEnds;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.barnabas.server.replication;
 
 import io.barnabas.control.ActiveController;
-import io.barnabas.control.Failures;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.net.peers.NotSentException;
 import io.barnabas.replica.IsrProposals;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ public final class PeerProposals implements IsrProposals {
    */
   private static CompletableFuture<List<IsrAnswer>> notCarriedOut(
       Throwable failure, List<IsrProposal> proposals) {
-    Throwable cause = Failures.cause(failure);
+    Throwable cause = FutureFailures.cause(failure);
     return cause instanceof NotSentException
         ? CompletableFuture.completedFuture(refused(Errors.NOT_CONTROLLER, proposals))
         : CompletableFuture.failedFuture(cause);

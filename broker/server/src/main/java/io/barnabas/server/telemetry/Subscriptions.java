@@ -2,9 +2,9 @@ package io.barnabas.server.telemetry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.metadata.ClientMetricsSettings;
-import io.barnabas.metadata.ClientMetricsSettings.Subscription;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.settings.ClientMetricsSettings;
+import io.barnabas.metadata.settings.ClientMetricsSettings.Subscription;
 import io.barnabas.server.telemetry.ClientTelemetry.Wanted;
 import java.util.List;
 import java.util.Map;

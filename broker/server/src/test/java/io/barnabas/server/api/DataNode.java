@@ -7,7 +7,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replicas;
 import io.barnabas.server.verification.TransactionVerifier;
@@ -57,8 +57,8 @@ final class DataNode {
             new DataApis.Limits(1 << 20, sessionSlots, "PLAINTEXT"::equals, true));
     apply(
         List.of(
-            new Fact.BrokerRegistered(broker(1, "one")),
-            new Fact.BrokerRegistered(broker(2, "two"))));
+            new MetadataRecord.BrokerRegistered(broker(1, "one")),
+            new MetadataRecord.BrokerRegistered(broker(2, "two"))));
   }
 
   /** What a test does with a node. */
@@ -76,20 +76,20 @@ final class DataNode {
     assertThat(node.world.openFiles()).as("open files").isZero();
   }
 
-  private static Fact.BrokerImage broker(int id, String host) {
-    return new Fact.BrokerImage(
+  private static MetadataRecord.BrokerImage broker(int id, String host) {
+    return new MetadataRecord.BrokerImage(
         id,
         1,
         new Uuid(0, id),
         Optional.of("rack-" + host),
-        List.of(new Fact.Endpoint("PLAINTEXT", "PLAINTEXT", host, 9092)));
+        List.of(new MetadataRecord.Endpoint("PLAINTEXT", "PLAINTEXT", host, 9092)));
   }
 
   ClusterImage image() {
     return image;
   }
 
-  void apply(List<Fact> facts) {
+  void apply(List<MetadataRecord> facts) {
     image = image.apply(facts);
     replicas.reconcile(image).join();
   }
@@ -106,14 +106,15 @@ final class DataNode {
   /** A new topic, all partitions led here. */
   Uuid topic(String name, int partitions, Map<String, String> settings) {
     Uuid id = new Uuid(name.hashCode(), 5);
-    List<Fact> facts = new ArrayList<>();
-    facts.add(new Fact.TopicCreated(name, id));
+    List<MetadataRecord> facts = new ArrayList<>();
+    facts.add(new MetadataRecord.TopicCreated(name, id));
     for (int i = 0; i < partitions; i++) {
-      facts.add(new Fact.PartitionAdded(id, i, led(1, 0)));
+      facts.add(new MetadataRecord.PartitionAdded(id, i, led(1, 0)));
     }
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
     settings.forEach(
-        (key, value) -> facts.add(new Fact.ConfigChanged(resource, key, Optional.of(value))));
+        (key, value) ->
+            facts.add(new MetadataRecord.ConfigChanged(resource, key, Optional.of(value))));
     apply(facts);
     return id;
   }

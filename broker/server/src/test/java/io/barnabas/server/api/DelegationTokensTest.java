@@ -3,7 +3,7 @@ package io.barnabas.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.net.Client;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.settings.NodeSettings;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.Map;

@@ -4,10 +4,10 @@ import static io.barnabas.server.api.ControlHandlersTest.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.control.BrokerRequests;
-import io.barnabas.metadata.CreateTopics;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.TopicDefaults;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.topic.CreateTopics;
+import io.barnabas.metadata.topic.TopicDefaults;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import static io.barnabas.server.api.Wire.partitions;
 import static io.barnabas.server.api.Wire.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.List;
@@ -236,7 +236,7 @@ class FetchHandlerTest {
           Uuid id = node.topic("t", 1, Map.of());
           FakeCall poll = node.startFetch(Wire.fetch(id, at(0, 0)).setMaxWaitMs(60_000));
           long before = millis(node);
-          node.apply(List.of(new Fact.TopicDeleted(id)));
+          node.apply(List.of(new MetadataRecord.TopicDeleted(id)));
           assertThat(error(only(poll.await(FetchResponseData.class)).errorCode()))
               .isEqualTo(Errors.UNKNOWN_TOPIC_ID);
           assertThat(millis(node) - before).isLessThan(1_000);
@@ -251,7 +251,7 @@ class FetchHandlerTest {
           FakeCall poll =
               node.startFetch(
                   Wire.fetch(id, at(0, 0).setCurrentLeaderEpoch(0)).setMaxWaitMs(60_000));
-          node.apply(List.of(new Fact.PartitionChanged(id, 0, DataNode.led(2, 1))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, DataNode.led(2, 1))));
           FetchResponseData answer = poll.await(FetchResponseData.class);
           assertThat(error(only(answer).errorCode())).isEqualTo(Errors.FENCED_LEADER_EPOCH);
           assertThat(only(answer).currentLeader().leaderId()).isEqualTo(2);
@@ -266,7 +266,7 @@ class FetchHandlerTest {
         node -> {
           Uuid id = node.topic("t", 1, Map.of());
           node.append(id, 0, "a", "b");
-          node.apply(List.of(new Fact.PartitionChanged(id, 0, DataNode.led(1, 4))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, DataNode.led(1, 4))));
           node.append(id, 0, "c");
           assertThat(refusal(node, Wire.fetch(id, at(0, 0).setCurrentLeaderEpoch(5))))
               .isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);

@@ -7,7 +7,7 @@ import static io.barnabas.server.api.Wire.partitions;
 import static io.barnabas.server.api.Wire.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -94,7 +94,7 @@ class FetchSessionTest {
           node.append(id, 0, "b");
           node.replicas.require(new TopicPartition("t", 0)).deleteRecords(1).join();
           PartitionImage bothInSync = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
-          node.apply(List.of(new Fact.PartitionChanged(id, 0, bothInSync)));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, bothInSync)));
           int session = node.fetch(ofFollower(id, 0).setSessionEpoch(0)).sessionId();
           for (int epoch = 1; epoch <= 2; epoch++) {
             FetchRequestData again = ofFollower(id, 0).setSessionId(session).setSessionEpoch(epoch);
@@ -257,12 +257,12 @@ class FetchSessionTest {
         node -> {
           Uuid id = node.topic("t", 1, Map.of());
           int session = open(node, id, at(0, 0));
-          node.apply(List.of(new Fact.PartitionChanged(id, 0, DataNode.led(2, 1))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, DataNode.led(2, 1))));
           for (int epoch = 1; epoch <= 2; epoch++) {
             assertThat(error(only(node.fetch(next(session, epoch, id))).errorCode()))
                 .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
           }
-          node.apply(List.of(new Fact.PartitionChanged(id, 0, DataNode.led(1, 2))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, DataNode.led(1, 2))));
           PartitionData good = only(node.fetch(next(session, 3, id)));
           assertThat(error(good.errorCode())).isEqualTo(Errors.NONE);
           assertThat(good.highWatermark()).isZero();

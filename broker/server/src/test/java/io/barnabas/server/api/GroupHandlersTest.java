@@ -2,11 +2,11 @@ package io.barnabas.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupsState;
-import io.barnabas.metadata.Fact;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -42,8 +42,8 @@ class GroupHandlersTest {
           node.image()
               .apply(
                   List.of(
-                      new Fact.TopicCreated(Topic.GROUP_METADATA_TOPIC_NAME, OFFSETS),
-                      new Fact.PartitionAdded(OFFSETS, 0, DataNode.led(1, 0)))));
+                      new MetadataRecord.TopicCreated(Topic.GROUP_METADATA_TOPIC_NAME, OFFSETS),
+                      new MetadataRecord.PartitionAdded(OFFSETS, 0, DataNode.led(1, 0)))));
       FakeCall heartbeat = new FakeCall(4);
       new HeartbeatHandler(new Groups(groups))
           .handle(new HeartbeatRequestData().setGroupId("g").setMemberId("m"), heartbeat);

@@ -2,11 +2,11 @@ package io.barnabas.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.GroupsState;
-import io.barnabas.server.settings.NodeSettings;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.TransactionStart;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
@@ -122,7 +122,7 @@ class HangingTransactionsTest {
         _ -> none(),
         (node, replica) -> {
           var topic = node.image().topicByName("__transaction_state").orElseThrow().id();
-          node.apply(List.of(new Fact.TopicDeleted(topic)));
+          node.apply(List.of(new MetadataRecord.TopicDeleted(topic)));
           sleepMinutes(node, MAX_TIMEOUT_MINUTES + 3);
           assertThat(replica.lastStableOffset()).isEqualTo(2);
         });
@@ -135,12 +135,12 @@ class HangingTransactionsTest {
         (node, replica) -> {
           var topic = replica.id().topicId();
           PartitionImage both = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
-          node.apply(List.of(new Fact.PartitionChanged(topic, 0, both)));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 0, both)));
           CompletableFuture<?> abort =
               TransactionUpkeep.write(replica, new TransactionEnd(5, (short) 0, 0, false, 1));
           node.world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           assertThat(abort).isNotDone();
-          node.apply(List.of(new Fact.PartitionChanged(topic, 0, DataNode.led(2, 2))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 0, DataNode.led(2, 2))));
           assertThatThrownBy(abort::join).hasCauseInstanceOf(NotLeaderOrFollowerException.class);
         });
   }
@@ -188,7 +188,8 @@ class HangingTransactionsTest {
           sleepMinutes(node, MAX_TIMEOUT_MINUTES);
           var topic = node.image().topicByName("__transaction_state").orElseThrow().id();
           for (int epoch = 1; epoch < 5; epoch++) {
-            node.apply(List.of(new Fact.PartitionChanged(topic, 1, DataNode.led(1, epoch))));
+            node.apply(
+                List.of(new MetadataRecord.PartitionChanged(topic, 1, DataNode.led(1, epoch))));
             sleepMinutes(node, 1);
           }
           assertThat(replica.lastStableOffset()).isZero();

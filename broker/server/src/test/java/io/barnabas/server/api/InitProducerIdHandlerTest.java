@@ -3,7 +3,7 @@ package io.barnabas.server.api;
 import static io.barnabas.server.api.Wire.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.AllocateProducerIds;
+import io.barnabas.metadata.cluster.AllocateProducerIds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,8 +3,8 @@ package io.barnabas.server.api;
 import static io.barnabas.server.api.Wire.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.RegisterBroker;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.cluster.RegisterBroker;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -33,7 +33,7 @@ class MetadataHandlerTest {
                 2,
                 new Uuid(2, 2),
                 Optional.empty(),
-                List.of(new Fact.Endpoint("PLAINTEXT", "PLAINTEXT", "two", 9092)),
+                List.of(new MetadataRecord.Endpoint("PLAINTEXT", "PLAINTEXT", "two", 9092)),
                 List.of()))
         .join();
     CreatableTopic topic =

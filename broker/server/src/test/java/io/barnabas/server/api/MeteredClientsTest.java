@@ -3,7 +3,7 @@ package io.barnabas.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.server.quotas.Quota;
@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 class MeteredClientsTest {
   private static final double RATE = 1000;
 
-  private static Fact quota(String key) {
-    return new Fact.QuotaChanged(
+  private static MetadataRecord quota(String key) {
+    return new MetadataRecord.QuotaChanged(
         new ClientQuotaEntity(Map.of("user", "ANONYMOUS")), key, Optional.of(RATE));
   }
 
@@ -110,7 +110,8 @@ class MeteredClientsTest {
           ClientQuotaEntity nearer =
               new ClientQuotaEntity(Map.of("user", "ANONYMOUS", "client-id", call.clientId()));
           node.apply(
-              List.of(new Fact.QuotaChanged(nearer, "producer_byte_rate", Optional.of(7.0))));
+              List.of(
+                  new MetadataRecord.QuotaChanged(nearer, "producer_byte_rate", Optional.of(7.0))));
           assertThat(quotas.find(QuotaKind.PRODUCE, call).map(Quota::perSecond)).contains(7.0);
         });
   }
@@ -135,7 +136,10 @@ class MeteredClientsTest {
     ClientQuotaEntity client = new ClientQuotaEntity(Map.of("client-id", "test"));
     ClusterImage image =
         ClusterImage.empty("cluster")
-            .apply(List.of(new Fact.QuotaChanged(client, "request_percentage", Optional.of(10.0))));
+            .apply(
+                List.of(
+                    new MetadataRecord.QuotaChanged(
+                        client, "request_percentage", Optional.of(10.0))));
     Handler<OffsetFetchRequestData> waiting =
         new Handler<>(ApiKeys.OFFSET_FETCH, 1, 10) {
           @Override
@@ -165,7 +169,7 @@ class MeteredClientsTest {
         ClusterImage.empty("cluster")
             .apply(
                 List.of(
-                    new Fact.QuotaChanged(
+                    new MetadataRecord.QuotaChanged(
                         new ClientQuotaEntity(Map.of("client-id", "test")),
                         "request_percentage",
                         Optional.of(10.0))));
@@ -206,7 +210,10 @@ class MeteredClientsTest {
     ClientQuotaEntity client = new ClientQuotaEntity(Map.of("client-id", "test"));
     ClusterImage image =
         ClusterImage.empty("cluster")
-            .apply(List.of(new Fact.QuotaChanged(client, "request_percentage", Optional.of(1.0))));
+            .apply(
+                List.of(
+                    new MetadataRecord.QuotaChanged(
+                        client, "request_percentage", Optional.of(1.0))));
     Handler<ListOffsetsRequestData> working =
         new Handler<>(ApiKeys.LIST_OFFSETS, 1, 10) {
           @Override
@@ -236,7 +243,7 @@ class MeteredClientsTest {
     return ClusterImage.empty("cluster")
         .apply(
             List.of(
-                new Fact.QuotaChanged(
+                new MetadataRecord.QuotaChanged(
                     new ClientQuotaEntity(anyClient), "producer_byte_rate", Optional.of(RATE))));
   }
 

@@ -6,7 +6,7 @@ import static io.barnabas.server.api.Wire.error;
 import static io.barnabas.server.api.Wire.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -146,8 +146,8 @@ class ProduceHandlerTest {
           Uuid id = new Uuid(1, 1);
           node.apply(
               List.of(
-                  new Fact.TopicCreated("t", id),
-                  new Fact.PartitionAdded(
+                  new MetadataRecord.TopicCreated("t", id),
+                  new MetadataRecord.PartitionAdded(
                       id, 0, new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 0))));
           List<WeakReference<FakeCall>> calls = new ArrayList<>();
           for (int i = 0; i < 2_000; i++) {
@@ -297,8 +297,8 @@ class ProduceHandlerTest {
           Uuid id = new Uuid(1, 1);
           node.apply(
               List.of(
-                  new Fact.TopicCreated("t", id),
-                  new Fact.PartitionAdded(id, 0, DataNode.led(2, 6))));
+                  new MetadataRecord.TopicCreated("t", id),
+                  new MetadataRecord.PartitionAdded(id, 0, DataNode.led(2, 6))));
           ProduceResponseData answer = node.produce(Wire.produce(id, 0, batch("x")), 13);
           assertThat(error(only(answer).errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
           assertThat(only(answer).currentLeader().leaderId()).isEqualTo(2);

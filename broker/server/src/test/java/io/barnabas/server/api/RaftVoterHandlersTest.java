@@ -3,8 +3,8 @@ package io.barnabas.server.api;
 import static io.barnabas.server.api.ControlHandlersTest.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.RegisterController;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.cluster.RegisterController;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -97,8 +97,9 @@ class RaftVoterHandlersTest {
   void aNodeThatIsNoControllerGetsNoVote() {
     ControlHandlersTest.run(
         context -> {
-          Fact.ControllerImage self =
-              new Fact.ControllerImage(context.nodeId(), new Uuid(7, 7), List.of(), List.of());
+          MetadataRecord.ControllerImage self =
+              new MetadataRecord.ControllerImage(
+                  context.nodeId(), new Uuid(7, 7), List.of(), List.of());
           context.controller().submit(new RegisterController(self)).join();
           AddRaftVoterRequestData request =
               new AddRaftVoterRequestData()

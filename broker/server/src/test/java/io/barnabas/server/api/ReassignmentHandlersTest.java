@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,18 +26,19 @@ class ReassignmentHandlersTest {
   private static final int WAIT_MS = 1_000;
 
   private static Command<Integer> topics() {
-    List<Fact> facts = new ArrayList<>();
+    List<MetadataRecord> facts = new ArrayList<>();
     for (int id = 2; id <= 4; id++) {
       facts.add(
-          new Fact.BrokerRegistered(
-              new Fact.BrokerImage(id, id, new Uuid(9, id), Optional.empty(), List.of())));
+          new MetadataRecord.BrokerRegistered(
+              new MetadataRecord.BrokerImage(
+                  id, id, new Uuid(9, id), Optional.empty(), List.of())));
     }
     for (String name : List.of("a", "b")) {
       Uuid id = new Uuid(5, name.hashCode());
-      facts.add(new Fact.TopicCreated(name, id));
+      facts.add(new MetadataRecord.TopicCreated(name, id));
       PartitionImage state = new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 0, 0);
-      facts.add(new Fact.PartitionAdded(id, 0, state));
-      facts.add(new Fact.PartitionAdded(id, 1, state));
+      facts.add(new MetadataRecord.PartitionAdded(id, 0, state));
+      facts.add(new MetadataRecord.PartitionAdded(id, 1, state));
     }
     return (image, nowMs) -> new Decision<>(facts, facts.size());
   }

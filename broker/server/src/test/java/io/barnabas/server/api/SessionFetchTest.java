@@ -4,7 +4,7 @@ import static io.barnabas.server.api.Wire.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Access;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -132,10 +132,10 @@ class SessionFetchTest {
   void aLeaderThatChangesIsNoticed() {
     run(
         (node, topic, session, fetch) -> {
-          node.apply(List.of(new Fact.PartitionChanged(topic, 4, DataNode.led(2, 1))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 4, DataNode.led(2, 1))));
           assertThat(read(session, fetch)).containsExactly(4);
           assertThat(read(session, fetch)).as("an error is told each time").containsExactly(4);
-          node.apply(List.of(new Fact.PartitionChanged(topic, 4, DataNode.led(1, 2))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 4, DataNode.led(1, 2))));
           assertThat(read(session, fetch)).containsExactly(4);
           assertThat(read(session, fetch)).isEmpty();
           node.append(topic, 4, "a");
@@ -147,7 +147,7 @@ class SessionFetchTest {
   void aTopicThatIsMadeAnewIsListenedTo() {
     run(
         (node, topic, session, fetch) -> {
-          node.apply(List.of(new Fact.TopicDeleted(topic)));
+          node.apply(List.of(new MetadataRecord.TopicDeleted(topic)));
           assertThat(read(session, fetch)).hasSize(PARTITIONS);
           assertThat(read(session, fetch)).as("nobody knows them").hasSize(PARTITIONS);
           assertThat(node.topic("t", PARTITIONS, Map.of())).isEqualTo(topic);

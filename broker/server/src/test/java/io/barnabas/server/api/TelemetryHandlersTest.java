@@ -3,12 +3,12 @@ package io.barnabas.server.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.BrokerSettings;
-import io.barnabas.metadata.GroupBounds;
-import io.barnabas.metadata.IncrementalAlterConfigs;
-import io.barnabas.metadata.IncrementalAlterConfigs.Change;
-import io.barnabas.metadata.IncrementalAlterConfigs.Op;
-import io.barnabas.metadata.IncrementalAlterConfigs.ResourceResult;
+import io.barnabas.metadata.config.IncrementalAlterConfigs;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.Change;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
+import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
+import io.barnabas.metadata.settings.BrokerSettings;
+import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.net.Client;
 import io.barnabas.server.telemetry.ClientTelemetry;
 import java.nio.ByteBuffer;

@@ -2,11 +2,11 @@ package io.barnabas.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.Coordinator;
-import io.barnabas.coordinator.CoordinatorLogic;
-import io.barnabas.coordinator.CoordinatorOptions;
 import io.barnabas.coordinator.RemoteTasks;
-import io.barnabas.coordinator.StateMemory;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.runtime.CoordinatorLogic;
+import io.barnabas.coordinator.runtime.CoordinatorOptions;
+import io.barnabas.coordinator.runtime.StateMemory;
 import io.barnabas.coordinator.transaction.Partitions;
 import io.barnabas.coordinator.transaction.PartitionsAnswer;
 import io.barnabas.coordinator.transaction.ProducerAnswer;

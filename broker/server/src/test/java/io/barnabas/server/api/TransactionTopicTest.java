@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
 import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
@@ -37,7 +37,7 @@ class TransactionTopicTest {
     return Errors.forCode(answer.coordinators().getFirst().errorCode());
   }
 
-  private static void decide(ControlContext context, Fact... facts) {
+  private static void decide(ControlContext context, MetadataRecord... facts) {
     Command<Boolean> command =
         new Command<>() {
           @Override
@@ -55,8 +55,8 @@ class TransactionTopicTest {
         context -> {
           decide(
               context,
-              new Fact.TopicCreated(TransactionTopic.NAME, UNFIT),
-              new Fact.PartitionAdded(
+              new MetadataRecord.TopicCreated(TransactionTopic.NAME, UNFIT),
+              new MetadataRecord.PartitionAdded(
                   UNFIT, 0, new PartitionImage(List.of(1), List.of(1), 1, 0, 0)));
           FindCoordinatorHandler handler = new FindCoordinatorHandler(context);
           while (TransactionTopic.find(context.image()).isEmpty()) {
@@ -80,10 +80,10 @@ class TransactionTopicTest {
   void transactionsWaitUntilNoNodeOfTheFirstReleaseCanCome() {
     ControlHandlersTest.run(
         context -> {
-          decide(context, new Fact.FeatureLevelSet(Features.RELEASE, (short) 0));
+          decide(context, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 0));
           FindCoordinatorHandler handler = new FindCoordinatorHandler(context);
           assertThat(findCoordinator(context, handler)).isEqualTo(Errors.UNSUPPORTED_VERSION);
-          decide(context, new Fact.FeatureLevelSet(Features.RELEASE, (short) 1));
+          decide(context, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1));
           assertThat(findCoordinator(context, handler)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
           assertThat(findCoordinator(context, handler)).isNotEqualTo(Errors.UNSUPPORTED_VERSION);
           assertThat(TransactionTopic.find(context.image())).isPresent();

@@ -5,7 +5,7 @@ import static io.barnabas.server.api.Wire.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.partition.TransactionEnd;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.replica.Replica;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -227,7 +227,7 @@ class TransactionalProduceTest {
           node.coordinator.replies = reply;
           FakeCall call = new FakeCall(NEW);
           node.produce.handle(request(ID, 0, batch(5, 0, 0)), call);
-          node.apply(List.of(new Fact.PartitionChanged(TOPIC_ID, 0, DataNode.led(1, 1))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 0, DataNode.led(1, 1))));
           reply.complete(null);
           assertThat(error(only(call.await(ProduceResponseData.class)).errorCode()))
               .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -240,7 +240,7 @@ class TransactionalProduceTest {
   void aPartitionThatIsLedTooLateIsTriedAgain() {
     run(
         node -> {
-          node.apply(List.of(new Fact.PartitionChanged(TOPIC_ID, 1, DataNode.led(2, 1))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 1, DataNode.led(2, 1))));
           CompletableFuture<Void> reply = new CompletableFuture<>();
           node.coordinator.replies = reply;
           ProduceRequestData both = request(ID, 0, batch(5, 0, 0));
@@ -251,7 +251,7 @@ class TransactionalProduceTest {
                   List.of(Wire.data(0, batch(5, 0, 0)), Wire.data(1, batch(5, 0, 0))));
           FakeCall call = new FakeCall(NEW);
           node.produce.handle(both, call);
-          node.apply(List.of(new Fact.PartitionChanged(TOPIC_ID, 1, DataNode.led(1, 2))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 1, DataNode.led(1, 2))));
           reply.complete(null);
           assertThat(errors(call.await(ProduceResponseData.class)))
               .containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER);
@@ -276,9 +276,9 @@ class TransactionalProduceTest {
                   List.of(Wire.data(0, batch(5, 0, 1)), Wire.data(1, batch(5, 0, 0))));
           FakeCall call = new FakeCall(NEW);
           node.produce.handle(both, call);
-          node.apply(List.of(new Fact.PartitionChanged(TOPIC_ID, 0, DataNode.led(2, 1))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 0, DataNode.led(2, 1))));
           replica(node).log().truncateTo(0, 1);
-          node.apply(List.of(new Fact.PartitionChanged(TOPIC_ID, 0, DataNode.led(1, 2))));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 0, DataNode.led(1, 2))));
           reply.complete(null);
           assertThat(errors(call.await(ProduceResponseData.class)))
               .containsExactly(Errors.NOT_LEADER_OR_FOLLOWER, Errors.NONE);

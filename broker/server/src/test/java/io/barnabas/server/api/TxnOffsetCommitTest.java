@@ -2,14 +2,14 @@ package io.barnabas.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.Coordinator;
 import io.barnabas.coordinator.group.CommittedOffset;
 import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.partition.TransactionEnd;
-import io.barnabas.server.settings.NodeSettings;
 import io.barnabas.server.verification.TransactionVerifier;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;

@@ -3,9 +3,9 @@ package io.barnabas.server.forwarding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.control.Controller;
-import io.barnabas.metadata.Fact.ControllerImage;
-import io.barnabas.metadata.Fact.Endpoint;
-import io.barnabas.metadata.RegisterController;
+import io.barnabas.metadata.MetadataRecord.ControllerImage;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
+import io.barnabas.metadata.cluster.RegisterController;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;

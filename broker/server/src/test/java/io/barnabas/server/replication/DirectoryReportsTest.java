@@ -8,7 +8,7 @@ import io.barnabas.control.Controller;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
@@ -121,13 +121,13 @@ class DirectoryReportsTest {
     }
   }
 
-  private static Command<Boolean> all(List<Fact> facts) {
+  private static Command<Boolean> all(List<MetadataRecord> facts) {
     return (image, nowMs) -> new Decision<>(facts, true);
   }
 
-  private static Fact broker(int id, Uuid incarnation, Uuid directory) {
-    return new Fact.BrokerRegistered(
-        new Fact.BrokerImage(
+  private static MetadataRecord broker(int id, Uuid incarnation, Uuid directory) {
+    return new MetadataRecord.BrokerRegistered(
+        new MetadataRecord.BrokerImage(
             id,
             incarnation.equals(NOW) ? 2 : 1,
             incarnation,
@@ -155,15 +155,15 @@ class DirectoryReportsTest {
         false);
   }
 
-  private static List<Fact> facts(int lost) {
-    List<Fact> facts = new ArrayList<>();
+  private static List<MetadataRecord> facts(int lost) {
+    List<MetadataRecord> facts = new ArrayList<>();
     facts.add(broker(1, EARLIER, OLD_DIRECTORY));
     facts.add(broker(2, new Uuid(9, 3), new Uuid(8, 3)));
-    facts.add(new Fact.TopicCreated("t", TOPIC));
-    facts.add(new Fact.PartitionAdded(TOPIC, 0, partition(List.of(2), 1)));
-    facts.add(new Fact.TopicCreated("lost", LOST));
+    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
+    facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, partition(List.of(2), 1)));
+    facts.add(new MetadataRecord.TopicCreated("lost", LOST));
     for (int i = 0; i < lost; i++) {
-      facts.add(new Fact.PartitionAdded(LOST, i, partition(List.of(1), 1)));
+      facts.add(new MetadataRecord.PartitionAdded(LOST, i, partition(List.of(1), 1)));
     }
     return facts;
   }
@@ -190,16 +190,16 @@ class DirectoryReportsTest {
   /**
    * The directory was missing for a while, so its files may be older than the broker's last ones.
    */
-  private static Fact brokerWithItsOldDirectory() {
-    return new Fact.BrokerRegistered(
-        new Fact.BrokerImage(
+  private static MetadataRecord brokerWithItsOldDirectory() {
+    return new MetadataRecord.BrokerRegistered(
+        new MetadataRecord.BrokerImage(
             SELF,
             2,
             NOW,
             Optional.empty(),
             List.of(),
             List.of(NEW_DIRECTORY),
-            List.of(new Fact.FormerDirectory(NEW_DIRECTORY, 1)),
+            List.of(new MetadataRecord.FormerDirectory(NEW_DIRECTORY, 1)),
             List.of(),
             false,
             false,
@@ -226,15 +226,18 @@ class DirectoryReportsTest {
               .submit(
                   all(
                       List.of(
-                          new Fact.TopicCreated("later", later),
-                          new Fact.PartitionAdded(later, 0, partition(List.of(2), 1)))))
+                          new MetadataRecord.TopicCreated("later", later),
+                          new MetadataRecord.PartitionAdded(later, 0, partition(List.of(2), 1)))))
               .join();
           open(reports, later, 1);
           machine.threads().sleep(SECOND_NANOS);
           assertThat(directory(controller, later, 0)).isEqualTo(NEW_DIRECTORY);
           assertThat(directory(controller, LOST, 7)).isEqualTo(OLD_DIRECTORY);
           controller
-              .submit(all(List.of(new Fact.PartitionChanged(LOST, 7, partition(List.of(2), 2)))))
+              .submit(
+                  all(
+                      List.of(
+                          new MetadataRecord.PartitionChanged(LOST, 7, partition(List.of(2), 2)))))
               .join();
           machine.threads().sleep(SECOND_NANOS);
           assertThat(directory(controller, LOST, 7)).isEqualTo(NEW_DIRECTORY);

@@ -1,19 +1,19 @@
 package io.barnabas.server.replication;
 
-import io.barnabas.metadata.AlterPartition;
-import io.barnabas.metadata.AlterPartition.Change;
-import io.barnabas.metadata.AlterPartition.Member;
-import io.barnabas.metadata.AssignReplicasToDirs;
-import io.barnabas.metadata.AssignReplicasToDirs.Assignment;
-import io.barnabas.metadata.BrokerHeartbeat;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.ElectLeaders;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.FenceBrokers;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.metadata.RegisterBroker;
+import io.barnabas.metadata.cluster.BrokerHeartbeat;
+import io.barnabas.metadata.cluster.FenceBrokers;
+import io.barnabas.metadata.cluster.RegisterBroker;
+import io.barnabas.metadata.partition.AlterPartition;
+import io.barnabas.metadata.partition.AlterPartition.Change;
+import io.barnabas.metadata.partition.AlterPartition.Member;
+import io.barnabas.metadata.partition.AssignReplicasToDirs;
+import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
+import io.barnabas.metadata.partition.ElectLeaders;
 import io.barnabas.replica.IsrProposals.IsrAnswer;
 import io.barnabas.replica.IsrProposals.IsrProposal;
 import java.util.List;
@@ -45,9 +45,10 @@ final class HandMadeController {
     image =
         image.apply(
             List.of(
-                new Fact.TopicCreated(PARTITION.topic(), PARTITION.topicId()),
-                new Fact.PartitionAdded(PARTITION.topicId(), PARTITION.partition(), partition),
-                new Fact.ConfigChanged(
+                new MetadataRecord.TopicCreated(PARTITION.topic(), PARTITION.topicId()),
+                new MetadataRecord.PartitionAdded(
+                    PARTITION.topicId(), PARTITION.partition(), partition),
+                new MetadataRecord.ConfigChanged(
                     new ConfigResource(ConfigResource.Type.TOPIC, PARTITION.topic()),
                     "min.insync.replicas",
                     Optional.of("2"))));
@@ -71,7 +72,8 @@ final class HandMadeController {
 
   /** Registers a broker and returns its epoch. */
   long register(int id, Uuid incarnation, String host) {
-    List<Fact.Endpoint> endpoints = List.of(new Fact.Endpoint(LISTENER, "PLAINTEXT", host, PORT));
+    List<MetadataRecord.Endpoint> endpoints =
+        List.of(new MetadataRecord.Endpoint(LISTENER, "PLAINTEXT", host, PORT));
     return decide(
             new RegisterBroker(
                 id,
@@ -113,7 +115,7 @@ final class HandMadeController {
    * Notes the directory of a broker's replica; {@link PartitionImage#LOST} if it was found damaged.
    */
   void isIn(int id, Uuid directory) {
-    long epoch = image.broker(id).map(Fact.BrokerImage::epoch).orElse(-1L);
+    long epoch = image.broker(id).map(MetadataRecord.BrokerImage::epoch).orElse(-1L);
     Assignment assignment = new Assignment(PARTITION.topicId(), PARTITION.partition(), directory);
     try {
       decide(new AssignReplicasToDirs(id, epoch, List.of(assignment)));

@@ -10,7 +10,7 @@ import io.barnabas.log.PartitionLog;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.ClientServer;
@@ -156,7 +156,7 @@ final class ReplicaNode {
           image
               .broker(id)
               .filter(b -> b.epoch() == epoch)
-              .map(Fact.BrokerImage::fenced)
+              .map(MetadataRecord.BrokerImage::fenced)
               .orElse(false);
       if (fenced && machine.randomness().nextInt(3) == 0) {
         controller.heartbeat(id, epoch, image.version());

@@ -2,6 +2,9 @@ package io.barnabas.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;

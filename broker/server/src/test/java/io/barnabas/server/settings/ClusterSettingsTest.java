@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.tls.TlsSettings;
-import io.barnabas.server.settings.ClusterSettings.Voter;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.ClusterSettings.Voter;
+import io.barnabas.settings.ControllerSecurity;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,11 @@ package io.barnabas.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.settings.GivenSetting;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,10 @@ package io.barnabas.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +20,7 @@ class LiveSettingsTest {
 
   private static ClusterImage changed(String name, String value) {
     return ClusterImage.empty("c")
-        .apply(List.of(new Fact.ConfigChanged(ALL_NODES, name, Optional.of(value))));
+        .apply(List.of(new MetadataRecord.ConfigChanged(ALL_NODES, name, Optional.of(value))));
   }
 
   @Test

@@ -7,7 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.settings.LogConfig;
-import io.barnabas.server.settings.GivenSetting.Use;
+import io.barnabas.settings.Definitions;
+import io.barnabas.settings.GivenSetting;
+import io.barnabas.settings.GivenSetting.Use;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsDocs;
+import io.barnabas.settings.SettingsException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslSettings.Mechanism;
 import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.barnabas.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.settings.SettingsDocs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

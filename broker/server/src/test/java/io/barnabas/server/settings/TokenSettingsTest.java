@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.sasl.SaslSettings.Mechanism;
 import io.barnabas.net.sasl.TokenSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import java.net.URI;
 import java.util.Map;
 import java.util.Set;

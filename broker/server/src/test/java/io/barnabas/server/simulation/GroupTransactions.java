@@ -2,7 +2,7 @@ package io.barnabas.server.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.coordinator.Coordinator;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.batch.Origin;

@@ -208,14 +208,14 @@ final class SafetyRules {
   // --- in-sync replicas
 
   private static List<SafetyRule> inSync() {
-    ClassDesc change = ClassDesc.of("io.barnabas.metadata.AlterPartition$Change");
+    ClassDesc change = ClassDesc.of("io.barnabas.metadata.partition.AlterPartition$Change");
     return List.of(
         rule(
             "A proposal that was made for an older state of the partition is refused",
             Moment.PROPOSAL,
             "stale-change",
             Mutation.call(
-                "io.barnabas.metadata.AlterPartition",
+                "io.barnabas.metadata.partition.AlterPartition",
                 "checkEpochs",
                 change,
                 "partitionEpoch",
@@ -260,7 +260,7 @@ final class SafetyRules {
                 seed -> true,
                 "to contain sequence",
                 Mutation.call(
-                    "io.barnabas.control.membership.ReplicaEnds$Partition",
+                    "io.barnabas.control.membership.ReplicaEndOffsets$Partition",
                     "newest",
                     stream,
                     "max",
@@ -306,7 +306,7 @@ final class SafetyRules {
             // The next coordinator may give away what a member was told before.
             "lost: |went back|two in one epoch|refused, and there|but since then",
             Mutation.call(
-                "io.barnabas.coordinator.UnreplicatedStates",
+                "io.barnabas.coordinator.runtime.UnreplicatedStates",
                 "add",
                 ClassDesc.of("java.util.OptionalLong"),
                 "isPresent",
@@ -314,10 +314,10 @@ final class SafetyRules {
   }
 
   private static Mutation coordinatorThatRemembersTooMuch() {
-    ClassDesc runner = ClassDesc.of("io.barnabas.coordinator.Runner");
-    ClassDesc attempt = ClassDesc.of("io.barnabas.coordinator.Runner$Attempt");
+    ClassDesc runner = ClassDesc.of("io.barnabas.coordinator.runtime.CommandProcessor");
+    ClassDesc attempt = ClassDesc.of("io.barnabas.coordinator.runtime.CommandProcessor$Attempt");
     return Mutation.call(
-        "io.barnabas.coordinator.Runner",
+        "io.barnabas.coordinator.runtime.CommandProcessor",
         "carryOut",
         OPTIONAL,
         "of",

@@ -1,6 +1,6 @@
 package io.barnabas.server.simulation;
 
-import io.barnabas.coordinator.Coordinator;
+import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.server.simulation.AimedFaults.Moment;

@@ -3,7 +3,7 @@ package io.barnabas.server.simulation;
 import static java.util.Objects.requireNonNull;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.server.simulation.History.Part;

@@ -3,8 +3,8 @@ package io.barnabas.control.membership;
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.world.RareLog;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
@@ -85,7 +85,7 @@ public final class BrokerLifecycle implements AutoCloseable {
   private final BrokerFiles files;
   private final Supplier<Health> health;
   private final Signal signal;
-  private final ControllerAnswers answers;
+  private final ControllerResponses answers;
   private final RareLog repeated;
   private final CompletableFuture<Optional<String>> joined = new CompletableFuture<>();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -131,7 +131,7 @@ public final class BrokerLifecycle implements AutoCloseable {
     this.health = health;
     this.activeController = activeController;
     signal = new Signal(world);
-    answers = new ControllerAnswers(signal, timeoutMs() * MILLISECOND_NANOS);
+    answers = new ControllerResponses(signal, timeoutMs() * MILLISECOND_NANOS);
     lastAnswerNanos = world.clock().nanoTime();
     repeated = new RareLog(world.clock(), REPEAT_LOG_NANOS, 1);
     beganNanos = lastAnswerNanos;
@@ -291,7 +291,7 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   private BrokerRegistrationRequestData registration() {
     ListenerCollection listeners = new ListenerCollection();
-    for (Fact.Endpoint endpoint : self.brokerEndpoints()) {
+    for (MetadataRecord.Endpoint endpoint : self.brokerEndpoints()) {
       listeners.add(
           new Listener()
               .setName(endpoint.listener())
@@ -300,7 +300,7 @@ public final class BrokerLifecycle implements AutoCloseable {
               .setSecurityProtocol(SecurityProtocol.forName(endpoint.securityProtocol()).id));
     }
     FeatureCollection features = new FeatureCollection();
-    for (Fact.FeatureRange range : self.features()) {
+    for (MetadataRecord.FeatureRange range : self.features()) {
       features.add(
           new Feature()
               .setName(range.name())
@@ -318,8 +318,8 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setLogDirs(self.directories())
             .setPreviousBrokerEpoch(previousEpoch);
     UsedEpoch.in(request, files.usedWithEpoch(), files.begunRegistrations());
-    UnforcedTopics.in(request, files.unforcedTopics());
-    EarlierUses.in(request, files.usedEarlier());
+    UnflushedTopics.in(request, files.unforcedTopics());
+    StaleDirectories.in(request, files.usedEarlier());
     if (files.restored().isAny()) {
       RestoredFlag.in(request);
     }

@@ -2,9 +2,9 @@ package io.barnabas.control.membership;
 
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.FenceBrokers;
-import io.barnabas.metadata.FenceBrokers.Incarnation;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.cluster.FenceBrokers;
+import io.barnabas.metadata.cluster.FenceBrokers.Incarnation;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
@@ -51,7 +51,7 @@ public final class BrokerSessions implements AutoCloseable {
   private final WorldThread thread;
 
   // Only the thread uses this. Its checks must not be delayed by buffered writes of other threads.
-  private final Standstill standstill = new Standstill();
+  private final PauseDetector standstill = new PauseDetector();
 
   // Under the monitor.
   private final Map<Integer, BrokerSession> sessions = new HashMap<>();
@@ -84,7 +84,7 @@ public final class BrokerSessions implements AutoCloseable {
   private void led(Leadership leadership) {
     ClusterImage image = controller.image();
     long now = world.clock().nanoTime();
-    List<Fact.BrokerImage> unfenced = new ArrayList<>();
+    List<MetadataRecord.BrokerImage> unfenced = new ArrayList<>();
     monitor.lock();
     try {
       if (leadership.active() == active) {
@@ -93,7 +93,7 @@ public final class BrokerSessions implements AutoCloseable {
       active = leadership.active();
       sessions.clear();
       if (active) {
-        for (Fact.BrokerImage broker : image.brokers().values()) {
+        for (MetadataRecord.BrokerImage broker : image.brokers().values()) {
           if (!broker.fenced()) {
             sessions.put(broker.id(), session(broker.epoch(), now));
             unfenced.add(broker);
@@ -112,7 +112,7 @@ public final class BrokerSessions implements AutoCloseable {
    * process. If its address refuses the connection, its session ends at once. Any other result says
    * nothing about the broker.
    */
-  private void lookFor(Fact.BrokerImage broker) {
+  private void lookFor(MetadataRecord.BrokerImage broker) {
     Optional<InetSocketAddress> there = self.peerAddress(broker.endpoints());
     if (broker.id() != self.id() && there.isPresent()) {
       world
@@ -121,7 +121,7 @@ public final class BrokerSessions implements AutoCloseable {
     }
   }
 
-  private void lookFor(Fact.BrokerImage broker, InetSocketAddress there) {
+  private void lookFor(MetadataRecord.BrokerImage broker, InetSocketAddress there) {
     world.threads().sleep(GRACE_NANOS);
     if (!isSilent(broker)) {
       return;
@@ -135,7 +135,7 @@ public final class BrokerSessions implements AutoCloseable {
     }
   }
 
-  private boolean isSilent(Fact.BrokerImage broker) {
+  private boolean isSilent(MetadataRecord.BrokerImage broker) {
     monitor.lock();
     try {
       BrokerSession session = sessions.get(broker.id());
@@ -145,7 +145,7 @@ public final class BrokerSessions implements AutoCloseable {
     }
   }
 
-  private void isGone(Fact.BrokerImage broker) {
+  private void isGone(MetadataRecord.BrokerImage broker) {
     monitor.lock();
     try {
       BrokerSession session = sessions.get(broker.id());

@@ -2,7 +2,7 @@ package io.barnabas.control.membership;
 
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
@@ -31,7 +31,7 @@ public final class ControllerRegistrar implements AutoCloseable {
   private static final long REFUSED_NANOS = 5_000 * MILLISECOND_NANOS;
   private static final int TIMEOUT_MS = 2_000;
 
-  private final Fact.ControllerImage self;
+  private final MetadataRecord.ControllerImage self;
   private final Controller controller;
   private final ActiveController activeController;
   private final Signal signal;
@@ -83,7 +83,7 @@ public final class ControllerRegistrar implements AutoCloseable {
 
   private ControllerRegistrationRequestData request() {
     ListenerCollection listeners = new ListenerCollection();
-    for (Fact.Endpoint endpoint : self.endpoints()) {
+    for (MetadataRecord.Endpoint endpoint : self.endpoints()) {
       listeners.add(
           new Listener()
               .setName(endpoint.listener())
@@ -92,7 +92,7 @@ public final class ControllerRegistrar implements AutoCloseable {
               .setSecurityProtocol(SecurityProtocol.forName(endpoint.securityProtocol()).id));
     }
     FeatureCollection features = new FeatureCollection();
-    for (Fact.FeatureRange range : self.features()) {
+    for (MetadataRecord.FeatureRange range : self.features()) {
       features.add(
           new Feature()
               .setName(range.name())

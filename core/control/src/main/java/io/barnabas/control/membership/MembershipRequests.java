@@ -1,17 +1,17 @@
 package io.barnabas.control.membership;
 
 import io.barnabas.control.Controller;
-import io.barnabas.control.Failures;
-import io.barnabas.metadata.BrokerHeartbeat;
-import io.barnabas.metadata.ClusterDefaults;
+import io.barnabas.control.FutureFailures;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.Fact.Endpoint;
-import io.barnabas.metadata.Fact.FeatureRange;
-import io.barnabas.metadata.GivenUpBrokers;
-import io.barnabas.metadata.RegisterBroker;
-import io.barnabas.metadata.RegisterController;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
+import io.barnabas.metadata.cluster.BrokerHeartbeat;
+import io.barnabas.metadata.cluster.RebootstrappedBrokers;
+import io.barnabas.metadata.cluster.RegisterBroker;
+import io.barnabas.metadata.cluster.RegisterController;
+import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.world.World;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class MembershipRequests {
   private final World world;
   private final Controller controller;
   private final BrokerSessions sessions;
-  private final ReplicaEnds replicas;
+  private final ReplicaEndOffsets replicas;
 
   /** The epochs of brokers whose newest heartbeat said that their files were restored. */
   private final Map<Integer, Long> restored = new ConcurrentHashMap<>();
@@ -63,7 +63,7 @@ public final class MembershipRequests {
 
   /** Has the controller decide the requests, and the sessions watch the brokers. */
   public MembershipRequests(
-      World world, Controller controller, BrokerSessions sessions, ReplicaEnds replicas) {
+      World world, Controller controller, BrokerSessions sessions, ReplicaEndOffsets replicas) {
     this.replicas = replicas;
     this.world = world;
     this.controller = controller;
@@ -77,7 +77,7 @@ public final class MembershipRequests {
   }
 
   /** Asks brokers for the ends of their logs. */
-  public ReplicaEnds replicas() {
+  public ReplicaEndOffsets replicas() {
     return replicas;
   }
 
@@ -100,7 +100,7 @@ public final class MembershipRequests {
                 failure == null
                     ? new BrokerRegistrationResponseData().setBrokerEpoch(registered.epoch())
                     : new BrokerRegistrationResponseData()
-                        .setErrorCode(Failures.error(failure).code()));
+                        .setErrorCode(FutureFailures.error(failure).code()));
   }
 
   private CompletableFuture<RegisterBroker.Registered> submitRegistration(
@@ -118,11 +118,11 @@ public final class MembershipRequests {
                   warnOfNewMinimum(before, controller.image());
                   sessions.replaced(request.brokerId(), registered.epoch());
                   onNews.run();
-                } else if (Failures.cause(failure) instanceof UnsupportedVersionException) {
+                } else if (FutureFailures.cause(failure) instanceof UnsupportedVersionException) {
                   LOG.warn(
                       "Broker {} is refused. {}",
                       command.id(),
-                      Failures.cause(failure).getMessage());
+                      FutureFailures.cause(failure).getMessage());
                 }
               });
     } catch (ApiException e) {
@@ -155,7 +155,7 @@ public final class MembershipRequests {
       throw new BrokerIdNotRegisteredException(
           "Controller does not support registering ZK brokers.");
     }
-    Optional<Fact.BrokerImage> before = image.broker(request.brokerId());
+    Optional<MetadataRecord.BrokerImage> before = image.broker(request.brokerId());
     RegisterBroker.Files files =
         before.map(known -> files(request, known)).orElseGet(() -> unknownFiles(request));
     return new RegisterBroker(
@@ -169,7 +169,7 @@ public final class MembershipRequests {
             .toList(),
         files,
         old(request, before, files),
-        UnforcedTopics.of(request),
+        UnflushedTopics.of(request),
         before
             .filter(known -> sessions.isAlive(known.id(), known.epoch()))
             .filter(
@@ -184,13 +184,13 @@ public final class MembershipRequests {
    */
   private static Map<Uuid, Long> old(
       BrokerRegistrationRequestData request,
-      Optional<Fact.BrokerImage> before,
+      Optional<MetadataRecord.BrokerImage> before,
       RegisterBroker.Files files) {
     Map<Uuid, Long> old = new HashMap<>();
     if (files == RegisterBroker.Files.OLD) {
       request.logDirs().forEach(each -> old.put(each, UsedEpoch.of(request).orElse(UNUSED)));
     }
-    before.ifPresent(known -> old.putAll(EarlierUses.before(request, known)));
+    before.ifPresent(known -> old.putAll(StaleDirectories.before(request, known)));
     return old;
   }
 
@@ -200,7 +200,8 @@ public final class MembershipRequests {
    * does not replace a broker that sends heartbeats. Restored files match too: the operator has
    * declared that the newer ones are gone.
    */
-  static boolean isSuccessor(BrokerRegistrationRequestData request, Fact.BrokerImage before) {
+  static boolean isSuccessor(
+      BrokerRegistrationRequestData request, MetadataRecord.BrokerImage before) {
     return (UsedEpoch.areOf(request, before) || RestoredFlag.isIn(request))
         && !before.directories().isEmpty()
         && before.directories().equals(request.logDirs())
@@ -211,7 +212,7 @@ public final class MembershipRequests {
   private static void tellOfOldFiles(
       BrokerRegistrationRequestData request,
       RegisterBroker command,
-      Optional<Fact.BrokerImage> before) {
+      Optional<MetadataRecord.BrokerImage> before) {
     if (command.files() != RegisterBroker.Files.OLD) {
       return;
     }
@@ -236,7 +237,7 @@ public final class MembershipRequests {
 
   /** Compares a broker's files with its last registration, as far as their notes allow. */
   static RegisterBroker.Files files(
-      BrokerRegistrationRequestData request, Fact.BrokerImage before) {
+      BrokerRegistrationRequestData request, MetadataRecord.BrokerImage before) {
     if (request.previousBrokerEpoch() == before.epoch()) {
       return RegisterBroker.Files.AS_LEFT;
     }
@@ -244,7 +245,8 @@ public final class MembershipRequests {
     boolean again = before.incarnation().equals(request.incarnationId());
     // A cluster that was founded again from one node's metadata may lack the last registrations.
     boolean newer =
-        GivenUpBrokers.isGivenUp(before) && UsedEpoch.of(request).orElse(UNUSED) > before.epoch();
+        RebootstrappedBrokers.isGivenUp(before)
+            && UsedEpoch.of(request).orElse(UNUSED) > before.epoch();
     return again || newer || UsedEpoch.of(request).isEmpty() || UsedEpoch.areOf(request, before)
         ? RegisterBroker.Files.CRASHED
         : RegisterBroker.Files.OLD;
@@ -298,7 +300,7 @@ public final class MembershipRequests {
                         .setIsFenced(heard.fenced())
                         .setShouldShutDown(heard.shouldShutDown())
                     : new BrokerHeartbeatResponseData()
-                        .setErrorCode(Failures.error(failure).code()));
+                        .setErrorCode(FutureFailures.error(failure).code()));
   }
 
   private CompletableFuture<BrokerHeartbeat.Heard> submitHeartbeat(
@@ -389,8 +391,8 @@ public final class MembershipRequests {
                 failure == null
                     ? new ControllerRegistrationResponseData()
                     : new ControllerRegistrationResponseData()
-                        .setErrorCode(Failures.error(failure).code())
-                        .setErrorMessage(Failures.cause(failure).getMessage()));
+                        .setErrorCode(FutureFailures.error(failure).code())
+                        .setErrorMessage(FutureFailures.cause(failure).getMessage()));
   }
 
   private CompletableFuture<RegisterController.Registered> submitController(
@@ -409,7 +411,7 @@ public final class MembershipRequests {
               .toList();
       return controller.submit(
           new RegisterController(
-              new Fact.ControllerImage(
+              new MetadataRecord.ControllerImage(
                   request.controllerId(), request.incarnationId(), endpoints, features)));
     } catch (ApiException e) {
       return CompletableFuture.failedFuture(e);

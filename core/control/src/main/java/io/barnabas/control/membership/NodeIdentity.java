@@ -2,9 +2,9 @@ package io.barnabas.control.membership;
 
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.Fact.Endpoint;
-import io.barnabas.metadata.Fact.FeatureRange;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +36,8 @@ public record NodeIdentity(
   }
 
   /** This node's registration as a controller, with only the addresses for other nodes. */
-  public Fact.ControllerImage asController() {
-    return new Fact.ControllerImage(
+  public MetadataRecord.ControllerImage asController() {
+    return new MetadataRecord.ControllerImage(
         id,
         incarnation,
         endpoints.stream()

@@ -1,6 +1,6 @@
 package io.barnabas.control.membership;
 
-import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.barnabas.control.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.metadata.Fact.BrokerImage;
-import io.barnabas.metadata.RegisterBroker.Files;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.cluster.RegisterBroker.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -5,7 +5,7 @@ import io.barnabas.coordinator.assignor.Assignor;
 import io.barnabas.coordinator.assignor.AssignorInput;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import java.util.Collection;
@@ -94,7 +94,7 @@ final class ConsumerTargets {
         new TreeMap<>(topic.partitions()).entrySet()) {
       NavigableSet<String> racks = new TreeSet<>();
       for (int replica : partition.getValue().replicas()) {
-        image.broker(replica).flatMap(Fact.BrokerImage::rack).ifPresent(racks::add);
+        image.broker(replica).flatMap(MetadataRecord.BrokerImage::rack).ifPresent(racks::add);
       }
       seen.int32(partition.getKey()).compactCount(racks.size());
       racks.forEach(seen::compactString);

@@ -2,7 +2,7 @@ package io.barnabas.coordinator.group;
 
 import static io.barnabas.world.HeapShare.bytesOf;
 
-import io.barnabas.coordinator.Growth;
+import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.coordinator.group.ClassicMember.Protocol;
 import io.barnabas.coordinator.group.ConsumerGroup.ResolvedRegex;
 import io.barnabas.world.HeapShare;
@@ -75,7 +75,7 @@ final class GroupBytes {
   }
 
   /** A member may always leave, although the group then may need more for its new assignment. */
-  static Growth growth(GroupCommand command, GroupsState before, GroupsState after) {
+  static HeapGrowth growth(GroupCommand command, GroupsState before, GroupsState after) {
     return switch (command) {
       case GroupCommand.Join join -> growth(join.request().groupId(), before, after);
       case GroupCommand.Sync sync -> growth(sync.request().groupId(), before, after);
@@ -90,19 +90,19 @@ final class GroupBytes {
           GroupCommand.Leave _,
           GroupCommand.DeleteOffsets _,
           GroupCommand.DeleteGroup _ ->
-          Growth.NONE;
+          HeapGrowth.NONE;
     };
   }
 
   @SuppressWarnings("ReferenceEquality") // Most commands leave the group's object as it is.
-  private static Growth growth(String id, GroupsState before, GroupsState after) {
+  private static HeapGrowth growth(String id, GroupsState before, GroupsState after) {
     Group old = before.groups().get(id);
     Group now = after.groups().get(id);
     long bytes = ofOffsets(after) - ofOffsets(before);
     if (old != now) {
       bytes += (now == null ? 0 : of(now)) - (old == null ? 0 : of(old));
     }
-    return bytes <= 0 ? Growth.NONE : new Growth(bytes, before.group(id).isEmpty());
+    return bytes <= 0 ? HeapGrowth.NONE : new HeapGrowth(bytes, before.group(id).isEmpty());
   }
 
   private static long ofOffsets(GroupsState state) {

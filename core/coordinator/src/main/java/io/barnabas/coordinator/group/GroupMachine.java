@@ -1,14 +1,14 @@
 package io.barnabas.coordinator.group;
 
 import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.CoordinatorDecision;
 import io.barnabas.coordinator.CoordinatorRecord;
-import io.barnabas.coordinator.Growth;
+import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.Producer;
-import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.StateMachine;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Refusal;
+import io.barnabas.metadata.ErrorMessages;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -106,7 +106,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   /** Each member may be silent for its whole session from now on. */
   @Override
-  public ShardDecision<GroupsState, GroupTimer> loaded(
+  public CoordinatorDecision<GroupsState, GroupTimer> loaded(
       GroupsState state, ClusterImage image, long nowMs) {
     Step step = new Step(state, nowMs);
     for (Group group : state.groups().values()) {
@@ -147,7 +147,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
-  public ShardDecision<GroupsState, GroupTimer> deleted(
+  public CoordinatorDecision<GroupsState, GroupTimer> deleted(
       GroupsState state, Set<NamedTopic> topics, long nowMs) {
     Step step = new Step(state, nowMs);
     DeletedTopics.deleted(step, topics);
@@ -155,7 +155,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
-  public ShardDecision<GroupsState, GroupTimer> decide(
+  public CoordinatorDecision<GroupsState, GroupTimer> decide(
       GroupsState state, GroupCommand command, long waiter, ClusterImage image, long nowMs) {
     Step step = new Step(state, nowMs);
     switch (command) {
@@ -212,7 +212,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   /** A refused heartbeat changes nothing. */
-  private ShardDecision<GroupsState, GroupTimer> heartbeat(
+  private CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
       Step step, GroupCommand.ConsumerHeartbeat beat, long waiter) {
     GroupsState before = step.state();
     try {
@@ -230,7 +230,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   /** As above. */
-  private ShardDecision<GroupsState, GroupTimer> heartbeat(
+  private CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
       Step step, GroupCommand.StreamsHeartbeat beat, long waiter, ClusterImage image) {
     GroupsState before = step.state();
     try {
@@ -238,13 +238,14 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       return step.decision();
     } catch (ApiException e) {
       Step refusal = new Step(before, step.nowMs());
-      refusal.answer(waiter, StreamsAnswer.refusal(Errors.forException(e), Refusal.messageOf(e)));
+      refusal.answer(
+          waiter, StreamsAnswer.refusal(Errors.forException(e), ErrorMessages.messageOf(e)));
       return refusal.decision();
     }
   }
 
   @Override
-  public ShardDecision<GroupsState, GroupTimer> expired(
+  public CoordinatorDecision<GroupsState, GroupTimer> expired(
       GroupsState state, GroupTimer timer, long nowMs) {
     Step step = new Step(state, nowMs);
     switch (timer) {
@@ -288,7 +289,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   }
 
   @Override
-  public Growth growth(GroupCommand command, GroupsState before, GroupsState after) {
+  public HeapGrowth growth(GroupCommand command, GroupsState before, GroupsState after) {
     return GroupBytes.growth(command, before, after);
   }
 

@@ -1,10 +1,10 @@
 package io.barnabas.coordinator.group;
 
+import io.barnabas.coordinator.CoordinatorDecision;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.OpenTransaction;
-import io.barnabas.coordinator.ShardDecision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,8 +51,8 @@ final class Step {
     bytes += record.maxBytes();
   }
 
-  ShardDecision<GroupsState, GroupTimer> decision() {
-    return new ShardDecision<>(records, transaction, state, effects);
+  CoordinatorDecision<GroupsState, GroupTimer> decision() {
+    return new CoordinatorDecision<>(records, transaction, state, effects);
   }
 
   /** Keeps a change that need not outlast the leadership. */

@@ -1,6 +1,6 @@
 package io.barnabas.coordinator.group;
 
-import io.barnabas.metadata.GroupBounds;
+import io.barnabas.metadata.settings.GroupBounds;
 
 /**
  * The limits for streams groups, from the settings of these names. A group's own settings come

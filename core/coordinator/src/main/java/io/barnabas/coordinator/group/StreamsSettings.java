@@ -1,7 +1,7 @@
 package io.barnabas.coordinator.group;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.GroupBounds;
+import io.barnabas.metadata.settings.GroupBounds;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;

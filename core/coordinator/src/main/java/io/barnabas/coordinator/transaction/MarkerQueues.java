@@ -1,7 +1,7 @@
 package io.barnabas.coordinator.transaction;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * not wait for them.
  */
 public final class MarkerTasks
-    implements RemoteTasks<TransactionsState, TransactionCommand, Ending> {
+    implements RemoteTasks<TransactionsState, TransactionCommand, PendingMarkers> {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerTasks.class);
 
   /** Many, as each may wait for another broker. */
@@ -68,7 +68,7 @@ public final class MarkerTasks
   }
 
   @Override
-  public Set<Ending> due(TransactionsState state) {
+  public Set<PendingMarkers> due(TransactionsState state) {
     return state.endings();
   }
 
@@ -78,7 +78,7 @@ public final class MarkerTasks
   }
 
   @Override
-  public TransactionCommand carryOut(Ending ending, int leaderEpoch) {
+  public TransactionCommand carryOut(PendingMarkers ending, int leaderEpoch) {
     ClusterImage image = images.get();
     List<TopicPartition> missing = new ArrayList<>();
     Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
@@ -130,7 +130,7 @@ public final class MarkerTasks
   }
 
   private Map<TopicPartition, Errors> write(
-      Ending ending, int leaderEpoch, Map<Integer, List<TopicPartition>> byLeader) {
+      PendingMarkers ending, int leaderEpoch, Map<Integer, List<TopicPartition>> byLeader) {
     List<CompletableFuture<Map<TopicPartition, Errors>>> sent = new ArrayList<>();
     byLeader.forEach(
         (leader, partitions) ->
@@ -141,7 +141,7 @@ public final class MarkerTasks
   }
 
   private static WritableTxnMarker marker(
-      Ending ending, int leaderEpoch, List<TopicPartition> partitions) {
+      PendingMarkers ending, int leaderEpoch, List<TopicPartition> partitions) {
     WritableTxnMarker marker =
         new WritableTxnMarker()
             .setProducerId(ending.producer().id())
@@ -167,7 +167,7 @@ public final class MarkerTasks
     return error == Errors.NONE || error == Errors.INVALID_PRODUCER_EPOCH;
   }
 
-  private void remind(Ending ending, Map<TopicPartition, Errors> answers) {
+  private void remind(PendingMarkers ending, Map<TopicPartition, Errors> answers) {
     long sinceMs = world.clock().wallTimeMillis() - ending.decidedMs();
     if (sinceMs >= LONG_MS && reminders.isDue(ending.id())) {
       LOG.warn(

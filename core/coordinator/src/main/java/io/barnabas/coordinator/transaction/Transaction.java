@@ -192,10 +192,10 @@ public record Transaction(
   }
 
   /** The work that is left on other nodes; empty if the transaction is not ending. */
-  Optional<Ending> toEnd() {
+  Optional<PendingMarkers> toEnd() {
     return status.isEnding()
         ? Optional.of(
-            new Ending(
+            new PendingMarkers(
                 id,
                 producer,
                 status == TransactionStatus.PREPARE_COMMIT,

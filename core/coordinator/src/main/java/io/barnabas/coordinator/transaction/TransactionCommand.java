@@ -56,7 +56,7 @@ public sealed interface TransactionCommand {
    *
    * @param done some of its partitions
    */
-  record Marked(Ending ending, Partitions done) implements TransactionCommand {
+  record Marked(PendingMarkers ending, Partitions done) implements TransactionCommand {
     @Override
     public String id() {
       return ending.id();

@@ -1,10 +1,10 @@
 package io.barnabas.coordinator.transaction;
 
+import io.barnabas.coordinator.CoordinatorDecision;
 import io.barnabas.coordinator.CoordinatorRecord;
-import io.barnabas.coordinator.Growth;
+import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.Producer;
-import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.StateMachine;
 import io.barnabas.coordinator.transaction.TransactionsState.Held;
 import io.barnabas.metadata.ClusterImage;
@@ -22,12 +22,12 @@ public final class TransactionMachine
   private static final int ID_BYTES = 500;
 
   private final TransactionLimits limits;
-  private final Producers producers;
+  private final InitProducer producers;
 
   /** With these limits. */
   public TransactionMachine(TransactionLimits limits) {
     this.limits = limits;
-    producers = new Producers(limits);
+    producers = new InitProducer(limits);
   }
 
   @Override
@@ -60,9 +60,9 @@ public final class TransactionMachine
 
   /** Transactions that end now need no timer: they are tasks. */
   @Override
-  public ShardDecision<TransactionsState, TransactionTimer> loaded(
+  public CoordinatorDecision<TransactionsState, TransactionTimer> loaded(
       TransactionsState state, ClusterImage image, long nowMs) {
-    Step step = new Step(state, nowMs);
+    TransactionStep step = new TransactionStep(state, nowMs);
     for (Transaction transaction : state.transactions().values()) {
       if (transaction.status() == TransactionStatus.ONGOING) {
         long leftMs = transaction.startedMs() + transaction.timeoutMs() - nowMs;
@@ -77,31 +77,31 @@ public final class TransactionMachine
 
   /** A deleted partition needs no marker, which the task notices when the transaction ends. */
   @Override
-  public ShardDecision<TransactionsState, TransactionTimer> deleted(
+  public CoordinatorDecision<TransactionsState, TransactionTimer> deleted(
       TransactionsState state, Set<NamedTopic> topics, long nowMs) {
-    return ShardDecision.nothing(state);
+    return CoordinatorDecision.nothing(state);
   }
 
   @Override
-  public ShardDecision<TransactionsState, TransactionTimer> decide(
+  public CoordinatorDecision<TransactionsState, TransactionTimer> decide(
       TransactionsState state,
       TransactionCommand command,
       long waiter,
       ClusterImage image,
       long nowMs) {
-    Step step = new Step(state, nowMs);
+    TransactionStep step = new TransactionStep(state, nowMs);
     decide(step, new Held(command, waiter));
     return step.decision();
   }
 
-  private void decide(Step step, Held asked) {
+  private void decide(TransactionStep step, Held asked) {
     switch (asked.command()) {
       case TransactionCommand.Initialise initialise ->
           producers.initialise(step, initialise, asked);
-      case TransactionCommand.Add add -> Openings.add(step, add, asked);
-      case TransactionCommand.End end -> Ends.end(step, end, asked);
+      case TransactionCommand.Add add -> AddPartitions.add(step, add, asked);
+      case TransactionCommand.End end -> EndTransaction.end(step, end, asked);
       case TransactionCommand.Marked marked -> {
-        boolean isOver = Ends.marked(step, marked);
+        boolean isOver = EndTransaction.marked(step, marked);
         step.answer(asked.waiter(), marked.ending());
         if (isOver) {
           step.release(marked.id()).forEach(held -> decide(step, held));
@@ -111,19 +111,19 @@ public final class TransactionMachine
   }
 
   @Override
-  public ShardDecision<TransactionsState, TransactionTimer> expired(
+  public CoordinatorDecision<TransactionsState, TransactionTimer> expired(
       TransactionsState state, TransactionTimer timer, long nowMs) {
-    Step step = new Step(state, nowMs);
+    TransactionStep step = new TransactionStep(state, nowMs);
     switch (timer) {
-      case TransactionTimer.Timeout(String id) -> Ends.timedOut(step, id);
-      case TransactionTimer.Hold(String id) -> Holds.refuseAll(step, id);
+      case TransactionTimer.Timeout(String id) -> EndTransaction.timedOut(step, id);
+      case TransactionTimer.Hold(String id) -> DeferredCommands.refuseAll(step, id);
       case TransactionTimer.Expiry _ -> expire(step);
     }
     return step.decision();
   }
 
   /** Forgets the transactional ids that were not used for long. */
-  private void expire(Step step) {
+  private void expire(TransactionStep step) {
     int expired = 0;
     for (Transaction transaction : step.state().transactions().values()) {
       if (transaction.status().isOver()
@@ -146,14 +146,14 @@ public final class TransactionMachine
 
   /** A transaction may always end. */
   @Override
-  public Growth growth(
+  public HeapGrowth growth(
       TransactionCommand command, TransactionsState before, TransactionsState after) {
     if (command instanceof TransactionCommand.End || command instanceof TransactionCommand.Marked) {
-      return Growth.NONE;
+      return HeapGrowth.NONE;
     }
     Optional<Long> old = before.find(command.id()).map(TransactionMachine::bytesOf);
     long now = after.find(command.id()).map(TransactionMachine::bytesOf).orElse(0L);
-    return new Growth(now - old.orElse(0L), old.isEmpty());
+    return new HeapGrowth(now - old.orElse(0L), old.isEmpty());
   }
 
   /** The timer of an open transaction has its own copy of the id. */

@@ -20,7 +20,7 @@ import org.pcollections.TreePVector;
  */
 public record TransactionsState(
     PMap<String, Transaction> transactions,
-    PSet<Ending> endings,
+    PSet<PendingMarkers> endings,
     PMap<String, PVector<Held>> held) {
   /** No transactional ids. */
   static final TransactionsState EMPTY =
@@ -38,12 +38,12 @@ public record TransactionsState(
     return Optional.ofNullable(transactions.get(id));
   }
 
-  private PSet<Ending> endingsWithout(String id) {
+  private PSet<PendingMarkers> endingsWithout(String id) {
     return find(id).flatMap(Transaction::toEnd).map(endings::minus).orElse(endings);
   }
 
   TransactionsState with(Transaction transaction) {
-    PSet<Ending> others = endingsWithout(transaction.id());
+    PSet<PendingMarkers> others = endingsWithout(transaction.id());
     return new TransactionsState(
         transactions.plus(transaction.id(), transaction),
         transaction.toEnd().map(others::plus).orElse(others),

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -199,8 +199,9 @@ class ConsumerGroupTest {
 
   private static ConsumerSettings settings(String heartbeatMs, ConsumerLimits limits) {
     ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
-    Fact own =
-        new Fact.ConfigChanged(group, "consumer.heartbeat.interval.ms", Optional.of(heartbeatMs));
+    MetadataRecord own =
+        new MetadataRecord.ConfigChanged(
+            group, "consumer.heartbeat.interval.ms", Optional.of(heartbeatMs));
     return ConsumerSettings.of(Topics.NONE.apply(List.of(own)), GROUP, limits);
   }
 
@@ -211,7 +212,7 @@ class ConsumerGroupTest {
     ClusterImage changed =
         Topics.NONE.apply(
             List.of(
-                new Fact.ConfigChanged(
+                new MetadataRecord.ConfigChanged(
                     brokers, "group.consumer.assignment.interval.ms", Optional.of("700"))));
     assertThat(ConsumerSettings.of(changed, GROUP, MachineDriver.CONSUMERS).assignmentIntervalMs())
         .isEqualTo(700);
@@ -225,7 +226,7 @@ class ConsumerGroupTest {
     image =
         image.apply(
             List.of(
-                new Fact.ConfigChanged(
+                new MetadataRecord.ConfigChanged(
                     group, "consumer.session.timeout.ms", Optional.of("60000"))));
     driver.failOver(image);
     driver.advance(59_999);

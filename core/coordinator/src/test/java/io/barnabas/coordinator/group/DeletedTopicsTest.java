@@ -6,7 +6,7 @@ import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,8 +187,8 @@ class DeletedTopicsTest {
   @Test
   void allOffsetsOfAGroupAreThoseOfTopicsThatExist() throws IOException {
     assertThat(commit("g", OLD, 2, 5)).isEqualTo(Errors.NONE);
-    ClusterImage before = Topics.NONE.apply(List.of(new Fact.TopicCreated("t", OLD)));
-    ClusterImage after = Topics.NONE.apply(List.of(new Fact.TopicCreated("t", NEW)));
+    ClusterImage before = Topics.NONE.apply(List.of(new MetadataRecord.TopicCreated("t", OLD)));
+    ClusterImage after = Topics.NONE.apply(List.of(new MetadataRecord.TopicCreated("t", NEW)));
     assertThat(GroupReads.offsets(driver.state(), "g", before))
         .containsOnlyKeys(new NamedTopic("t", OLD))
         .hasEntrySatisfying(
@@ -237,9 +237,10 @@ class DeletedTopicsTest {
     ClusterImage recreated =
         image.apply(
             List.of(
-                new Fact.TopicDeleted(Topics.id("t")),
-                new Fact.TopicCreated("t", NEW),
-                new Fact.PartitionAdded(NEW, 0, image.partition(Topics.id("t"), 0).orElseThrow())));
+                new MetadataRecord.TopicDeleted(Topics.id("t")),
+                new MetadataRecord.TopicCreated("t", NEW),
+                new MetadataRecord.PartitionAdded(
+                    NEW, 0, image.partition(Topics.id("t"), 0).orElseThrow())));
     assertThat(member.heartbeat(recreated, false)).isEqualTo(Errors.NONE);
     assertThat(decided(last)).isEqualTo(Errors.NONE);
     assertThat(read(Commands.GROUP, NEW, 0)).isEmpty();

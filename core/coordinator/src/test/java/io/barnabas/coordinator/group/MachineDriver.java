@@ -3,16 +3,16 @@ package io.barnabas.coordinator.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.CoordinatorDecision;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.coordinator.Producer;
-import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.coordinator.group.ClassicGroup.State;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
-import io.barnabas.metadata.GroupBounds;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.settings.GroupBounds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -101,7 +101,7 @@ final class MachineDriver {
   private void exists(String name, Uuid id) {
     if (image.topicByName(name).isEmpty() && !deleted.contains(name)) {
       Uuid known = id.equals(Uuid.ZERO_UUID) ? Topics.id(name) : id;
-      image = image.apply(List.of(new Fact.TopicCreated(name, known)));
+      image = image.apply(List.of(new MetadataRecord.TopicCreated(name, known)));
     }
   }
 
@@ -109,7 +109,7 @@ final class MachineDriver {
   void delete(String topic, boolean isTold) {
     NamedTopic gone = new NamedTopic(topic, image.topicByName(topic).orElseThrow().id());
     deleted.add(topic);
-    image = image.apply(List.of(new Fact.TopicDeleted(gone.id())));
+    image = image.apply(List.of(new MetadataRecord.TopicDeleted(gone.id())));
     if (isTold) {
       take(machine.deleted(state, Set.of(gone), nowMs));
     }
@@ -117,7 +117,7 @@ final class MachineDriver {
 
   /** Creates a topic, perhaps once more. */
   void create(String topic, Uuid id) {
-    image = image.apply(List.of(new Fact.TopicCreated(topic, id)));
+    image = image.apply(List.of(new MetadataRecord.TopicCreated(topic, id)));
   }
 
   /** Changes the cluster's topics or settings. */
@@ -135,7 +135,7 @@ final class MachineDriver {
     return answer(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
   }
 
-  private void take(ShardDecision<GroupsState, GroupTimer> decision) {
+  private void take(CoordinatorDecision<GroupsState, GroupTimer> decision) {
     Optional<Producer> producer = decision.transaction().map(OpenTransaction::producer);
     decision
         .records()

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ class RegexSearchTest {
     ClusterImage otherwise =
         image.apply(
             List.of(
-                new Fact.ConfigChanged(
+                new MetadataRecord.ConfigChanged(
                     new ConfigResource(ConfigResource.Type.GROUP, "g"),
                     "consumer.session.timeout.ms",
                     Optional.of("60000"))));

@@ -5,7 +5,7 @@ import static io.barnabas.coordinator.group.StreamsRequests.reading;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.coordinator.streams.Task;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,8 +132,8 @@ class StreamsSequencesTest {
   }
 
   private static void setStandbys(MachineDriver driver, int count) {
-    Fact setting =
-        new Fact.ConfigChanged(
+    MetadataRecord setting =
+        new MetadataRecord.ConfigChanged(
             new ConfigResource(ConfigResource.Type.GROUP, GROUP),
             "streams.num.standby.replicas",
             Optional.of(Integer.toString(count)));

@@ -1,7 +1,7 @@
 package io.barnabas.coordinator.group;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -22,18 +22,18 @@ final class Topics {
     ClusterImage changed = image;
     int there = 0;
     if (image.topicByName(name).isEmpty()) {
-      changed = changed.apply(List.of(new Fact.TopicCreated(name, id(name))));
+      changed = changed.apply(List.of(new MetadataRecord.TopicCreated(name, id(name))));
     } else {
       there = image.topicByName(name).get().partitions().size();
     }
     for (int i = there; i < partitions; i++) {
       PartitionImage partition = new PartitionImage(List.of(1), List.of(1), 1, 0, 0);
-      changed = changed.apply(List.of(new Fact.PartitionAdded(id(name), i, partition)));
+      changed = changed.apply(List.of(new MetadataRecord.PartitionAdded(id(name), i, partition)));
     }
     return changed;
   }
 
   static ClusterImage without(ClusterImage image, String name) {
-    return image.apply(List.of(new Fact.TopicDeleted(id(name))));
+    return image.apply(List.of(new MetadataRecord.TopicDeleted(id(name))));
   }
 }

@@ -4,7 +4,7 @@ import static io.barnabas.coordinator.group.Commands.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -45,6 +45,6 @@ class VisibleTopicsTest {
         new AclBinding(
             new ResourcePattern(ResourceType.TOPIC, "a", PatternType.LITERAL),
             new AccessControlEntry("User:x", "*", AclOperation.ALL, AclPermissionType.DENY));
-    return image.apply(List.of(new Fact.AclAdded(new Uuid(1, 1), rule)));
+    return image.apply(List.of(new MetadataRecord.AclAdded(new Uuid(1, 1), rule)));
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.coordinator.Producer;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.Fact;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -95,11 +95,11 @@ class MarkerTasksTest {
 
   /** Partition 0 of a topic is led by broker 1, partition 1 by broker 2, and 2 by none. */
   private static ClusterImage image(boolean isFenced) {
-    List<Fact> facts = new ArrayList<>();
+    List<MetadataRecord> facts = new ArrayList<>();
     for (int id = 1; id <= 2; id++) {
       facts.add(
-          new Fact.BrokerRegistered(
-              new Fact.BrokerImage(
+          new MetadataRecord.BrokerRegistered(
+              new MetadataRecord.BrokerImage(
                   id,
                   id,
                   new Uuid(9, id),
@@ -110,18 +110,18 @@ class MarkerTasksTest {
                   isFenced,
                   false)));
     }
-    facts.add(new Fact.TopicCreated("a", TOPIC));
+    facts.add(new MetadataRecord.TopicCreated("a", TOPIC));
     for (int number = 0; number < 3; number++) {
       int leader = number < 2 ? number + 1 : PartitionImage.NO_LEADER;
       facts.add(
-          new Fact.PartitionAdded(
+          new MetadataRecord.PartitionAdded(
               TOPIC, number, new PartitionImage(List.of(1, 2), List.of(1, 2), leader, 0, 0)));
     }
     return ClusterImage.empty("c").apply(facts);
   }
 
-  private static Ending ending(Partitions partitions) {
-    return new Ending("t", new Producer(5, (short) 3), true, (short) 2, partitions, 1);
+  private static PendingMarkers ending(Partitions partitions) {
+    return new PendingMarkers("t", new Producer(5, (short) 3), true, (short) 2, partitions, 1);
   }
 
   private TransactionCommand carryOut(Partitions partitions) {
@@ -212,8 +212,8 @@ class MarkerTasksTest {
             image(false)
                 .apply(
                     List.of(
-                        new Fact.TopicCreated("anew", anew),
-                        new Fact.PartitionAdded(anew, 0, partition))));
+                        new MetadataRecord.TopicCreated("anew", anew),
+                        new MetadataRecord.PartitionAdded(anew, 0, partition))));
     assertThat(carryOut(all)).isEqualTo(onlyTheOther);
     confirmed = CompletableFuture.failedFuture(new IllegalStateException("there is no quorum"));
     assertThat(carryOut(all)).isEqualTo(onlyTheOther);

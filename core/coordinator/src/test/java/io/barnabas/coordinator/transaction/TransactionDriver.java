@@ -2,10 +2,10 @@ package io.barnabas.coordinator.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.coordinator.CoordinatorDecision;
 import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
 import io.barnabas.coordinator.Producer;
-import io.barnabas.coordinator.ShardDecision;
 import io.barnabas.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -142,23 +142,24 @@ final class TransactionDriver {
   }
 
   /** The only transaction that ends now. */
-  Ending ending() {
+  PendingMarkers ending() {
     assertThat(state.endings()).hasSize(1);
     return state.endings().iterator().next();
   }
 
   /** Says that the ending transaction has all its markers, and returns what they were. */
-  Ending mark() {
-    Ending ending = ending();
+  PendingMarkers mark() {
+    PendingMarkers ending = ending();
     mark(ending, ending.partitions());
     return ending;
   }
 
-  void mark(Ending ending, Partitions done) {
-    assertThat(ask(new TransactionCommand.Marked(ending, done), Ending.class)).isEqualTo(ending);
+  void mark(PendingMarkers ending, Partitions done) {
+    assertThat(ask(new TransactionCommand.Marked(ending, done), PendingMarkers.class))
+        .isEqualTo(ending);
   }
 
-  private void take(ShardDecision<TransactionsState, TransactionTimer> decision) {
+  private void take(CoordinatorDecision<TransactionsState, TransactionTimer> decision) {
     log.addAll(decision.records());
     state = decision.state();
     for (Effect<TransactionTimer> effect : decision.effects()) {

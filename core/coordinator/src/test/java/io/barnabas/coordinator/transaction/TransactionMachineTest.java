@@ -53,7 +53,7 @@ class TransactionMachineTest {
       assertThat(driver.status()).isEqualTo(TransactionStatus.ONGOING);
       Producer next = ended(producer, commits);
       assertThat(next).isEqualTo(producer(100, i + 1));
-      Ending ending = driver.mark();
+      PendingMarkers ending = driver.mark();
       assertThat(ending.producer()).isEqualTo(next);
       assertThat(ending.commits()).isEqualTo(commits);
       assertThat(ending.version()).isEqualTo((short) 2);
@@ -70,7 +70,7 @@ class TransactionMachineTest {
     for (boolean commits : new boolean[] {true, false, true}) {
       assertThat(driver.open(producer, ONE_EPOCH, 0)).isEqualTo(Errors.NONE);
       assertThat(driver.end(producer, commits, ONE_EPOCH).error()).isEqualTo(Errors.NONE);
-      Ending ending = driver.mark();
+      PendingMarkers ending = driver.mark();
       assertThat(ending.producer()).isEqualTo(producer);
       assertThat(ending.version()).isZero();
       assertThat(driver.end(producer, commits, ONE_EPOCH).error()).isEqualTo(Errors.NONE);
@@ -86,7 +86,7 @@ class TransactionMachineTest {
     long waiter =
         driver.begin(TransactionDriver.initialise(Optional.empty(), OptionalLong.empty()));
     assertThat(driver.answer(waiter, ProducerAnswer.class)).isEmpty();
-    Ending ending = driver.mark();
+    PendingMarkers ending = driver.mark();
     assertThat(ending.commits()).isFalse();
     assertThat(ending.producer()).isEqualTo(producer(100, 1));
     assertThat(driver.answer(waiter, ProducerAnswer.class).orElseThrow().producer())
@@ -136,7 +136,7 @@ class TransactionMachineTest {
     Producer producer = initialised(Optional.empty());
     opened(producer, 0, 1, 2);
     Producer next = ended(producer, true);
-    Ending ending = driver.ending();
+    PendingMarkers ending = driver.ending();
     driver.mark(ending, partitions(1));
     assertThat(driver.ending().partitions()).isEqualTo(partitions(0, 2));
     // A marker that came twice changes nothing.
@@ -158,7 +158,7 @@ class TransactionMachineTest {
     Producer next = ended(producer, true);
     long added = driver.begin(add(next, OWN_EPOCHS, 1));
     assertThat(driver.answer(added, PartitionsAnswer.class)).isEmpty();
-    driver.advance(Holds.HOLD_MS - 1);
+    driver.advance(DeferredCommands.HOLD_MS - 1);
     driver.mark();
     assertThat(driver.answer(added, PartitionsAnswer.class)).contains(PartitionsAnswer.ALL);
     assertThat(driver.transaction().partitions()).isEqualTo(partitions(1));
@@ -200,7 +200,7 @@ class TransactionMachineTest {
     opened(producer, 0);
     Producer next = ended(producer, true);
     long held = driver.begin(end(next, false, OWN_EPOCHS, OptionalLong.empty()));
-    driver.advance(Holds.HOLD_MS);
+    driver.advance(DeferredCommands.HOLD_MS);
     assertThat(driver.answer(held, ProducerAnswer.class).orElseThrow().error())
         .isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     assertThat(driver.open(next, OWN_EPOCHS, 0)).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
@@ -217,7 +217,7 @@ class TransactionMachineTest {
     assertThat(driver.open(producer, ONE_EPOCH, 0)).isEqualTo(Errors.NONE);
     opened(producer, 1);
     Producer next = ended(producer, true);
-    Ending ending = driver.mark();
+    PendingMarkers ending = driver.mark();
     assertThat(ending.producer()).isEqualTo(producer(100, 1));
     assertThat(ending.partitions()).isEqualTo(partitions(0, 1));
     assertThat(driver.open(next, ONE_EPOCH, 0)).isEqualTo(Errors.NONE);
@@ -264,7 +264,7 @@ class TransactionMachineTest {
     driver.advance(TIMEOUT_MS / 2 - 1);
     assertThat(driver.status()).isEqualTo(TransactionStatus.ONGOING);
     driver.advance(1);
-    Ending ending = driver.mark();
+    PendingMarkers ending = driver.mark();
     assertThat(ending.commits()).isFalse();
     assertThat(ending.producer()).isEqualTo(producer(100, 1));
     // The client notices, aborts, and goes on.

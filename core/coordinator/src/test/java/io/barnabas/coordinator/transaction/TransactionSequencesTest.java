@@ -168,14 +168,14 @@ class TransactionSequencesTest {
 
   private void mark(Random random) {
     if (!driver.state().endings().isEmpty()) {
-      Ending ending = driver.ending();
+      PendingMarkers ending = driver.ending();
       driver.mark(ending, random.nextBoolean() ? ending.partitions() : partitions(0));
     }
   }
 
   /** A late marker of a transaction could end another one with the same. */
   private void checkMarkers() {
-    for (Ending ending : driver.state().endings()) {
+    for (PendingMarkers ending : driver.state().endings()) {
       if (ending.version() == Transaction.WITH_OWN_EPOCH) {
         assertThat(markers.getOrDefault(ending.producer(), ending.decidedMs()))
             .as("%s", ending)

@@ -1,0 +1,102 @@
+package io.barnabas.settings;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigTransformer;
+import org.apache.kafka.common.config.provider.ConfigProvider;
+import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
+import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
+import org.apache.kafka.common.config.provider.FileConfigProvider;
+
+/**
+ * Takes values, such as passwords, from other files or the environment, as Kafka does (KIP-297):
+ * {@code ${file:/run/secrets.properties:admin}} stands for the value {@code admin} in that file.
+ */
+final class ConfigProviders {
+  static final String NAMES = "config.providers";
+
+  private static final String CLASS = ".class";
+  private static final String PARAMETER = ".param.";
+
+  private ConfigProviders() {}
+
+  /**
+   * The settings with the values in place of their place-holders.
+   *
+   * @throws SettingsException if a value cannot be had, or a provider is not known
+   */
+  static Map<String, String> resolve(Map<String, String> given) throws SettingsException {
+    String names = given.getOrDefault(NAMES, "");
+    if (names.isBlank()) {
+      return given;
+    }
+    Map<String, ConfigProvider> providers = new HashMap<>();
+    try {
+      for (String name : names.split(",", -1)) {
+        providers.put(name.trim(), provider(given, NAMES + "." + name.trim()));
+      }
+      Map<String, String> resolved = new ConfigTransformer(providers).transform(given).data();
+      for (Map.Entry<String, String> setting : resolved.entrySet()) {
+        checkResolved(providers, setting.getKey(), setting.getValue());
+      }
+      return resolved;
+    } catch (ConfigException e) {
+      throw new SettingsException(GivenSettings.ofThisHouse(String.valueOf(e.getMessage())));
+    } finally {
+      close(providers);
+    }
+  }
+
+  private static ConfigProvider provider(Map<String, String> given, String prefix)
+      throws SettingsException {
+    String name = given.getOrDefault(prefix + CLASS, "").trim();
+    ConfigProvider provider =
+        switch (name.substring(name.lastIndexOf('.') + 1)) {
+          case "FileConfigProvider" -> new FileConfigProvider();
+          case "DirectoryConfigProvider" -> new DirectoryConfigProvider();
+          case "EnvVarConfigProvider" -> new EnvVarConfigProvider();
+          default ->
+              throw new SettingsException(
+                  ("The setting %s must be FileConfigProvider, DirectoryConfigProvider or"
+                          + " EnvVarConfigProvider of org.apache.kafka.common.config.provider.")
+                      .formatted(prefix + CLASS));
+        };
+    Map<String, String> parameters = new HashMap<>();
+    given.forEach(
+        (setting, value) -> {
+          if (setting.startsWith(prefix + PARAMETER)) {
+            parameters.put(setting.substring(prefix.length() + PARAMETER.length()), value);
+          }
+        });
+    provider.configure(parameters);
+    return provider;
+  }
+
+  /** The library leaves a place-holder as it is if there is no such value. */
+  private static void checkResolved(
+      Map<String, ConfigProvider> providers, String setting, String value)
+      throws SettingsException {
+    Matcher placeholder = Pattern.compile("\\$\\{([^}:]*):[^}]*}").matcher(value);
+    while (placeholder.find()) {
+      if (providers.containsKey(placeholder.group(1))) {
+        throw new SettingsException(
+            "The setting %s: there is no value for %s.".formatted(setting, placeholder.group()));
+      }
+    }
+  }
+
+  private static void close(Map<String, ConfigProvider> providers) {
+    for (ConfigProvider provider : providers.values()) {
+      try {
+        provider.close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.barnabas.settings;
+
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Where a node keeps its data.
+ *
+ * @param logDirs at least one, each once
+ * @param metadataLogDir usually one of them
+ */
+record DataPaths(List<Path> logDirs, Path metadataLogDir) {
+  private static final String LOG_DIRS = "log.dirs";
+
+  static DataPaths read(Values values) throws SettingsException {
+    List<Path> logDirs = paths(LOG_DIRS, values.list(LOG_DIRS));
+    if (logDirs.isEmpty()) {
+      throw new SettingsException("The setting log.dirs must name a directory.");
+    }
+    for (String each : values.list(SettingNames.CORDONED)) {
+      if (logDirs.stream().noneMatch(directory -> isNamed(each, directory))) {
+        throw new SettingsException(
+            "The setting %s names %s, which is not in log.dirs."
+                .formatted(SettingNames.CORDONED, each));
+      }
+    }
+    return new DataPaths(logDirs, metadataLogDir(values.text("metadata.log.dir"), logDirs));
+  }
+
+  /**
+   * The directory of the cluster metadata. If log.dirs has the same directory, its spelling wins.
+   */
+  private static Path metadataLogDir(Optional<String> said, List<Path> logDirs)
+      throws SettingsException {
+    if (said.isEmpty()) {
+      return logDirs.getFirst();
+    }
+    Path path = paths("metadata.log.dir", List.of(said.get())).getFirst();
+    return logDirs.stream()
+        .filter(each -> plain(each).equals(plain(path)))
+        .findFirst()
+        .orElse(path);
+  }
+
+  /** Whether a list names a directory. A star names all directories. */
+  static boolean isNamed(String list, Path directory) {
+    return Arrays.stream(list.split(",", -1))
+        .map(String::trim)
+        .anyMatch(each -> each.equals("*") || (!each.isEmpty() && isPathOf(each, directory)));
+  }
+
+  private static boolean isPathOf(String text, Path directory) {
+    try {
+      return plain(Path.of(text)).equals(plain(directory));
+    } catch (InvalidPathException e) {
+      return false;
+    }
+  }
+
+  private static Path plain(Path path) {
+    return path.toAbsolutePath().normalize();
+  }
+
+  private static List<Path> paths(String setting, List<String> texts) throws SettingsException {
+    List<Path> paths = new ArrayList<>();
+    Set<Path> seen = new HashSet<>();
+    for (String text : texts) {
+      try {
+        paths.add(Path.of(text));
+      } catch (InvalidPathException e) {
+        throw new SettingsException("The setting %s: %s.".formatted(setting, e.getMessage()));
+      }
+      if (text.isEmpty() || !seen.add(plain(paths.getLast()))) {
+        throw new SettingsException(
+            text.isEmpty()
+                ? "The setting %s has a comma without a directory.".formatted(setting)
+                : "The setting %s names %s twice.".formatted(setting, text));
+      }
+    }
+    return List.copyOf(paths);
+  }
+}

@@ -1,0 +1,20 @@
+package io.barnabas.settings;
+
+/** Sentences that tell an operator which features of Apache Kafka are missing here. */
+final class MissingFeatures {
+  static final String ACCESS =
+      "No other classes are loaded: authorizer.class.name switches the access rules on.";
+  static final String SASL =
+      "Clients log in with SASL PLAIN, SCRAM and OAUTHBEARER, nodes with PLAIN and SCRAM: there are"
+          + " no Kerberos and no classes of your own.";
+  static final String QUOTAS = "The quotas that 'barnabas quotas' sets are enforced, no others.";
+  static final String POLICIES =
+      "No other classes are loaded: no policy would check the topics and settings of clients.";
+  static final String METRICS =
+      "No other classes are loaded. Read the metrics at http.listener, or your monitoring stays"
+          + " empty.";
+  static final String TIERS = "There is no tiered storage: all records stay in log.dirs.";
+  static final String CRYPTO = "No other classes are loaded: the JDK encrypts.";
+
+  private MissingFeatures() {}
+}

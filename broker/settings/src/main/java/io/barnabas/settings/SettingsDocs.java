@@ -1,0 +1,146 @@
+package io.barnabas.settings;
+
+import io.barnabas.metadata.settings.TopicSettings;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+
+/** Writes the reference of a node's settings from their definitions. */
+public final class SettingsDocs {
+  private static final String HEAD =
+      """
+      # Settings
+
+      The settings of a node, under Kafka's names. They are given in a properties file, with
+      `./barnabas start --config FILE`, or one by one, with `-o name=value`, which goes before
+      the file. A node does not start with an invalid value, and names all of them with their
+      lines. Unknown names get one warning. `./barnabas config check FILE` shows the effect of each
+      line of a file, such as Apache Kafka's `server.properties`, and fails for unknown names, too.
+
+      This page is written from the code: `mvn -q test -pl broker/server -am -Dtest=SettingsDocsTest
+      -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.rewrite=true`.
+
+      ## Of a node
+
+      The update mode is Kafka's: `cluster-wide` settings can be changed while nodes run, for one of
+      them or for all, with `./barnabas cluster config set`. Such a change overrides
+      the file. `read-only` settings are taken from the file, at the next start.
+
+      """;
+  private static final String TOPICS =
+      """
+
+      ## Of a topic
+
+      Each topic may have its own: `./barnabas topics create TOPIC --config name=value` and
+      `./barnabas topics config set TOPIC name=value`. A topic without a value of its own uses the
+      node's matching setting, or else the default below.
+
+      """;
+  private static final String KAFKAS =
+      """
+
+      ## Of Apache Kafka alone
+
+      """;
+  private static final String RELIED_ON =
+      """
+      The following settings switch on features that Barnabas lacks. A node accepts only Kafka's
+      default value, and refuses any other.
+
+      | settings | reason |
+      | --- | --- |
+      """;
+  private static final String NODE_COLUMNS =
+      """
+      | setting | default | update mode | meaning |
+      | --- | --- | --- | --- |
+      """;
+  private static final String TOPIC_COLUMNS =
+      """
+      | setting | default | meaning |
+      | --- | --- | --- |
+      """;
+
+  private SettingsDocs() {}
+
+  /** All settings with meaning, default and bounds, as Markdown, the important ones first. */
+  public static String reference() {
+    return HEAD
+        + table(NODE_COLUMNS, Definitions.all(), key -> mode(key) + " | ")
+        + TOPICS
+        + table(TOPIC_COLUMNS, TopicSettings.definitions(), key -> "")
+        + ofKafkaAlone();
+  }
+
+  private static String ofKafkaAlone() {
+    Map<Boolean, List<KafkaRows.Section>> sections =
+        KafkaRows.sections().stream()
+            .collect(Collectors.partitioningBy(KafkaRows.Section::isReliedOn));
+    StringBuilder text = new StringBuilder();
+    text.append(KAFKAS).append("A node takes these settings, and they change nothing: ");
+    sections.getOrDefault(false, List.of()).forEach(section -> text.append(names(section)));
+    text.append(".\n\n").append(RELIED_ON);
+    for (KafkaRows.Section section : sections.getOrDefault(true, List.of())) {
+      text.append("| %s | %s |\n".formatted(names(section), section.sentence()));
+    }
+    return text.toString();
+  }
+
+  private static String names(KafkaRows.Section section) {
+    return section
+        .names()
+        .filter(name -> !KafkaOnly.settings().definition(name).internalConfig)
+        .map("`%s`"::formatted)
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String mode(ConfigKey key) {
+    return LiveSettings.isChangeable(key.name) ? "cluster-wide" : "read-only";
+  }
+
+  private static String table(
+      String columns, ConfigDef definitions, Function<ConfigKey, String> more) {
+    List<ConfigKey> keys =
+        definitions.configKeys().values().stream()
+            .sorted(
+                Comparator.comparing((ConfigKey key) -> key.importance)
+                    .thenComparing(key -> key.name))
+            .toList();
+    StringBuilder table = new StringBuilder(columns);
+    for (ConfigKey key : keys) {
+      table.append(
+          "| `%s` | %s | %s%s %s |\n"
+              .formatted(key.name, value(key), more.apply(key), meaning(key), type(key)));
+    }
+    return table.toString();
+  }
+
+  private static String value(ConfigKey key) {
+    if (!key.hasDefault()) {
+      return "must be given";
+    }
+    String text = ConfigDef.convertToString(key.defaultValue, key.type);
+    return text == null || text.isEmpty() ? "" : "`" + text + "`";
+  }
+
+  private static String meaning(ConfigKey key) {
+    return escaped(String.valueOf(key.documentation));
+  }
+
+  private static String type(ConfigKey key) {
+    String type = key.type.toString().toLowerCase(Locale.ROOT);
+    return key.validator == null
+        ? "*%s*".formatted(type)
+        : "*%s, %s*".formatted(type, escaped(key.validator.toString()));
+  }
+
+  private static String escaped(String text) {
+    return text.replace("|", "\\|");
+  }
+}

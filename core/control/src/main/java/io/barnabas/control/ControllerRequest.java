@@ -1,0 +1,87 @@
+package io.barnabas.control;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.partition.AlterPartition;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** A command with the future of its answer. */
+final class ControllerRequest<A> {
+  /** The origin of a command. */
+  enum Kind {
+    /** A node of the cluster, including the controller itself. */
+    MEMBER,
+    /** A client. */
+    CLIENT
+  }
+
+  private final Command<A> command;
+  private final long queuedNanos;
+  private final long deadlineNanos;
+  private final CompletableFuture<A> answer = new CompletableFuture<>();
+
+  /**
+   * Waits for an answer.
+   *
+   * @param queuedNanos the present time
+   * @param deadlineNanos the end of the requester's time limit
+   */
+  ControllerRequest(Command<A> command, long queuedNanos, long deadlineNanos) {
+    this.command = command;
+    this.queuedNanos = queuedNanos;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  Kind kind() {
+    return command.isMembers() ? Kind.MEMBER : Kind.CLIENT;
+  }
+
+  /**
+   * Whether a partition's leader proposes its replicas in sync. That elects no leader without
+   * records.
+   */
+  boolean isOfLeader() {
+    return command instanceof AlterPartition;
+  }
+
+  long queuedNanos() {
+    return queuedNanos;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /** Whether the time limit has passed without an answer. */
+  boolean isOverdue(long nowNanos) {
+    return !answer.isDone() && nowNanos - deadlineNanos >= 0;
+  }
+
+  boolean isAnswered() {
+    return answer.isDone();
+  }
+
+  CompletableFuture<A> answer() {
+    return answer;
+  }
+
+  /** The facts of a decision, and the action that answers once they are committed. */
+  record Decided(List<MetadataRecord> facts, Runnable answering) {}
+
+  Decided decide(ClusterImage image, long nowMs) {
+    Decision<A> decision = command.decide(image, nowMs);
+    return new Decided(decision.facts(), () -> answer.complete(decision.answer()));
+  }
+
+  void fail(Throwable cause) {
+    answer.completeExceptionally(cause);
+  }
+
+  @Override
+  public String toString() {
+    return command.getClass().getSimpleName();
+  }
+}

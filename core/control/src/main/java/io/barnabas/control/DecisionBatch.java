@@ -1,0 +1,139 @@
+package io.barnabas.control;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.RecordCodec;
+import io.barnabas.metadata.partition.UncleanElections;
+import io.barnabas.world.Counters;
+import io.barnabas.world.Durations;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.UnknownServerException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Requests that are decided together, each on the image that the previous ones lead to. Their facts
+ * become one entry of the metadata log.
+ */
+final class DecisionBatch {
+  private static final Logger LOG = LoggerFactory.getLogger(DecisionBatch.class);
+
+  private final int maxBytes;
+  private final long nowMs;
+  private final long beganNanos;
+  private final World world;
+  private final ImageMemory memory;
+  private final List<MetadataRecord> facts = new ArrayList<>();
+  private final List<Runnable> answers = new ArrayList<>();
+  private final List<ControllerRequest<?>> requests = new ArrayList<>();
+  private ClusterImage image;
+  private int bytes;
+  private int uncleanElections;
+
+  private DecisionBatch(World world, ImageMemory memory, ClusterImage image, int maxBytes) {
+    this.memory = memory;
+    this.image = image;
+    this.maxBytes = maxBytes;
+    this.world = world;
+    nowMs = world.clock().wallTimeMillis();
+    beganNanos = world.clock().nanoTime();
+  }
+
+  /**
+   * Decides as many requests as fit into an entry, in order, and at least one.
+   *
+   * @param maxBytes the limit for all encoded facts
+   */
+  static DecisionBatch decide(
+      World world,
+      ImageMemory memory,
+      ClusterImage image,
+      List<ControllerRequest<?>> requests,
+      int maxBytes) {
+    DecisionBatch batch = new DecisionBatch(world, memory, image, maxBytes);
+    for (ControllerRequest<?> request : requests) {
+      if (!batch.take(request)) {
+        break;
+      }
+      batch.requests.add(request);
+    }
+    return batch;
+  }
+
+  /**
+   * Decides a request. Returns false if its facts do not fit; a later batch must decide it again.
+   */
+  private boolean take(ControllerRequest<?> request) {
+    try {
+      ControllerRequest.Decided decided = request.decide(image, nowMs);
+      if (!decided.facts().isEmpty()) {
+        int more = encoded(decided.facts());
+        if (more > maxBytes) {
+          throw new PolicyViolationException(
+              "The request changes too much at once; split it into smaller ones.");
+        }
+        if (bytes + more > maxBytes) {
+          return false;
+        }
+        ClusterImage changed = image.apply(decided.facts());
+        if (request.kind() == ControllerRequest.Kind.CLIENT) {
+          memory.take(image, decided.facts(), changed);
+        }
+        if (!request.isOfLeader()) {
+          uncleanElections += UncleanElections.among(decided.facts(), image);
+        }
+        image = changed;
+        bytes += more;
+        facts.addAll(decided.facts());
+      }
+      answers.add(decided.answering());
+    } catch (ApiException e) {
+      answers.add(() -> request.fail(e));
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      // A decision has no side effects, so the other requests are not affected.
+      LOG.error("A defect: {} could not be decided", request, e);
+      world.counters().count("metadata-errors").increment();
+      answers.add(
+          () -> request.fail(new UnknownServerException("The controller could not decide this.")));
+    }
+    return true;
+  }
+
+  private int encoded(List<MetadataRecord> more) {
+    return RecordCodec.encode(more, Features.release(image, more)).length;
+  }
+
+  /** The facts to propose; none if all requests can be answered without a change. */
+  List<MetadataRecord> facts() {
+    return facts;
+  }
+
+  /** The number of decided requests. */
+  int requests() {
+    return requests.size();
+  }
+
+  /** Completes the answers, in order. Must be called only if the facts were committed. */
+  void answer() {
+    Counters counters = world.counters();
+    long nanos = world.clock().nanoTime() - beganNanos;
+    if (!facts.isEmpty()) {
+      counters.durations("metadata-commit").add(nanos);
+    }
+    Durations queued = counters.durations("controller-queue-time");
+    Durations processed = counters.durations("controller-processing-time");
+    for (ControllerRequest<?> request : requests) {
+      queued.add(beganNanos - request.queuedNanos());
+      processed.add(nanos);
+    }
+    if (uncleanElections > 0) {
+      counters.count("unclean-leader-elections").add(uncleanElections);
+    }
+    answers.forEach(Runnable::run);
+  }
+}

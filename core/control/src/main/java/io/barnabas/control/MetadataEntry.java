@@ -1,0 +1,117 @@
+package io.barnabas.control;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.RecordCodec;
+import io.barnabas.metadata.UnreadableMetadataException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One entry of the metadata log: facts, with the image that they were decided on. No node applies
+ * them to any other image.
+ *
+ * @param epoch of the controller that decided
+ * @param version of the image
+ * @param digestFormat how the controller's release computes digests
+ * @param digest of the image
+ */
+record MetadataEntry(
+    int epoch, long version, byte digestFormat, long digest, List<MetadataRecord> facts) {
+  private static final byte FORMAT = 3;
+  static final int HEAD_BYTES = 2 + Integer.BYTES + 2 * Long.BYTES;
+
+  /** An entry with facts that were decided on this image. */
+  static MetadataEntry on(ClusterImage image, int epoch, List<MetadataRecord> facts) {
+    return new MetadataEntry(
+        epoch, image.version(), ClusterImage.DIGEST_FORMAT, image.digest(), facts);
+  }
+
+  /** Encodes an entry so that all nodes of the cluster's release level can read it. */
+  static byte[] encoded(ClusterImage image, int epoch, List<MetadataRecord> facts) {
+    return on(image, epoch, facts).encode(Features.release(image, facts));
+  }
+
+  byte[] encode(short level) {
+    byte[] encoded = RecordCodec.encode(facts, level);
+    return ByteBuffer.allocate(HEAD_BYTES + encoded.length)
+        .put(FORMAT)
+        .putInt(epoch)
+        .putLong(version)
+        .put(digestFormat)
+        .putLong(digest)
+        .put(encoded)
+        .array();
+  }
+
+  /**
+   * Decodes an entry.
+   *
+   * @throws UnreadableMetadataException if the bytes are no entry or come from a newer release
+   */
+  static MetadataEntry decode(byte[] bytes) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    if (in.remaining() < HEAD_BYTES) {
+      throw new UnreadableMetadataException(
+          "An entry of the metadata log has %s bytes".formatted(in.remaining()));
+    }
+    byte format = in.get();
+    if (format != FORMAT) {
+      throw new UnreadableMetadataException(
+          "An entry of the metadata log is in format %s; this release reads format %s"
+              .formatted(format, FORMAT));
+    }
+    int epoch = in.getInt();
+    long version = in.getLong();
+    byte digestFormat = in.get();
+    long digest = in.getLong();
+    byte[] facts = new byte[in.remaining()];
+    in.get(facts);
+    return new MetadataEntry(epoch, version, digestFormat, digest, RecordCodec.decode(facts));
+  }
+
+  /**
+   * Whether the entry changes the image: only if the active controller decided it, or a new one
+   * that becomes active with it. Every node ignores all other entries, such as late ones of a
+   * former controller.
+   */
+  boolean isOfControllerInCharge(ClusterImage image) {
+    int inCharge = image.activeController().epoch();
+    return epoch == inCharge || (epoch > inCharge && takesCharge());
+  }
+
+  private boolean takesCharge() {
+    return !facts.isEmpty()
+        && facts.getFirst() instanceof MetadataRecord.ControllerActivated activated
+        && activated.epoch() == epoch;
+  }
+
+  /**
+   * The image after the entry. An ignored entry changes only the version.
+   *
+   * @throws IllegalStateException if the entry was decided on another image; the message is for the
+   *     operator
+   */
+  ClusterImage applyTo(ClusterImage image) {
+    boolean comparable = digestFormat == ClusterImage.DIGEST_FORMAT;
+    if (version != image.version() || (comparable && digest != image.digest())) {
+      throw new IllegalStateException(
+          String.format(
+              Locale.ROOT,
+              "Entry %s of the metadata log was decided on version %s with digest %016x, but this"
+                  + " node has version %s with digest %016x: it has metadata that the others lack,"
+                  + " and perhaps the newest records. If nodes were put back from copies, stop all"
+                  + " nodes, run \"barnabas restore\" on each with its data directories, and start"
+                  + " them. Only if none was: once the other nodes have all partitions of this one"
+                  + " in sync, set its data directories aside, and start it with empty ones",
+              image.version() + 1,
+              version,
+              digest,
+              image.version(),
+              image.digest()));
+    }
+    return image.apply(isOfControllerInCharge(image) ? facts : List.of());
+  }
+}

@@ -1,0 +1,81 @@
+package io.barnabas.control.identity;
+
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The kinds of data in a data directory. Looking changes and creates no file.
+ *
+ * @param folders the names of all folders, such as partitions, except those of the cluster metadata
+ * @param hasMetadata whether the directory has cluster metadata, of a lone node or a cluster; an
+ *     empty folder does not count
+ * @param isKafkas whether an Apache Kafka broker has used the directory, and no Barnabas node since
+ */
+public record DirectoryContent(List<String> folders, boolean hasMetadata, boolean isKafkas) {
+  /** The folders of the cluster metadata: of a lone node and of a node in a cluster. */
+  private static final Set<String> METADATA = Set.of("quorum", "raft");
+
+  private static final String KAFKAS_METADATA = "__cluster_metadata-0";
+  private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
+
+  /** Only Barnabas writes this file, and this mark into the checkpoint. */
+  private static final String STARTS_COPY = "log-start-offset-checkpoint.copy";
+
+  private static final String CHECKSUM = "#crc32c#";
+  private static final int TAIL_BYTES = 64;
+
+  /** Looks into an existing directory. */
+  public static DirectoryContent of(Disk disk, Path directory) throws IOException {
+    List<String> all =
+        disk.list(directory).stream()
+            .map(Path::toString)
+            .filter(name -> !isOfTheDisk(name) && disk.isDirectory(directory.resolve(name)))
+            .toList();
+    boolean hasMetadata = false;
+    for (String name : METADATA) {
+      hasMetadata |= all.contains(name) && hasFiles(disk, directory.resolve(name));
+    }
+    boolean isKafkas =
+        all.contains(KAFKAS_METADATA) && isKafkasMetadata(disk, directory.resolve(KAFKAS_METADATA));
+    if (!isKafkas && !hasMetadata && !all.isEmpty()) {
+      isKafkas = hasKafkasCheckpoint(disk, directory);
+    }
+    return new DirectoryContent(
+        all.stream().filter(name -> !METADATA.contains(name)).toList(), hasMetadata, isKafkas);
+  }
+
+  /** New file systems have such folders. They are no data. */
+  private static boolean isOfTheDisk(String name) {
+    return name.startsWith(".") || name.equals("lost+found");
+  }
+
+  private static boolean hasFiles(Disk disk, Path folder) throws IOException {
+    return disk.list(folder).stream().anyMatch(name -> !isOfTheDisk(name.toString()));
+  }
+
+  /** A topic could have the same name, but its partition would have none of these files. */
+  private static boolean isKafkasMetadata(Disk disk, Path folder) throws IOException {
+    return disk.list(folder).stream()
+        .map(Path::toString)
+        .anyMatch(name -> name.equals("quorum-state") || name.endsWith(".checkpoint"));
+  }
+
+  /** Recognises a Kafka broker whose metadata.log.dir is elsewhere by its checkpoint file. */
+  private static boolean hasKafkasCheckpoint(Disk disk, Path directory) throws IOException {
+    Path checkpoint = directory.resolve(RECOVERY_POINTS);
+    if (!disk.exists(checkpoint) || disk.exists(directory.resolve(STARTS_COPY))) {
+      return false;
+    }
+    try (DiskFile file = disk.openForRead(checkpoint)) {
+      ByteBuffer tail = ByteBuffer.allocate(TAIL_BYTES);
+      file.read(tail, Math.max(0, file.size() - TAIL_BYTES));
+      return !StandardCharsets.ISO_8859_1.decode(tail.flip()).toString().contains(CHECKSUM);
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.barnabas.control.identity;
+
+import io.barnabas.log.journal.JournalMark;
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * States in a data directory's {@code meta.properties} whether it has a journal. Releases without
+ * journals refuse such a directory. Once the node has stopped cleanly, they open it again.
+ */
+public record DirectoryFormat(Disk disk, Path directory) implements JournalMark {
+  @Override
+  public void set() throws IOException {
+    state(MetaProperties.JOURNALLED);
+  }
+
+  @Override
+  public void clear() throws IOException {
+    state(MetaProperties.PLAIN);
+  }
+
+  private void state(int format) throws IOException {
+    Optional<MetaProperties> found = MetaProperties.read(disk, directory);
+    if (found.isPresent() && found.get().format() != format) {
+      found.get().withFormat(format).write(disk, directory);
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.barnabas.control.membership;
+
+import io.barnabas.world.Signal;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Waits for the active controller's answers to one thread's requests. Keeps the reason if there is
+ * none, for the log.
+ */
+final class ControllerResponses {
+  private static final String SILENCE = "no active controller answers";
+
+  private final Signal signal;
+  private final long timeoutNanos;
+  private String failure = SILENCE;
+
+  ControllerResponses(Signal signal, long timeoutNanos) {
+    this.signal = signal;
+    this.timeoutNanos = timeoutNanos;
+  }
+
+  /**
+   * Sends a request and waits.
+   *
+   * @return empty if there is no answer; see {@link #failure}
+   */
+  <A> Optional<A> await(
+      Supplier<CompletableFuture<? extends ApiMessage>> request, Class<A> answer) {
+    signal.begin();
+    CompletableFuture<? extends ApiMessage> asked = request.get();
+    Optional<A> told =
+        signal.await(asked, timeoutNanos).filter(answer::isInstance).map(answer::cast);
+    failure = asked.state() == Future.State.FAILED ? message(asked.exceptionNow()) : SILENCE;
+    return told;
+  }
+
+  private static String message(Throwable cause) {
+    return Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
+  }
+
+  /** Why the last request got no answer. */
+  String failure() {
+    return failure;
+  }
+}

@@ -1,0 +1,225 @@
+package io.barnabas.control.membership;
+
+import io.barnabas.control.Controller;
+import io.barnabas.control.membership.ReplicaEndOffsets.Partition;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.cluster.RebootstrappedBrokers;
+import io.barnabas.metadata.partition.ElectNewest;
+import io.barnabas.metadata.partition.ElectNewest.Newest;
+import io.barnabas.metadata.partition.RestoredMetadata;
+import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the newest copy of each partition after a restore, and makes it the leader. Runs on the
+ * active controller while a broker reports restored files, or after the cluster metadata was
+ * restored.
+ *
+ * <ol>
+ *   <li>A restored broker is in sync with nothing when it registers. So a partition has no leader
+ *       once all of its in-sync replicas were restored.
+ *   <li>All brokers with a replica report the ends of their logs. The search waits for a broker
+ *       that is down until it returns or is unregistered.
+ *   <li>The log with the newest leader epoch leads; of several, the longest. It has all records
+ *       that were acknowledged before the first copy was made: a leader has all acknowledged
+ *       records of earlier epochs, and within its epoch every log is a part of the longest.
+ * </ol>
+ */
+public final class RestoreElection implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreElection.class);
+  private static final long MILLISECOND_NANOS = 1_000_000;
+
+  /** Doubled after each search, until another broker registers or reports restored files. */
+  private static final long LEAST_PAUSE_NANOS = 200 * MILLISECOND_NANOS;
+
+  private static final long MOST_PAUSE_NANOS = 5_000 * MILLISECOND_NANOS;
+  private static final int TIMEOUT_MS = 5_000;
+
+  /** The most partitions that are compared at once. */
+  private static final int MOST_AT_ONCE = 1_000;
+
+  /** Missing brokers are not logged for this long: nodes that start together need a while. */
+  private static final long PATIENCE_NANOS = 5_000 * MILLISECOND_NANOS;
+
+  private static final long REPEAT_LOG_NANOS = 60_000 * MILLISECOND_NANOS;
+
+  /** The partitions that wait for brokers. */
+  private static final class Waiting {
+    private final Set<Integer> brokers = new TreeSet<>();
+    private int count;
+    private String first = "";
+
+    void add(Partition partition, List<Integer> missing) {
+      if (count == 0) {
+        first = partition.name().toString();
+      }
+      count++;
+      brokers.addAll(missing);
+    }
+  }
+
+  private final World world;
+  private final Controller controller;
+  private final MembershipRequests members;
+  private final ReplicaEndOffsets replicas;
+  private final Signal signal;
+  private final WorldThread thread;
+
+  private volatile boolean active;
+
+  // Only the thread uses these.
+  private Set<Integer> told = Set.of();
+  private long tellNanos;
+
+  /**
+   * Waits until a broker reports restored files.
+   *
+   * @param members report restored brokers
+   * @param replicas asks brokers for the ends of their logs
+   */
+  public RestoreElection(
+      World world, Controller controller, MembershipRequests members, ReplicaEndOffsets replicas) {
+    this.world = world;
+    this.controller = controller;
+    this.members = members;
+    this.replicas = replicas;
+    signal = new Signal(world);
+    members.onNews(signal::wake);
+    controller.onLeadership(
+        leadership -> {
+          active = leadership.active();
+          signal.wake();
+        });
+    thread = world.threads().startPlatform("barnabas-newest-records", this::run);
+  }
+
+  private void run() {
+    long pauseNanos = LEAST_PAUSE_NANOS;
+    while (!signal.isClosed()) {
+      if (active && look()) {
+        boolean isNews = signal.pause(pauseNanos);
+        pauseNanos = isNews ? LEAST_PAUSE_NANOS : Math.min(2 * pauseNanos, MOST_PAUSE_NANOS);
+      } else {
+        told = Set.of();
+        signal.pause();
+        pauseNanos = LEAST_PAUSE_NANOS;
+        tellNanos = world.clock().nanoTime() + PATIENCE_NANOS;
+      }
+    }
+  }
+
+  /** Searches once. Returns whether to search again soon. */
+  private boolean look() {
+    ClusterImage image = controller.image();
+    Set<Integer> restored = members.restored(image);
+    Waiting waiting = new Waiting();
+    List<Partition> lost = lost(image, restored, waiting);
+    int elected = 0;
+    for (int from = 0; from < lost.size() && !signal.isClosed(); from += MOST_AT_ONCE) {
+      List<Partition> some = lost.subList(from, Math.min(lost.size(), from + MOST_AT_ONCE));
+      elected += elect(restored, newest(image, some, waiting));
+    }
+    if (elected > 0) {
+      LOG.info(
+          "{} partitions without a leader are led by the replicas with the newest records",
+          elected);
+    }
+    tell(waiting);
+    return !restored.isEmpty() || !lost.isEmpty() || waiting.count > 0;
+  }
+
+  /**
+   * The leaderless partitions for which an older copy may lead: the operator has restored one of
+   * the replicas or the cluster metadata, or has given up a broker with the last copy.
+   */
+  private static List<Partition> lost(ClusterImage image, Set<Integer> restored, Waiting waiting) {
+    List<Partition> lost = new ArrayList<>();
+    for (Partition partition : ReplicaEndOffsets.leaderless(image)) {
+      if (!RestoredMetadata.isWaiting(partition.state())
+          && !RebootstrappedBrokers.areAwaited(image, partition.state())
+          && partition.state().replicas().stream().noneMatch(restored::contains)) {
+        continue;
+      }
+      List<Integer> awaited = ElectNewest.awaited(image, partition.state(), restored);
+      if (awaited.isEmpty()) {
+        lost.add(partition);
+      } else {
+        waiting.add(partition, awaited);
+      }
+    }
+    return lost;
+  }
+
+  private int elect(Set<Integer> restored, List<Newest> newest) {
+    return newest.isEmpty()
+        ? 0
+        : signal
+            .await(
+                controller.submit(new ElectNewest(restored, newest), TIMEOUT_MS),
+                TIMEOUT_MS * MILLISECOND_NANOS)
+            .orElse(0);
+  }
+
+  /** The newest replica of each partition whose replicas have all reported their ends. */
+  private List<Newest> newest(ClusterImage image, List<Partition> partitions, Waiting waiting) {
+    Map<TopicPartition, Map<Integer, EpochEnd>> ends =
+        signal
+            .await(replicas.ask(image, partitions, TIMEOUT_MS), 2 * TIMEOUT_MS * MILLISECOND_NANOS)
+            .orElse(Map.of());
+    List<Newest> found = new ArrayList<>();
+    for (Partition partition : partitions) {
+      Map<Integer, EpochEnd> its = ends.getOrDefault(partition.name(), Map.of());
+      List<Integer> missing =
+          partition.state().replicas().stream()
+              .filter(broker -> !partition.isKnown(its, broker))
+              .filter(broker -> ElectNewest.mayHaveRecords(image, partition.state(), broker))
+              .toList();
+      if (missing.isEmpty()) {
+        partition.newest(its).ifPresent(found::add);
+      } else {
+        waiting.add(partition, missing);
+      }
+    }
+    return found;
+  }
+
+  // --- telling
+
+  /** Tells the operator which brokers are missing, and how to go on without them. */
+  private void tell(Waiting waiting) {
+    long now = world.clock().nanoTime();
+    if (waiting.count == 0) {
+      told = Set.of();
+      return;
+    }
+    if (now - tellNanos >= 0 || (!told.isEmpty() && !told.equals(waiting.brokers))) {
+      told = Set.copyOf(waiting.brokers);
+      tellNanos = now + REPEAT_LOG_NANOS;
+      LOG.warn(
+          "{} partitions have no leader, {} the first: brokers {} have not said yet which records"
+              + " they have. Start those brokers, with this release and all data directories that"
+              + " they had. To give up what is lost for good: unregister a broker that is gone; for"
+              + " one that runs, use 'barnabas cluster elect-unclean'",
+          waiting.count,
+          waiting.first,
+          waiting.brokers);
+    }
+  }
+
+  /** Stops searching. Returns when the thread has ended. */
+  @Override
+  public void close() {
+    signal.close();
+    thread.join();
+  }
+}

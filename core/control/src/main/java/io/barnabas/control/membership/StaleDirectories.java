@@ -1,0 +1,96 @@
+package io.barnabas.control.membership;
+
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * Lists, in a broker's registration, the data directories that it used less recently than its
+ * others. Such a directory was missing for a while or is an old copy.
+ */
+final class StaleDirectories {
+  /** A tag that only Barnabas uses. */
+  private static final int TAG = 10_003;
+
+  private static final int ID_BYTES = 2 * Long.BYTES;
+  private static final int HEAD_BYTES = ID_BYTES + Long.BYTES + Integer.BYTES;
+
+  private StaleDirectories() {}
+
+  /** Adds the directories, if there are any. */
+  static BrokerRegistrationRequestData in(
+      BrokerRegistrationRequestData request, Map<Uuid, DirectoryUse> uses) {
+    if (!uses.isEmpty()) {
+      int size =
+          uses.values().stream().mapToInt(use -> HEAD_BYTES + use.begun().size() * ID_BYTES).sum();
+      ByteBuffer bytes = ByteBuffer.allocate(size);
+      uses.forEach(
+          (directory, use) -> {
+            put(bytes, directory).putLong(use.epoch()).putInt(use.begun().size());
+            use.begun().forEach(each -> put(bytes, each));
+          });
+      request.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
+    }
+    return request;
+  }
+
+  private static ByteBuffer put(ByteBuffer bytes, Uuid id) {
+    return bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+  }
+
+  /**
+   * The directories that are not as the last registered incarnation had them, with the epochs of
+   * their last uses.
+   *
+   * @throws InvalidRequestException if the field is malformed
+   */
+  static Map<Uuid, Long> before(BrokerRegistrationRequestData request, BrokerImage broker) {
+    Map<Uuid, Long> old = new HashMap<>();
+    all(request)
+        .forEach(
+            (directory, use) -> {
+              if (use.epoch() != broker.epoch() && !use.begun().contains(broker.incarnation())) {
+                old.put(directory, use.epoch());
+              }
+            });
+    return old;
+  }
+
+  private static Map<Uuid, DirectoryUse> all(BrokerRegistrationRequestData request) {
+    Map<Uuid, DirectoryUse> uses = new HashMap<>();
+    for (RawTaggedField field : request.unknownTaggedFields()) {
+      if (field.tag() == TAG) {
+        try {
+          read(ByteBuffer.wrap(field.data()), uses);
+        } catch (BufferUnderflowException e) {
+          throw new InvalidRequestException("The uses of directories are malformed", e);
+        }
+      }
+    }
+    return uses;
+  }
+
+  private static void read(ByteBuffer bytes, Map<Uuid, DirectoryUse> uses) {
+    while (bytes.hasRemaining()) {
+      Uuid directory = id(bytes);
+      long epoch = bytes.getLong();
+      Set<Uuid> begun = new HashSet<>();
+      for (int left = bytes.getInt(); left > 0; left--) {
+        begun.add(id(bytes));
+      }
+      uses.put(directory, new DirectoryUse(epoch, begun));
+    }
+  }
+
+  private static Uuid id(ByteBuffer bytes) {
+    return new Uuid(bytes.getLong(), bytes.getLong());
+  }
+}

@@ -1,0 +1,337 @@
+package io.barnabas.coordinator.runtime;
+
+import io.barnabas.coordinator.NamedTopic;
+import io.barnabas.coordinator.RemoteTasks;
+import io.barnabas.coordinator.StateMachine;
+import io.barnabas.log.partition.TransactionEnd;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.replica.Replicas;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
+
+/**
+ * Runs a state machine for each partition of an internal topic that this node leads. The state is
+ * loaded when the leadership comes, and forgotten when it goes. Thread-safe.
+ *
+ * @param <S> the state of one partition
+ * @param <C> the commands
+ */
+public final class Coordinator<S, C> implements AutoCloseable {
+  private final World world;
+  private final Replicas replicas;
+  private final int nodeId;
+  private final CoordinatorLogic<S, C> logic;
+  private final CoordinatorOptions options;
+  private final LoadThreads loads;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  private final Map<TopicIdPartition, PartitionCoordinator<S, C>> shards = new HashMap<>();
+  private @Nullable TopicImage topic;
+  private boolean closed;
+
+  /** Written under the lock, after the shards have the image. */
+  private volatile ClusterImage newest = ClusterImage.empty("");
+
+  /** Runs a state machine without tasks on other nodes. Has nothing until {@link #accept}. */
+  public Coordinator(
+      World world,
+      Replicas replicas,
+      int nodeId,
+      StateMachine<S, C, ?> machine,
+      CoordinatorOptions options) {
+    this(world, replicas, nodeId, new CoordinatorLogic<>(machine, RemoteTasks.none()), options);
+  }
+
+  /** Coordinates no partition until {@link #accept}. */
+  public Coordinator(
+      World world,
+      Replicas replicas,
+      int nodeId,
+      CoordinatorLogic<S, C> logic,
+      CoordinatorOptions options) {
+    this.world = world;
+    this.replicas = replicas;
+    this.nodeId = nodeId;
+    this.logic = logic;
+    this.options = options;
+    loads = new LoadThreads(world, "barnabas-load-" + options.topic());
+  }
+
+  /** Takes the next image. Waits for nothing. */
+  public void accept(ClusterImage image) {
+    List<PartitionCoordinator<S, C>> gone = new ArrayList<>();
+    List<PartitionCoordinator<S, C>> come = new ArrayList<>();
+    lock.lock();
+    try {
+      if (closed) {
+        return;
+      }
+      TopicImage now = image.topicByName(options.topic()).orElse(null);
+      if (!Objects.equals(now, topic)) {
+        topic = now;
+        Map<TopicIdPartition, Integer> led = ledHere(now);
+        end(led, gone);
+        begin(led, image, come);
+      }
+      Set<NamedTopic> deleted = deletedBetween(newest.topicIds(), image.topicIds());
+      shards.values().forEach(shard -> shard.accept(image, deleted));
+      newest = image;
+    } finally {
+      lock.unlock();
+    }
+    gone.forEach(PartitionCoordinator::end);
+    come.forEach(shard -> shard.start(loads));
+  }
+
+  /** Forgets the shards that this node does not lead any more, or leads in another epoch. */
+  private void end(Map<TopicIdPartition, Integer> led, List<PartitionCoordinator<S, C>> gone) {
+    shards
+        .entrySet()
+        .removeIf(
+            entry -> {
+              Integer epoch = led.get(entry.getKey());
+              boolean stays = epoch != null && epoch == entry.getValue().leaderEpoch();
+              if (!stays) {
+                gone.add(entry.getValue());
+              }
+              return !stays;
+            });
+  }
+
+  private void begin(
+      Map<TopicIdPartition, Integer> led,
+      ClusterImage image,
+      List<PartitionCoordinator<S, C>> come) {
+    led.forEach(
+        (id, epoch) ->
+            shards.computeIfAbsent(
+                id,
+                _ -> {
+                  PartitionCoordinator<S, C> shard = shard(id, epoch, image);
+                  come.add(shard);
+                  return shard;
+                }));
+  }
+
+  /** The deleted topics, including those whose name belongs to a new topic now. */
+  private static Set<NamedTopic> deletedBetween(PMap<String, Uuid> before, PMap<String, Uuid> now) {
+    Set<NamedTopic> deleted = new HashSet<>();
+    if (before != now) {
+      before.forEach(
+          (name, id) -> {
+            if (!id.equals(now.get(name))) {
+              deleted.add(new NamedTopic(name, id));
+            }
+          });
+    }
+    return deleted;
+  }
+
+  /**
+   * The newest image that the state machines know. A command that was made from it is decided with
+   * this image or a newer one.
+   */
+  public ClusterImage image() {
+    return newest;
+  }
+
+  private Map<TopicIdPartition, Integer> ledHere(@Nullable TopicImage image) {
+    Map<TopicIdPartition, Integer> led = new HashMap<>();
+    if (image != null) {
+      image
+          .partitions()
+          .forEach(
+              (number, partition) -> {
+                if (partition.leader() == nodeId) {
+                  led.put(
+                      new TopicIdPartition(image.id(), number, image.name()),
+                      partition.leaderEpoch());
+                }
+              });
+    }
+    return led;
+  }
+
+  private PartitionCoordinator<S, C> shard(
+      TopicIdPartition id, int leaderEpoch, ClusterImage image) {
+    return new PartitionCoordinator<>(
+        world,
+        logic,
+        options,
+        new PartitionCoordinator.Place(id.topicPartition(), () -> replicas.get(id), leaderEpoch),
+        image);
+  }
+
+  /** The partition that coordinates a name; empty if there is no topic yet. */
+  public OptionalInt partitionOf(String name) {
+    lock.lock();
+    try {
+      return topic == null
+          ? OptionalInt.empty()
+          : OptionalInt.of(partitionOf(name, topic.partitions().size()));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The partition that coordinates a name, by Kafka's rule. */
+  public static int partitionOf(String name, int partitions) {
+    return Utils.abs(name.hashCode()) % partitions;
+  }
+
+  /**
+   * Has a command decided by the partition that coordinates a name.
+   *
+   * @param <A> the state machine's answer to such a command
+   * @return fails with an {@link ApiException}: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
+   *     COORDINATOR_NOT_AVAILABLE if the coordinator is overloaded or the outcome is unknown, or
+   *     the reason why the log refused the records
+   */
+  @SuppressWarnings("unchecked") // What a command is answered is the state machine's promise.
+  public <A> CompletableFuture<A> submit(String name, C command) {
+    return (CompletableFuture<A>)
+        find(name)
+            .map(
+                shard ->
+                    options
+                        .memory()
+                        .backlog()
+                        .submit(command, logic.machine().backlogBytes(command), shard::submit))
+            .orElseGet(() -> CompletableFuture.failedFuture(notCoordinator(name)));
+  }
+
+  /**
+   * Writes the marker that ends a transaction in a partition.
+   *
+   * @return fails as {@link #submit}, or with the reason why the log refuses the marker
+   */
+  public CompletableFuture<Object> endTransaction(int partition, TransactionEnd end) {
+    return find(partition)
+        .map(shard -> shard.endTransaction(end))
+        .orElseGet(() -> CompletableFuture.failedFuture(notCoordinator("partition " + partition)));
+  }
+
+  /** Submits a command to each partition that this node coordinates. Each decides it separately. */
+  @SuppressWarnings("unchecked") // As above.
+  public <A> List<CompletableFuture<A>> submitToAll(C command) {
+    return all().stream().map(shard -> (CompletableFuture<A>) shard.submit(command)).toList();
+  }
+
+  /**
+   * Looks at the replicated state of the partition that coordinates a name.
+   *
+   * @throws ApiException NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS
+   */
+  public <R> R read(String name, Function<S, R> reader) {
+    return find(name).orElseThrow(() -> notCoordinator(name)).read(reader);
+  }
+
+  /**
+   * Looks at the newest state of the partition that coordinates a name. Another leader may take it
+   * back.
+   *
+   * @throws ApiException as {@link #read}
+   */
+  public <R> R readNewest(String name, Function<S, R> reader) {
+    return find(name).orElseThrow(() -> notCoordinator(name)).readNewest(reader);
+  }
+
+  /**
+   * Looks at the replicated state of each partition that this node coordinates.
+   *
+   * @throws ApiException if one of them does not answer. COORDINATOR_LOAD_IN_PROGRESS or
+   *     COORDINATOR_NOT_AVAILABLE while a client should ask again, UNKNOWN_SERVER_ERROR after a
+   *     defect
+   */
+  public <R> List<R> readAll(Function<S, R> reader) {
+    List<R> results = new ArrayList<>();
+    List<PartitionCoordinator<S, C>> asked = all();
+    for (PartitionCoordinator<S, C> shard : asked) {
+      shard.readUnlessEnded(reader).ifPresent(results::add);
+    }
+    // A shard that has ended may be followed by another one on this node.
+    if (!new HashSet<>(asked).containsAll(all())) {
+      throw new CoordinatorLoadInProgressException("This node has just got other partitions");
+    }
+    return results;
+  }
+
+  /** Like {@link #readAll}, but skips partitions that do not answer. */
+  public <R> List<R> readLoaded(Function<S, R> reader) {
+    List<R> results = new ArrayList<>();
+    for (PartitionCoordinator<S, C> shard : all()) {
+      try {
+        shard.readUnlessEnded(reader).ifPresent(results::add);
+      } catch (ApiException e) {
+        // The partition is being loaded, or has a defect.
+      }
+    }
+    return results;
+  }
+
+  private Optional<PartitionCoordinator<S, C>> find(String name) {
+    OptionalInt partition = partitionOf(name);
+    return partition.isPresent() ? find(partition.getAsInt()) : Optional.empty();
+  }
+
+  private Optional<PartitionCoordinator<S, C>> find(int partition) {
+    lock.lock();
+    try {
+      TopicImage now = topic;
+      return now == null
+          ? Optional.empty()
+          : Optional.ofNullable(shards.get(new TopicIdPartition(now.id(), partition, now.name())));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private List<PartitionCoordinator<S, C>> all() {
+    lock.lock();
+    try {
+      return List.copyOf(shards.values());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static NotCoordinatorException notCoordinator(String name) {
+    return new NotCoordinatorException("This node does not coordinate " + name);
+  }
+
+  /** Coordinates nothing any more. Commands that wait fail. */
+  @Override
+  public void close() {
+    List<PartitionCoordinator<S, C>> left;
+    lock.lock();
+    try {
+      closed = true;
+      left = List.copyOf(shards.values());
+      shards.clear();
+    } finally {
+      lock.unlock();
+    }
+    left.forEach(PartitionCoordinator::end);
+  }
+}

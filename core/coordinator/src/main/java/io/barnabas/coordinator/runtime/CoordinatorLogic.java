@@ -1,0 +1,14 @@
+package io.barnabas.coordinator.runtime;
+
+import io.barnabas.coordinator.RemoteTasks;
+import io.barnabas.coordinator.StateMachine;
+
+/**
+ * The state machine and the tasks that a coordinator runs for each partition that it leads.
+ *
+ * @param machine decides
+ * @param tasks on other nodes
+ * @param <S> the state of one partition
+ * @param <C> the commands
+ */
+public record CoordinatorLogic<S, C>(StateMachine<S, C, ?> machine, RemoteTasks<S, C, ?> tasks) {}

@@ -1,0 +1,502 @@
+package io.barnabas.coordinator.runtime;
+
+import io.barnabas.coordinator.NamedTopic;
+import io.barnabas.log.partition.TransactionEnd;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.Replica;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.errors.UnknownServerException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The state machine of one partition, as long as this node leads it in one epoch. Commands wait in
+ * a bounded queue. A thread of the shard decides them, without a lock. The shard loads its state
+ * again if the log was opened anew, or after a defect. Thread-safe.
+ *
+ * @param <S> the state
+ * @param <C> the commands
+ */
+final class PartitionCoordinator<S, C> {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionCoordinator.class);
+
+  /** The pause before the next look whether the replica knows of its leadership. */
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** The pause after a disk that could not be read. */
+  private static final long FAILED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The pause before the next look whether the node still stands aside. */
+  private static final long ASIDE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final World world;
+  private final CoordinatorLogic<S, C> logic;
+  private final CoordinatorOptions options;
+  private final TopicPartition partition;
+  private final Place place;
+  private final Monitor monitor;
+
+  // Under the monitor.
+  private final Queue<QueuedRequest<C>> queue = new ArrayDeque<>();
+
+  /** True from the beginning, so that the thread takes a first look at the loaded state. */
+  private boolean woken = true;
+
+  private boolean ended;
+
+  /** The newest image in which this node leads in this epoch. */
+  private ClusterImage image;
+
+  /** Topics that were deleted since {@link #image} was taken first. */
+  private Set<NamedTopic> deleted = new HashSet<>();
+
+  /** Whether the deciding thread has taken an image, and so must hear of later deletions. */
+  private boolean looks;
+
+  /**
+   * The state that readers may use.
+   *
+   * @param replica whether this node leads, as far as it knows
+   * @param sinceNanos the beginning, by the clock of {@code nanoTime}
+   */
+  private record Serving<S, C>(
+      Replica replica, CommandProcessor<S, C, ?> runner, long sinceNanos) {}
+
+  /** Whether a defect keeps the records from being loaded. */
+  private volatile boolean broken;
+
+  private final FailureBackoff failures;
+
+  /** Null until all is loaded, and again from the end on. */
+  private volatile @Nullable Serving<S, C> serving;
+
+  /**
+   * The shard's partition and replica.
+   *
+   * @param replica as it is open now
+   * @param leaderEpoch in which this node leads the partition
+   */
+  record Place(TopicPartition partition, Supplier<Optional<Replica>> replica, int leaderEpoch) {}
+
+  /** The requests and deleted topics of one turn, and the newest image. */
+  private record Work<C>(
+      List<QueuedRequest<C>> requests, Set<NamedTopic> deleted, ClusterImage image) {}
+
+  PartitionCoordinator(
+      World world,
+      CoordinatorLogic<S, C> logic,
+      CoordinatorOptions options,
+      Place place,
+      ClusterImage image) {
+    this.world = world;
+    this.logic = logic;
+    this.options = options;
+    this.place = place;
+    partition = place.partition();
+    this.image = image;
+    failures = new FailureBackoff(world.clock());
+    monitor = world.threads().newMonitor();
+  }
+
+  int leaderEpoch() {
+    return place.leaderEpoch();
+  }
+
+  /** Takes a newer image, in which this node still leads in this epoch. Waits for nothing. */
+  void accept(ClusterImage newer, Set<NamedTopic> deletedSince) {
+    monitor.lock();
+    try {
+      image = newer;
+      if (looks && deleted.addAll(deletedSince)) {
+        woken = true;
+        monitor.signal();
+      }
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  // --- loading
+
+  /** Loads the partition on one of these threads, and serves it from then on. */
+  void start(LoadThreads threads) {
+    threads.submit(() -> load(threads));
+  }
+
+  private void load(LoadThreads threads) {
+    Optional<Replica> replica = place.replica().get().filter(this::isLed);
+    if (isEnded()) {
+      return;
+    }
+    if (replica.isEmpty()) {
+      world.clock().schedule(RETRY_NANOS, () -> start(threads));
+      return;
+    }
+    try {
+      load(threads, replica.get());
+    } catch (ApiException e) {
+      // This node no longer leads, or its disk has failed: the next image says so. Or the log is
+      // being opened anew.
+      if (failures.isDue(e)) {
+        LOG.info("{} cannot be loaded for now: {}", partition, e.getMessage());
+      }
+      world.clock().schedule(RETRY_NANOS, () -> start(threads));
+    } catch (IOException e) {
+      // A disk may answer the next time. A damaged log gets another leader, or is mended here.
+      if (failures.isDue(e)) {
+        LOG.error("{} cannot be loaded. The node keeps trying", partition, e);
+      }
+      world.clock().schedule(FAILED_NANOS, () -> start(threads));
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      notLoaded(threads, e);
+    }
+  }
+
+  /** Costs this partition alone. Another node would fail at the same record. */
+  private void notLoaded(LoadThreads threads, Throwable defect) {
+    broken = true;
+    if (failures.isDue(defect)) {
+      LOG.error(
+          "A defect: {} cannot be loaded. The node tries again every {} s",
+          partition,
+          TimeUnit.NANOSECONDS.toSeconds(FailureBackoff.MAX_PAUSE_NANOS),
+          defect);
+    }
+    world.clock().schedule(FailureBackoff.MAX_PAUSE_NANOS, () -> start(threads));
+  }
+
+  /** A newer epoch counts, too: the next image reports it. */
+  private boolean isLed(Replica replica) {
+    return replica.isLeader() && replica.leaderEpoch() >= leaderEpoch();
+  }
+
+  private void load(LoadThreads threads, Replica replica) throws IOException {
+    long began = world.clock().nanoTime();
+    LoadedState<S> loaded =
+        LoadedState.load(logic.machine(), replica, leaderEpoch(), options.loadBufferBytes());
+    long nanos = world.clock().nanoTime() - began;
+    world.counters().durations("coordinator-load", partition.topic()).add(nanos);
+    // Most partitions are empty, and there are many.
+    LOG.atLevel(loaded.records() > 0 ? Level.INFO : Level.DEBUG)
+        .log(
+            "{} is loaded in epoch {}: {} records in {} ms",
+            partition,
+            leaderEpoch(),
+            loaded.records(),
+            TimeUnit.NANOSECONDS.toMillis(nanos));
+    TaskRunner<S, C, ?> tasks =
+        new TaskRunner<>(world, logic.tasks(), leaderEpoch(), this::submitOutcome);
+    CommandProcessor<S, C, ?> runner =
+        new CommandProcessor<>(
+            new CommandProcessor.Parts<>(world, logic.machine(), tasks, options),
+            new PartitionWriter(replica, leaderEpoch()),
+            loaded);
+    world.threads().startVirtual("coordinator-" + partition, () -> run(threads, replica, runner));
+  }
+
+  // --- serving
+
+  private void run(LoadThreads threads, Replica replica, CommandProcessor<S, C, ?> runner) {
+    var registration = replica.onHighWatermark(this::wake);
+    Optional<Throwable> defect = Optional.empty();
+    try {
+      boolean goesOn = true;
+      while (goesOn) {
+        goesOn = runOnce(replica, runner);
+      }
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      defect = Optional.of(e);
+    }
+    registration.cancel();
+    boolean isOver = isEnded();
+    Serving<S, C> served = serving;
+    if (isOver) {
+      end();
+    } else {
+      unload();
+    }
+    runner.end(notCoordinator());
+    if (!isOver) {
+      defect.ifPresentOrElse(thrown -> afterDefect(threads, thrown, served), () -> start(threads));
+    }
+  }
+
+  /** The records were good if the state was served: loaded again, it is served again. */
+  private void afterDefect(LoadThreads threads, Throwable defect, @Nullable Serving<S, C> served) {
+    if (served == null) {
+      notLoaded(threads, defect);
+      return;
+    }
+    long pauseNanos = failures.pauseNanos(world.clock().nanoTime() - served.sinceNanos());
+    if (failures.isDue(defect)) {
+      LOG.error("A defect: the node loads {} again, with growing pauses", partition, defect);
+    }
+    world.clock().schedule(pauseNanos, () -> start(threads));
+  }
+
+  /** Takes a turn. Returns false once the shard has ended, or its log was opened anew. */
+  private boolean runOnce(Replica replica, CommandProcessor<S, C, ?> runner) {
+    boolean wasAside = runner.isAside() || !replica.isLeader();
+    Work<C> work =
+        take(
+            wasAside
+                ? OptionalLong.of(world.clock().nanoTime() + ASIDE_NANOS)
+                : runner.nextDeadlineNanos());
+    try {
+      return carryOut(work, replica, runner);
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      work.requests().forEach(request -> request.answer().completeExceptionally(loading()));
+      throw e;
+    }
+  }
+
+  private boolean carryOut(Work<C> work, Replica replica, CommandProcessor<S, C, ?> runner) {
+    List<QueuedRequest<C>> taken = work.requests();
+    long takenNanos = world.clock().nanoTime();
+    if (isEnded()) {
+      taken.forEach(request -> request.answer().completeExceptionally(notCoordinator()));
+      return false;
+    }
+    if (isOpenedAnew(replica)) {
+      taken.forEach(request -> request.answer().completeExceptionally(loading()));
+      return false;
+    }
+    // A runner that is not ready compares its state with the image once it is ready.
+    if (runner.isReady() && !work.deleted().isEmpty()) {
+      runner.delete(work.deleted());
+    }
+    runner.takeNoticeOfReplication(work.image());
+    if (!replica.isLeader()) {
+      // Another node may lead already: clients have to look for it.
+      taken.forEach(request -> request.answer().completeExceptionally(notCoordinator()));
+      runner.standAside(notCoordinator());
+    } else if (runner.isReady()) {
+      if (serving == null) {
+        serving = new Serving<>(replica, runner, takenNanos);
+        broken = false;
+      }
+      runner.goOn();
+      runner.serve(taken, work.image());
+      // Later timers wait for the next turn: commands that came before them may be in the queue.
+      runner.expire(takenNanos);
+    } else {
+      taken.forEach(request -> request.answer().completeExceptionally(loading()));
+    }
+    return true;
+  }
+
+  /** Whether the log was closed and opened again. It may have other records then. */
+  private boolean isOpenedAnew(Replica replica) {
+    return !replica.isLeader() && place.replica().get().filter(now -> now != replica).isPresent();
+  }
+
+  /** Waits until there is something to do. */
+  private Work<C> take(OptionalLong deadlineNanos) {
+    monitor.lock();
+    try {
+      while (!ended && !woken && queue.isEmpty() && !isPast(deadlineNanos)) {
+        if (deadlineNanos.isPresent()) {
+          monitor.awaitUntil(deadlineNanos.getAsLong());
+        } else {
+          monitor.await();
+        }
+      }
+      woken = false;
+      looks = true;
+      Work<C> work = new Work<>(new ArrayList<>(queue), deleted, image);
+      queue.clear();
+      deleted = new HashSet<>();
+      return work;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private boolean isPast(OptionalLong deadlineNanos) {
+    return deadlineNanos.isPresent() && world.clock().nanoTime() >= deadlineNanos.getAsLong();
+  }
+
+  /** Whether this node no longer leads the partition, or stands aside. */
+  private boolean isAside() {
+    Serving<S, C> served = serving;
+    return served != null && !served.replica().isLeader();
+  }
+
+  /** Wakes the shard's thread. Does not wait for it, because it may be waiting for a disk. */
+  private void wake() {
+    List<QueuedRequest<C>> refused = List.of();
+    monitor.lock();
+    try {
+      woken = true;
+      if (isAside()) {
+        refused = new ArrayList<>(queue);
+        queue.clear();
+      }
+      monitor.signal();
+    } finally {
+      monitor.unlock();
+    }
+    refused.forEach(request -> request.answer().completeExceptionally(notCoordinator()));
+  }
+
+  /** Has a command decided; the answer fails with an {@link ApiException} if it cannot be. */
+  CompletableFuture<Object> submit(C asked) {
+    return submit(answer -> new QueuedRequest.Command<>(asked, answer), options.maxQueued());
+  }
+
+  /** Writes the marker that ends a transaction here. Fails as {@link #submit}. */
+  CompletableFuture<Object> endTransaction(TransactionEnd end) {
+    return submit(answer -> new QueuedRequest.Marker<>(end, answer), options.maxQueued());
+  }
+
+  /** Has the outcome of a task decided. The number of tasks bounds how many wait. */
+  private CompletableFuture<Object> submitOutcome(C outcome) {
+    return submit(answer -> new QueuedRequest.Command<>(outcome, answer), Integer.MAX_VALUE);
+  }
+
+  private CompletableFuture<Object> submit(
+      Function<CompletableFuture<Object>, QueuedRequest<C>> request, int maxQueued) {
+    CompletableFuture<Object> answer = new CompletableFuture<>();
+    Optional<ApiException> refusal = Optional.empty();
+    monitor.lock();
+    try {
+      if (ended || broken || isAside()) {
+        refusal = Optional.of(notCoordinator());
+      } else if (serving == null) {
+        refusal = Optional.of(loading());
+      } else if (queue.size() >= maxQueued) {
+        // Kafka says the same when a command waits for too long.
+        refusal = Optional.of(new CoordinatorNotAvailableException(partition + " is overloaded"));
+      } else {
+        queue.add(request.apply(answer));
+        monitor.signal();
+      }
+    } finally {
+      monitor.unlock();
+    }
+    refusal.ifPresent(answer::completeExceptionally);
+    return answer;
+  }
+
+  /**
+   * Looks at the state that is replicated.
+   *
+   * @throws ApiException if this node does not coordinate it, or not yet
+   */
+  <R> R read(Function<S, R> reader) {
+    return reader.apply(served().runner().replicated());
+  }
+
+  /**
+   * Looks at the replicated state for an answer about all partitions, which must not lack one.
+   *
+   * @return empty if this node coordinates the partition no more: its new leader answers for it
+   * @throws ApiException as {@link Coordinator#readAll}
+   */
+  <R> Optional<R> readUnlessEnded(Function<S, R> reader) {
+    try {
+      return Optional.of(read(reader));
+    } catch (NotCoordinatorException e) {
+      if (isEnded()) {
+        return Optional.empty();
+      }
+      throw broken
+          ? new UnknownServerException("A defect: " + partition + " cannot be loaded", e)
+          : new CoordinatorNotAvailableException("This node stands aside", e);
+    }
+  }
+
+  /**
+   * Looks at the state that was decided last, which may be taken back.
+   *
+   * @throws ApiException as {@link #read}
+   */
+  <R> R readNewest(Function<S, R> reader) {
+    return reader.apply(served().runner().newest());
+  }
+
+  private Serving<S, C> served() {
+    Serving<S, C> served = serving;
+    if (isEnded() || broken) {
+      throw notCoordinator();
+    }
+    if (served == null) {
+      throw loading();
+    }
+    if (!served.replica().isLeader()) {
+      throw notCoordinator();
+    }
+    return served;
+  }
+
+  private boolean isEnded() {
+    monitor.lock();
+    try {
+      return ended;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** Serves nothing until it is loaded again. Requests that wait fail. */
+  private void unload() {
+    List<QueuedRequest<C>> left;
+    monitor.lock();
+    try {
+      left = new ArrayList<>(queue);
+      queue.clear();
+      deleted = new HashSet<>();
+      looks = false;
+      serving = null;
+      woken = true;
+    } finally {
+      monitor.unlock();
+    }
+    left.forEach(request -> request.answer().completeExceptionally(loading()));
+  }
+
+  /** Serves no more. Requests that wait fail. */
+  void end() {
+    List<QueuedRequest<C>> left;
+    monitor.lock();
+    try {
+      ended = true;
+      left = new ArrayList<>(queue);
+      queue.clear();
+      serving = null;
+      monitor.signal();
+    } finally {
+      monitor.unlock();
+    }
+    left.forEach(request -> request.answer().completeExceptionally(notCoordinator()));
+  }
+
+  private NotCoordinatorException notCoordinator() {
+    return new NotCoordinatorException("This node does not coordinate " + partition);
+  }
+
+  private CoordinatorLoadInProgressException loading() {
+    return new CoordinatorLoadInProgressException(partition + " is not ready yet");
+  }
+}

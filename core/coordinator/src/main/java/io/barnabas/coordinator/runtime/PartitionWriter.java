@@ -1,0 +1,105 @@
+package io.barnabas.coordinator.runtime;
+
+import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.CoordinatorRecord;
+import io.barnabas.coordinator.OpenTransaction;
+import io.barnabas.log.batch.Origin;
+import io.barnabas.log.partition.TransactionEnd;
+import io.barnabas.replica.Acks;
+import io.barnabas.replica.AppendTicket;
+import io.barnabas.replica.Replica;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.UnknownServerException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A partition that this node leads in one epoch, to append to. */
+record PartitionWriter(Replica replica, int leaderEpoch) {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionWriter.class);
+
+  /**
+   * Appends records as one batch.
+   *
+   * @param transaction in which they are written, if they are in one
+   * @return the offset after the last one
+   * @throws ApiException if it cannot, and nothing was appended
+   */
+  long append(List<CoordinatorRecord> records, Optional<OpenTransaction> transaction, long nowMs) {
+    return endAfter(() -> appendBatch(records, transaction, nowMs));
+  }
+
+  private AppendTicket appendBatch(
+      List<CoordinatorRecord> records, Optional<OpenTransaction> transaction, long nowMs) {
+    SimpleRecord[] simple =
+        records.stream()
+            .map(
+                each ->
+                    new SimpleRecord(
+                        nowMs, each.key().array(), each.value().map(Bytes::array).orElse(null)))
+            .toArray(SimpleRecord[]::new);
+    // Kafka's coordinators write no sequences either.
+    MemoryRecords batch =
+        transaction
+            .map(
+                open ->
+                    MemoryRecords.withTransactionalRecords(
+                        Compression.NONE, open.producer().id(), open.producer().epoch(), 0, simple))
+            .orElseGet(() -> MemoryRecords.withRecords(Compression.NONE, simple));
+    return replica.append(
+        batch.buffer(),
+        Origin.COORDINATOR,
+        Acks.ALL,
+        OptionalInt.of(leaderEpoch),
+        transaction.flatMap(OpenTransaction::guard));
+  }
+
+  /**
+   * Writes the marker that ends a transaction.
+   *
+   * @return the offset after it
+   * @throws ApiException if it cannot, and nothing was appended
+   */
+  long endTransaction(TransactionEnd end) {
+    return endAfter(() -> replica.endTransaction(end, OptionalInt.of(leaderEpoch)));
+  }
+
+  /** A defect that comes to light before the append is a refusal of these records alone. */
+  private long endAfter(Supplier<AppendTicket> append) {
+    long before = logEndOffset();
+    try {
+      return append.get().appended().lastOffset() + 1;
+    } catch (ApiException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      if (logEndOffset() != before) {
+        throw e;
+      }
+      LOG.error("A defect: records for {} could not be appended", replica.id(), e);
+      throw new UnknownServerException("The records could not be appended", e);
+    }
+  }
+
+  private long logEndOffset() {
+    return replica.log().view().logEndOffset();
+  }
+
+  /** All records below this offset are replicated; -1 if this node no longer leads. */
+  long highWatermark() {
+    long highWatermark = replica.highWatermark();
+    // Checked after the read: under another leader the high watermark may be higher, with other
+    // records below it.
+    return isLed() ? highWatermark : -1;
+  }
+
+  /** Whether this node still leads the partition, even if it stands aside. */
+  boolean isLed() {
+    return replica.leadsIn(leaderEpoch);
+  }
+}

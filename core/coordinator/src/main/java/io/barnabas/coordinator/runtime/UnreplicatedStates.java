@@ -1,0 +1,119 @@
+package io.barnabas.coordinator.runtime;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+
+/**
+ * States that were decided and are not replicated yet, with the answers that wait for that. For one
+ * thread, but for {@link #replicated}.
+ *
+ * @param <S> the state
+ */
+final class UnreplicatedStates<S> {
+  /** An answer, and the future in which its client waits. */
+  record Answer(CompletableFuture<Object> client, Object answer) {
+    void send() {
+      client.complete(answer);
+    }
+  }
+
+  /**
+   * A state that waits.
+   *
+   * @param endOffset replicated up to here, it counts
+   * @param answers cleared when they were given up
+   * @param deadlineNanos when the answers are given up
+   */
+  private record Waiting<S>(long endOffset, S state, List<Answer> answers, long deadlineNanos) {}
+
+  private final Deque<Waiting<S>> waiting = new ArrayDeque<>();
+  private final Consumer<S> listener;
+  private volatile S replicated;
+
+  /**
+   * Begins with a state that was loaded.
+   *
+   * @param listener takes each replicated state after it, before the answers are sent
+   */
+  UnreplicatedStates(S loaded, Consumer<S> listener) {
+    this.listener = listener;
+    replicated = loaded;
+  }
+
+  /** The newest state that no other leader can take back. For any thread. */
+  S replicated() {
+    return replicated;
+  }
+
+  /**
+   * Adds the newest state.
+   *
+   * @param endOffset after its records; empty if it has none, and waits for those before it
+   * @param answers a list that may be changed
+   */
+  void add(OptionalLong endOffset, S state, List<Answer> answers, long deadlineNanos) {
+    if (endOffset.isPresent()) {
+      waiting.addLast(new Waiting<>(endOffset.getAsLong(), state, answers, deadlineNanos));
+    } else if (waiting.isEmpty()) {
+      count(state);
+      answers.forEach(Answer::send);
+    } else {
+      Waiting<S> last = waiting.getLast();
+      if (last.answers().isEmpty()) {
+        // So that states without answers do not pile up.
+        waiting.removeLast();
+      }
+      waiting.addLast(new Waiting<>(last.endOffset(), state, answers, deadlineNanos));
+    }
+  }
+
+  /** Sends the answers to all that is replicated now. */
+  void advance(long highWatermark) {
+    while (!waiting.isEmpty() && waiting.peekFirst().endOffset() <= highWatermark) {
+      Waiting<S> done = waiting.removeFirst();
+      count(done.state());
+      done.answers().forEach(Answer::send);
+    }
+  }
+
+  private void count(S state) {
+    replicated = state;
+    listener.accept(state);
+  }
+
+  /** Gives up the answers whose deadline has passed. Their records may still be replicated. */
+  void giveUpLate(long nowNanos) {
+    for (Waiting<S> each : waiting) {
+      if (each.deadlineNanos() <= nowNanos) {
+        fail(
+            each.answers(),
+            new CoordinatorNotAvailableException("The decision is not replicated yet"));
+      }
+    }
+  }
+
+  /** When {@link #giveUpLate} has something to do. */
+  OptionalLong nextDeadlineNanos() {
+    return waiting.stream()
+        .filter(each -> !each.answers().isEmpty())
+        .mapToLong(Waiting::deadlineNanos)
+        .min();
+  }
+
+  /** Gives up all answers. */
+  void end(ApiException reason) {
+    waiting.forEach(each -> fail(each.answers(), reason));
+    waiting.clear();
+  }
+
+  private static void fail(List<Answer> answers, ApiException reason) {
+    answers.forEach(answer -> answer.client().completeExceptionally(reason));
+    answers.clear();
+  }
+}

@@ -1,0 +1,160 @@
+package io.barnabas.coordinator.runtime;
+
+import static io.barnabas.coordinator.runtime.NotesNode.SLOW_DISK;
+import static io.barnabas.coordinator.runtime.NotesNode.image;
+import static io.barnabas.coordinator.runtime.NotesNode.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.coordinator.RemoteTasks;
+import io.barnabas.world.simulated.CrashMode;
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Work on other nodes, for which a state asks. */
+class RemoteTasksTest {
+  @Test
+  void aTaskBeginsWhenItsStateIsReplicatedAndItsOutcomeIsDecided() {
+    run(
+        SLOW_DISK,
+        node -> {
+          CompletableFuture<String> written = node.write("a", Notes.TO_POST);
+          node.sleepMs(500);
+          assertThat(written).isNotDone();
+          assertThat(node.post.tries()).isEmpty();
+          written.join();
+          node.sleepMs(3_000);
+          assertThat(node.post.tries()).containsExactly("a@0");
+          assertThat(node.read("a")).isEqualTo(Notes.POSTED);
+        });
+  }
+
+  @Test
+  void aTaskThatFailsIsTriedAgain() {
+    run(
+        SimulationOptions.defaults(),
+        node -> {
+          node.post.failures = 3;
+          node.write("a", Notes.TO_POST).join();
+          node.sleepMs(10_000);
+          assertThat(node.post.tries()).hasSize(4);
+          assertThat(node.read("a")).isEqualTo(Notes.POSTED);
+        });
+  }
+
+  @Test
+  void aTaskWithADefectCostsNoOtherAndIsTriedAgain() {
+    run(
+        SimulationOptions.defaults(),
+        node -> {
+          node.post.defects = 1;
+          node.write("a", Notes.TO_POST).join();
+          node.sleepMs(100);
+          node.write("b", Notes.TO_POST).join();
+          node.sleepMs(1_000);
+          assertThat(node.read("b")).isEqualTo(Notes.POSTED);
+          assertThat(node.read("a")).isEqualTo(Notes.TO_POST);
+          node.sleepMs(30_000);
+          assertThat(node.read("a")).isEqualTo(Notes.POSTED);
+        });
+  }
+
+  /** It was written over before the task could begin anew. */
+  @Test
+  void aTaskThatIsNoLongerDueIsNotTriedAgain() {
+    run(
+        SimulationOptions.defaults(),
+        node -> {
+          node.post.failures = 1;
+          node.write("a", Notes.TO_POST).join();
+          node.sleepMs(100);
+          node.write("a", "other").join();
+          node.sleepMs(10_000);
+          assertThat(node.post.tries()).hasSize(1);
+          assertThat(node.read("a")).isEqualTo("other");
+        });
+  }
+
+  @Test
+  void theNextLeaderGoesOnWithATaskAndTheLastOneDropsIt() {
+    run(
+        SimulationOptions.defaults(),
+        node -> {
+          node.post.delayMs = 5_000;
+          node.write("a", Notes.TO_POST).join();
+          node.sleepMs(1_000);
+          node.become(image(2, 1));
+          node.sleepMs(1_000);
+          node.leading(2);
+          node.sleepMs(4_000);
+          assertThat(node.read("a")).as("after the outcome of the first").isEqualTo(Notes.TO_POST);
+          node.sleepMs(2_000);
+          assertThat(node.read("a")).isEqualTo(Notes.POSTED);
+          assertThat(node.post.tries()).containsExactly("a@0", "a@2");
+        });
+  }
+
+  @Test
+  void aBoundedNumberOfTasksRunsAtOnce() {
+    run(
+        SimulationOptions.defaults(),
+        node -> {
+          node.post.delayMs = 1_000;
+          List<String> names = new ArrayList<>();
+          for (int i = 0; i < 100; i++) {
+            String name = "n" + i;
+            if (Coordinator.partitionOf(name, NotesNode.PARTITIONS) == 0) {
+              names.add(name);
+              node.write(name, Notes.TO_POST).join();
+            }
+          }
+          node.sleepMs(30_000);
+          assertThat(names).hasSizeGreaterThan(RemoteTasks.DEFAULT_MAX_RUNNING);
+          assertThat(names).allMatch(name -> node.read(name).equals(Notes.POSTED));
+          assertThat(node.post.mostRunning()).isEqualTo(RemoteTasks.DEFAULT_MAX_RUNNING);
+          assertThat(node.post.tries()).hasSameSizeAs(names);
+        });
+  }
+
+  /** A crash comes at a moment of its own with each seed. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void whatWasToBePostedIsPostedAfterACrash(long seed) {
+    SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());
+    List<String> answered = new ArrayList<>();
+    RunEnd end =
+        world.run(
+            () -> {
+              NotesNode node = new NotesNode(world).leading(0);
+              node.post.delayMs = 20;
+              world
+                  .clock()
+                  .schedule(
+                      TimeUnit.MILLISECONDS.toNanos(20 + 13 * seed),
+                      () -> world.crash(CrashMode.RANDOM));
+              for (int i = 0; ; i++) {
+                String name = "n" + i;
+                CompletableFuture<Void> _ =
+                    node.write(name, Notes.TO_POST).thenAccept(before -> answered.add(name));
+                node.sleepMs(1);
+              }
+            });
+    assertThat(end).isEqualTo(RunEnd.CRASHED);
+    SimulatedWorld next = new SimulatedWorld(seed, SimulationOptions.defaults(), world.disk());
+    next.run(
+        () -> {
+          try (NotesNode node = new NotesNode(next).leading(1)) {
+            node.sleepMs(10_000);
+            assertThat(answered).isNotEmpty();
+            assertThat(answered).allMatch(name -> node.read(name).equals(Notes.POSTED));
+          }
+        });
+  }
+}

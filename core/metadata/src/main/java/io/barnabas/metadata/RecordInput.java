@@ -1,0 +1,106 @@
+package io.barnabas.metadata;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
+
+/** Reads the format of {@link RecordOutput}. Allocates no more than the input's bytes can fill. */
+final class RecordInput {
+  private final ByteBuffer bytes;
+
+  RecordInput(byte[] bytes) {
+    this.bytes = ByteBuffer.wrap(bytes);
+  }
+
+  /**
+   * Reads a value with {@code body}, which must use all bytes.
+   *
+   * @throws UnreadableMetadataException if they end too early or too late
+   */
+  static <T> T readAll(byte[] bytes, String what, Function<RecordInput, T> body) {
+    RecordInput in = new RecordInput(bytes);
+    try {
+      T read = body.apply(in);
+      if (in.bytes.hasRemaining()) {
+        throw new UnreadableMetadataException(
+            "%s has %s bytes too many".formatted(what, in.bytes.remaining()));
+      }
+      return read;
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw new UnreadableMetadataException(what + " is damaged", e);
+    }
+  }
+
+  /** A number from 0 to the greatest int. */
+  int count() {
+    long value = 0;
+    for (int shift = 0; shift < 35; shift += 7) {
+      int next = bytes.get();
+      value |= (next & 0x7fL) << shift;
+      if (next >= 0) {
+        if (value > Integer.MAX_VALUE) {
+          break;
+        }
+        return (int) value;
+      }
+    }
+    throw new IllegalArgumentException("A count beyond 2147483647");
+  }
+
+  int int32() {
+    return bytes.getInt();
+  }
+
+  long int64() {
+    return bytes.getLong();
+  }
+
+  Uuid uuid() {
+    long most = int64();
+    return new Uuid(most, int64());
+  }
+
+  byte[] blob() {
+    int length = count();
+    if (length > bytes.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    byte[] value = new byte[length];
+    bytes.get(value);
+    return value;
+  }
+
+  String string() {
+    return new String(blob(), StandardCharsets.UTF_8);
+  }
+
+  Optional<String> optionalString() {
+    return optional(RecordInput::string);
+  }
+
+  <T> Optional<T> optional(Function<RecordInput, T> value) {
+    return bool() ? Optional.of(value.apply(this)) : Optional.empty();
+  }
+
+  boolean bool() {
+    return switch (count()) {
+      case 0 -> false;
+      case 1 -> true;
+      default -> throw new IllegalArgumentException("Neither true nor false");
+    };
+  }
+
+  <T> List<T> list(Function<RecordInput, T> each) {
+    int count = count();
+    List<T> values = new ArrayList<>(Math.min(count, bytes.remaining()));
+    for (int i = 0; i < count; i++) {
+      values.add(each.apply(this));
+    }
+    return values;
+  }
+}

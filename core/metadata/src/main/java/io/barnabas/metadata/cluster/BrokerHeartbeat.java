@@ -1,0 +1,161 @@
+package io.barnabas.metadata.cluster;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.FormerDirectory;
+import io.barnabas.metadata.partition.Elections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
+import org.apache.kafka.common.errors.StaleBrokerEpochException;
+
+/**
+ * A broker reports its state and its wish: to take part, to be left out, or to stop.
+ *
+ * @param appliedVersion the version of the newest image that it has
+ * @param wantFence whether it wants to lead nothing for now; it goes on leading partitions that no
+ *     other broker can lead, and then it is not fenced
+ * @param wantShutDown whether it wants to stop once it leads nothing
+ * @param offlineDirectories its log directories that have failed
+ * @param cordonedDirectories its directories that take no new replicas; empty if it does not say
+ * @param fullDirectories its directories without room for more records. Other brokers are to lead
+ *     the partitions there
+ */
+public record BrokerHeartbeat(
+    int id,
+    long epoch,
+    long appliedVersion,
+    boolean wantFence,
+    boolean wantShutDown,
+    List<Uuid> offlineDirectories,
+    Optional<List<Uuid>> cordonedDirectories,
+    List<Uuid> fullDirectories)
+    implements Command<BrokerHeartbeat.Heard> {
+  /** Copies the lists. */
+  public BrokerHeartbeat {
+    offlineDirectories = List.copyOf(offlineDirectories);
+    cordonedDirectories = cordonedDirectories.map(List::copyOf);
+    fullDirectories = List.copyOf(fullDirectories);
+  }
+
+  @Override
+  public boolean isMembers() {
+    return true;
+  }
+
+  /**
+   * Changes nothing, as a rule.
+   *
+   * @throws BrokerIdNotRegisteredException if there is no such broker
+   * @throws StaleBrokerEpochException if it has been registered again since
+   */
+  @Override
+  public Decision<Heard> decide(ClusterImage image, long nowMs) {
+    BrokerImage broker = sender(image);
+    boolean caughtUp = appliedVersion >= Math.min(epoch, image.version());
+    State next = next(image, broker, caughtUp);
+    List<MetadataRecord> facts = new ArrayList<>();
+    BrokerImage online = full(cordoned(withoutOffline(broker)));
+    if (!online.equals(broker)) {
+      facts.add(new MetadataRecord.BrokerRegistered(online));
+    }
+    MetadataRecord.BrokerChanged part =
+        new MetadataRecord.BrokerChanged(
+            id, epoch, next.fenced(), next.inControlledShutdown(), next.hangs());
+    if (!online.as(part).equals(online)) {
+      facts.add(part);
+    }
+    if (!facts.isEmpty()) {
+      facts.addAll(new Elections(image.apply(facts)).after(id));
+    }
+    return new Decision<>(facts, new Heard(caughtUp, next.fenced(), next.shouldShutDown()));
+  }
+
+  private BrokerImage sender(ClusterImage image) {
+    BrokerImage broker = image.brokers().get(id);
+    if (broker == null) {
+      throw new BrokerIdNotRegisteredException("Broker %s is not registered".formatted(id));
+    }
+    if (broker.epoch() != epoch) {
+      throw new StaleBrokerEpochException(
+          "Expected broker epoch %s, but got broker epoch %s".formatted(broker.epoch(), epoch));
+    }
+    return broker;
+  }
+
+  private record State(
+      boolean fenced, boolean inControlledShutdown, boolean hangs, boolean shouldShutDown) {}
+
+  private State next(ClusterImage image, BrokerImage broker, boolean caughtUp) {
+    boolean cannotServe = cannotServe(image, broker);
+    if (broker.fenced()) {
+      boolean joins = !wantShutDown && !cannotServe && caughtUp;
+      return new State(
+          !joins, !joins && broker.inControlledShutdown(), joins && wantFence, wantShutDown);
+    }
+    if (cannotServe) {
+      return new State(true, wantShutDown, false, wantShutDown);
+    }
+    if (wantShutDown) {
+      boolean leads = broker.isActive() && Elections.leadsAny(image, id);
+      return new State(!leads, true, false, !leads);
+    }
+    return new State(false, false, wantFence, false);
+  }
+
+  private boolean cannotServe(ClusterImage image, BrokerImage broker) {
+    return hasNoDirectoryLeft(broker) || (wantFence && !new Elections(image).isNeeded(broker));
+  }
+
+  private boolean hasNoDirectoryLeft(BrokerImage broker) {
+    return !broker.directories().isEmpty() && offlineDirectories.containsAll(broker.directories());
+  }
+
+  private BrokerImage cordoned(BrokerImage broker) {
+    return cordonedDirectories
+        .map(all -> broker.directories().stream().filter(all::contains).toList())
+        .map(broker::cordoning)
+        .orElse(broker);
+  }
+
+  private BrokerImage full(BrokerImage broker) {
+    return broker.withoutRoomIn(
+        broker.directories().stream().filter(fullDirectories::contains).toList());
+  }
+
+  /**
+   * The same broker without its failed directories, which may come back. If all have failed, the
+   * broker keeps its list: an empty list would mean that its directories are unknown.
+   */
+  private BrokerImage withoutOffline(BrokerImage broker) {
+    if (hasNoDirectoryLeft(broker)
+        || offlineDirectories.stream().noneMatch(broker.directories()::contains)) {
+      return broker;
+    }
+    List<FormerDirectory> former = new ArrayList<>(broker.former());
+    List<Uuid> remaining = new ArrayList<>();
+    for (Uuid each : broker.directories()) {
+      if (offlineDirectories.contains(each)) {
+        former.removeIf(earlier -> earlier.id().equals(each));
+        former.add(new FormerDirectory(each, epoch));
+      } else {
+        remaining.add(each);
+      }
+    }
+    return broker.in(remaining, former);
+  }
+
+  /**
+   * How the broker stands with the cluster.
+   *
+   * @param caughtUp whether it knows of its own registration
+   * @param fenced whether it leads nothing and clients are not told of it
+   * @param shouldShutDown whether it leads nothing any longer, so that it can stop
+   */
+  public record Heard(boolean caughtUp, boolean fenced, boolean shouldShutDown) {}
+}

@@ -1,0 +1,52 @@
+package io.barnabas.metadata.cluster;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.partition.Elections;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Fences brokers that are gone: other brokers lead their partitions. Skips incarnations that are
+ * not the newest, or are fenced already.
+ */
+public record FenceBrokers(List<Incarnation> brokers) implements Command<List<Integer>> {
+  /** Copies the list. */
+  public FenceBrokers {
+    brokers = List.copyOf(brokers);
+  }
+
+  @Override
+  public boolean isMembers() {
+    return true;
+  }
+
+  /** Answers with the brokers that were fenced. */
+  @Override
+  public Decision<List<Integer>> decide(ClusterImage image, long nowMs) {
+    List<MetadataRecord> facts = new ArrayList<>();
+    Set<Integer> fenced = new HashSet<>();
+    for (Incarnation each : brokers) {
+      MetadataRecord.BrokerImage broker = image.brokers().get(each.id());
+      if (broker != null
+          && broker.epoch() == each.epoch()
+          && !broker.fenced()
+          && fenced.add(each.id())) {
+        facts.add(
+            new MetadataRecord.BrokerChanged(
+                broker.id(), broker.epoch(), true, broker.inControlledShutdown(), false));
+      }
+    }
+    if (!fenced.isEmpty()) {
+      facts.addAll(new Elections(image.apply(facts)).without(fenced));
+    }
+    return new Decision<>(facts, fenced.stream().sorted().toList());
+  }
+
+  /** A broker as of one registration. */
+  public record Incarnation(int id, long epoch) {}
+}

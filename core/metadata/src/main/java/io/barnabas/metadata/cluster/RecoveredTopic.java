@@ -1,0 +1,72 @@
+package io.barnabas.metadata.cluster;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TransactionTopic;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * A topic on a node that is alone, with only its partitions' files left. Its settings are gone.
+ *
+ * @param lastLeaderEpochs by partition; -1 where none is known
+ */
+public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLeaderEpochs) {
+  /** No record is deleted until the retention is set, regardless of the cluster's defaults. */
+  private static final Map<String, String> KEEPS_ALL =
+      new TreeMap<>(
+          Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
+
+  /** The coordinators of these topics read the last record of each key. */
+  private static final Set<String> COMPACTED =
+      Set.of(Topic.GROUP_METADATA_TOPIC_NAME, TransactionTopic.NAME);
+
+  private static final Map<String, String> OF_COORDINATORS =
+      new TreeMap<>(
+          Map.of(
+              "cleanup.policy",
+              "compact",
+              "compression.type",
+              "producer",
+              "segment.bytes",
+              "104857600"));
+
+  /** Copies the map. */
+  public RecoveredTopic {
+    lastLeaderEpochs = Map.copyOf(lastLeaderEpochs);
+  }
+
+  /**
+   * The facts that let the node serve the topic again. Numbers that may have been given out are
+   * skipped, as in {@link SkippedEpochsAndIds}.
+   */
+  public List<MetadataRecord> facts(ClusterImage image, int broker) {
+    List<MetadataRecord> facts = new ArrayList<>();
+    facts.add(SkippedEpochsAndIds.ofProducers(image));
+    facts.add(new MetadataRecord.TopicCreated(name, id));
+    for (int number = 0; number <= Collections.max(lastLeaderEpochs.keySet()); number++) {
+      int epoch = SkippedEpochsAndIds.leaderEpochAfter(lastLeaderEpochs.getOrDefault(number, -1));
+      facts.add(
+          new MetadataRecord.PartitionAdded(
+              id,
+              number,
+              new PartitionImage(
+                  List.of(broker), List.of(broker), PartitionImage.NO_LEADER, epoch, 0)));
+    }
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+    (COMPACTED.contains(name) ? OF_COORDINATORS : KEEPS_ALL)
+        .forEach(
+            (setting, value) ->
+                facts.add(new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
+    return facts;
+  }
+}

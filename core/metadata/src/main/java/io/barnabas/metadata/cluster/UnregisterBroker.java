@@ -1,0 +1,47 @@
+package io.barnabas.metadata.cluster;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.partition.Elections;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
+
+/**
+ * Takes a node out of the cluster for good, as a broker and as a controller. Partitions stay
+ * assigned to it until they are reassigned. Other brokers take over its leaderships.
+ */
+public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unregistered> {
+
+  /**
+   * A node that still runs registers again.
+   *
+   * @throws BrokerIdNotRegisteredException if the cluster knows no such node
+   */
+  @Override
+  public Decision<Unregistered> decide(ClusterImage image, long nowMs) {
+    List<MetadataRecord> facts = new ArrayList<>();
+    // The other nodes need the address of the active controller.
+    if (image.controllers().containsKey(id) && image.activeController().id() != id) {
+      facts.add(new MetadataRecord.ControllerUnregistered(id));
+    }
+    MetadataRecord.BrokerImage broker = image.brokers().get(id);
+    if (broker == null && !facts.isEmpty()) {
+      return new Decision<>(facts, new Unregistered());
+    }
+    if (broker == null) {
+      throw new BrokerIdNotRegisteredException(
+          "Broker ID %s is not currently registered".formatted(id));
+    }
+    facts.add(new MetadataRecord.BrokerUnregistered(id, broker.epoch()));
+    facts.addAll(new Elections(image.apply(facts)).without(Set.of(id)));
+    facts.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(facts)));
+    return new Decision<>(facts, new Unregistered());
+  }
+
+  /** The node is no member any longer. */
+  public record Unregistered() {}
+}

@@ -1,0 +1,169 @@
+package io.barnabas.metadata.cluster;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
+import io.barnabas.metadata.ReleaseLevels;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Changes the levels of features, all or none: as far as the controllers and brokers that are known
+ * support them, and down only where the request says so.
+ *
+ * @param nodeId the controller that decides
+ * @param validateOnly whether to answer only, and change nothing
+ */
+public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateOnly)
+    implements Command<UpdateFeatures.Result> {
+  /** Copies the list. */
+  public UpdateFeatures {
+    updates = List.copyOf(updates);
+  }
+
+  @Override
+  public Decision<Result> decide(ClusterImage image, long nowMs) {
+    List<MetadataRecord> facts = new ArrayList<>();
+    for (Update update : updates) {
+      Optional<String> refusal = refusal(image, update);
+      if (refusal.isPresent()) {
+        String message =
+            "Invalid update version %s for feature %s. %s"
+                .formatted(update.level(), update.feature(), refusal.get());
+        return new Decision<>(
+            List.of(), new Result(Errors.INVALID_UPDATE_VERSION, Optional.of(message)));
+      }
+      if (current(image, update.feature()) != update.level()) {
+        facts.add(new MetadataRecord.FeatureLevelSet(update.feature(), update.level()));
+      }
+    }
+    for (String feature : List.of(Features.TRANSACTION_VERSION, Features.STREAMS_VERSION)) {
+      Optional<String> obstacle = followRelease(feature, image, facts);
+      if (obstacle.isPresent()) {
+        return new Decision<>(List.of(), new Result(Errors.INVALID_UPDATE_VERSION, obstacle));
+      }
+    }
+    return new Decision<>(
+        validateOnly ? List.of() : facts, new Result(Errors.NONE, Optional.empty()));
+  }
+
+  /**
+   * Raises and lowers a feature that the first release lacks together with {@code
+   * barnabas.version}, unless the request names this feature itself.
+   *
+   * @return the reason if that is not possible
+   */
+  private Optional<String> followRelease(
+      String feature, ClusterImage image, List<MetadataRecord> facts) {
+    boolean isAllowed = Features.release(image, facts) > 0;
+    boolean isNamed = updates.stream().anyMatch(update -> update.feature().equals(feature));
+    short level = Features.level(feature, image, facts);
+    if (!isAllowed && level > 0 && isNamed) {
+      return Optional.of("Raise %s to 1 before %s.".formatted(Features.RELEASE, feature));
+    } else if (!isAllowed && level > 0) {
+      facts.add(new MetadataRecord.FeatureLevelSet(feature, (short) 0));
+    } else if (isAllowed
+        && !isNamed
+        && Features.release(image) == 0
+        && isKnownToAll(image, feature)) {
+      facts.add(
+          new MetadataRecord.FeatureLevelSet(
+              feature, Features.supported(feature).orElseThrow().maxLevel()));
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isKnownToAll(ClusterImage image, String feature) {
+    return UpgradeObstacle.nodes(image).values().stream()
+        .allMatch(said -> UpgradeObstacle.range(said, feature).maxLevel() > 0);
+  }
+
+  private static short current(ClusterImage image, String feature) {
+    Short level = image.features().get(feature);
+    return level == null ? 0 : level;
+  }
+
+  private Optional<String> refusal(ClusterImage image, Update update) {
+    if (update.type() == UpgradeType.UNKNOWN) {
+      return Optional.of("The controller does not support the given upgrade type.");
+    }
+    if (update.level() < 0) {
+      return Optional.of("A feature version cannot be less than 0.");
+    }
+    Optional<String> reason = reasonNotSupported(image, update);
+    if (reason.isPresent()) {
+      return reason;
+    }
+    if (Features.supported(update.feature()).isEmpty()) {
+      return Optional.of("Feature %s not found.".formatted(update.feature()));
+    }
+    short current = current(image, update.feature());
+    if (update.level() < current && update.type() == UpgradeType.UPGRADE) {
+      return Optional.of(
+          "Can't downgrade the version of this feature without setting the upgrade type to either"
+              + " safe or unsafe downgrade.");
+    }
+    if (update.level() < current && update.feature().equals(Features.RELEASE)) {
+      Optional<String> obstacle = ReleaseLevels.obstacleBelow(image, update.level());
+      if (obstacle.isPresent()) {
+        return obstacle;
+      }
+    }
+    if (update.level() > current && update.type() != UpgradeType.UPGRADE) {
+      return Optional.of("Can't downgrade to a newer version.");
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> reasonNotSupported(ClusterImage image, Update update) {
+    Optional<String> own =
+        reasonNotSupported("Local controller " + nodeId, Features.supported(), update);
+    if (own.isPresent()) {
+      return own;
+    }
+    for (Map.Entry<String, List<FeatureRange>> node : UpgradeObstacle.nodes(image).entrySet()) {
+      Optional<String> reason =
+          node.getKey().equals("Controller " + nodeId)
+              ? Optional.empty()
+              : reasonNotSupported(node.getKey(), node.getValue(), update);
+      if (reason.isPresent()) {
+        return reason;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> reasonNotSupported(
+      String node, List<FeatureRange> said, Update update) {
+    FeatureRange range = UpgradeObstacle.range(said, update.feature());
+    if (update.level() >= range.minLevel() && update.level() <= range.maxLevel()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        range.maxLevel() == 0
+            ? node + " does not support this feature."
+            : "%s only supports versions %s-%s"
+                .formatted(node, range.minLevel(), range.maxLevel()));
+  }
+
+  /**
+   * The change of one feature.
+   *
+   * @param level 0 switches it off
+   */
+  public record Update(String feature, short level, UpgradeType type) {}
+
+  /**
+   * The result for all updates together.
+   *
+   * @param message why they were refused
+   */
+  public record Result(Errors error, Optional<String> message) {}
+}

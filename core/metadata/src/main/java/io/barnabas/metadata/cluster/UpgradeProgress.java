@@ -1,0 +1,56 @@
+package io.barnabas.metadata.cluster;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * How far a cluster is on its way to a newer release. The active controller adds it to its
+ * description of the quorum; Kafka has no such field, and its clients read past it.
+ *
+ * @param level of {@code barnabas.version} that the cluster has
+ * @param newest the level of the active controller's release
+ * @param leftMs until the cluster goes to that level by itself; empty if it does not, or not before
+ *     all nodes run that release
+ * @param obstacle why it does not, as a sentence; may be empty
+ */
+public record UpgradeProgress(short level, short newest, OptionalLong leftMs, String obstacle) {
+  private static final int TAG = 10_000;
+  private static final int BYTES = 2 * Short.BYTES + Long.BYTES;
+  private static final long NONE = -1;
+
+  /** Adds the progress to an answer. */
+  public void addTo(ApiMessage answer) {
+    byte[] sentence = obstacle.getBytes(StandardCharsets.UTF_8);
+    byte[] bytes =
+        ByteBuffer.allocate(BYTES + sentence.length)
+            .putShort(level)
+            .putShort(newest)
+            .putLong(leftMs.orElse(NONE))
+            .put(sentence)
+            .array();
+    answer.unknownTaggedFields().add(new RawTaggedField(TAG, bytes));
+  }
+
+  /** The progress in an answer; empty if the answer is from the first release. */
+  public static Optional<UpgradeProgress> in(ApiMessage answer) {
+    return answer.unknownTaggedFields().stream()
+        .filter(field -> field.tag() == TAG && field.size() >= BYTES)
+        .findFirst()
+        .map(field -> read(ByteBuffer.wrap(field.data())));
+  }
+
+  private static UpgradeProgress read(ByteBuffer bytes) {
+    short level = bytes.getShort();
+    short newest = bytes.getShort();
+    long left = bytes.getLong();
+    return new UpgradeProgress(
+        level,
+        newest,
+        left == NONE ? OptionalLong.empty() : OptionalLong.of(left),
+        StandardCharsets.UTF_8.decode(bytes).toString());
+  }
+}

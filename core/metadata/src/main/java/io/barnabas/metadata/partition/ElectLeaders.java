@@ -1,0 +1,159 @@
+package io.barnabas.metadata.partition;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.partition.ElectNewest.Newest;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Has leaders elected, each partition for itself: the preferred ones, or any replica at all for
+ * partitions without a leader, which may lose acknowledged records.
+ *
+ * @param partitions empty for all partitions
+ * @param comparison of the replicas of the partitions without a leader, if there was one
+ */
+public record ElectLeaders(
+    ElectionType type, Optional<List<TopicPartition>> partitions, Optional<Comparison> comparison)
+    implements Command<List<ElectLeaders.Result>> {
+  /** Copies the list. */
+  public ElectLeaders {
+    partitions = partitions.map(List::copyOf);
+  }
+
+  /**
+   * What the replicas have said of their logs.
+   *
+   * @param image the metadata before they were asked
+   * @param newest the replicas that lose the fewest records, as far as these are known
+   */
+  public record Comparison(ClusterImage image, Map<TopicPartition, Newest> newest) {
+    /** Copies the map. */
+    public Comparison {
+      newest = Map.copyOf(newest);
+    }
+
+    /** Whether a replica has led since, and so may have newer records. */
+    boolean isOutdated(TopicImage topic, int number, PartitionImage now) {
+      return image
+          .partition(topic.id(), number)
+          .filter(then -> then.leaderEpoch() == now.leaderEpoch())
+          .isEmpty();
+    }
+  }
+
+  /** An election without any knowledge of the replicas' logs. */
+  public ElectLeaders(ElectionType type, Optional<List<TopicPartition>> partitions) {
+    this(type, partitions, Optional.empty());
+  }
+
+  /**
+   * One result for each partition. A request for all partitions gets results only for partitions
+   * that need an election.
+   */
+  @Override
+  public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
+    Elections elections = new Elections(image);
+    List<MetadataRecord> facts = new ArrayList<>();
+    List<Result> results = new ArrayList<>();
+    for (TopicPartition partition : new LinkedHashSet<>(partitions.orElseGet(() -> all(image)))) {
+      Result result = elect(image, elections, partition, facts);
+      if (partitions.isPresent() || result.error() != Errors.ELECTION_NOT_NEEDED) {
+        results.add(result);
+      }
+    }
+    return new Decision<>(elections.inShort(facts), results);
+  }
+
+  private static List<TopicPartition> all(ClusterImage image) {
+    List<TopicPartition> all = new ArrayList<>();
+    for (String name : new TreeMap<>(image.topicIds()).keySet()) {
+      int count = image.topicByName(name).orElseThrow().partitions().size();
+      for (int number = 0; number < count; number++) {
+        all.add(new TopicPartition(name, number));
+      }
+    }
+    return all;
+  }
+
+  private Result elect(
+      ClusterImage image,
+      Elections elections,
+      TopicPartition partition,
+      List<MetadataRecord> facts) {
+    Optional<TopicImage> topic = image.topicByName(partition.topic());
+    if (topic.isEmpty()) {
+      return new Result(
+          partition,
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Optional.of("No such topic as " + partition.topic()));
+    }
+    PartitionImage before = topic.get().partitions().get(partition.partition());
+    if (before == null) {
+      return new Result(
+          partition,
+          Errors.UNKNOWN_TOPIC_OR_PARTITION,
+          Optional.of("No such partition as " + partition));
+    }
+    if (isAsWanted(before)) {
+      return result(partition, Errors.ELECTION_NOT_NEEDED);
+    }
+    if (comparison.isPresent()
+        && comparison.get().isOutdated(topic.get(), partition.partition(), before)) {
+      return new Result(
+          partition,
+          notAvailable(),
+          Optional.of(partition + " had a leader while its replicas were compared. Ask again"));
+    }
+    Optional<MetadataRecord> fact =
+        change(elections, topic.get(), partition.partition()).electedFact();
+    fact.ifPresent(facts::add);
+    return result(partition, fact.isPresent() ? Errors.NONE : notAvailable());
+  }
+
+  private PartitionChange change(Elections elections, TopicImage topic, int number) {
+    PartitionChange change = new PartitionChange(elections, topic, number);
+    if (type == ElectionType.PREFERRED) {
+      return change.electing(PartitionChange.Election.PREFERRED);
+    }
+    comparison
+        .map(compared -> compared.newest().get(new TopicPartition(topic.name(), number)))
+        .ifPresent(known -> change.continuingFrom(known.broker(), known.leaderEpoch()));
+    return change.electing(PartitionChange.Election.UNCLEAN);
+  }
+
+  private boolean isAsWanted(PartitionImage partition) {
+    return type == ElectionType.PREFERRED
+        ? partition.leader() == partition.replicas().getFirst()
+        : partition.leader() != PartitionImage.NO_LEADER;
+  }
+
+  private Errors notAvailable() {
+    return type == ElectionType.PREFERRED
+        ? Errors.PREFERRED_LEADER_NOT_AVAILABLE
+        : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE;
+  }
+
+  private static Result result(TopicPartition partition, Errors error) {
+    return new Result(
+        partition, error, error == Errors.NONE ? Optional.empty() : Optional.of(error.message()));
+  }
+
+  /**
+   * The result for one partition.
+   *
+   * @param message why there was no election
+   */
+  public record Result(TopicPartition partition, Errors error, Optional<String> message) {}
+}

@@ -1,0 +1,108 @@
+package io.barnabas.metadata.partition;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.PartitionImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Has partitions continue from the newest records that are left, after a restore from older copies.
+ * All replicas have said by then how much they have.
+ *
+ * @param restored the brokers that say that newer files than theirs do not exist
+ */
+public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
+    implements Command<Integer> {
+  /** Copies the collections. */
+  public ElectNewest {
+    restored = Set.copyOf(restored);
+    partitions = List.copyOf(partitions);
+  }
+
+  /**
+   * The replica with the newest records.
+   *
+   * @param partitionEpoch of the state in which the replicas were compared
+   * @param leaderEpoch of the replica's last record
+   */
+  public record Newest(
+      Uuid topicId, int partition, int partitionEpoch, int broker, int leaderEpoch) {}
+
+  /** Answers how many partitions have a leader by this. */
+  @Override
+  public Decision<Integer> decide(ClusterImage image, long nowMs) {
+    Elections elections = new Elections(image);
+    List<MetadataRecord> facts = new ArrayList<>();
+    for (Newest each : partitions) {
+      image
+          .partition(each.topicId(), each.partition())
+          .filter(found -> found.partitionEpoch() == each.partitionEpoch())
+          .filter(found -> isLost(image, found, restored))
+          .ifPresent(found -> elect(image, elections, each, facts));
+    }
+    return new Decision<>(elections.inShort(facts), facts.size());
+  }
+
+  private static void elect(
+      ClusterImage image, Elections elections, Newest newest, List<MetadataRecord> facts) {
+    PartitionChange change =
+        new PartitionChange(
+                elections, image.topicById(newest.topicId()).orElseThrow(), newest.partition())
+            .continuingFrom(newest.broker(), newest.leaderEpoch());
+    if (change.next().leader() == newest.broker()) {
+      change.fact().ifPresent(facts::add);
+    }
+  }
+
+  /** Whether no replica is awaited that is known to have all acknowledged records. */
+  public static boolean isLost(
+      ClusterImage image, PartitionImage partition, Set<Integer> restored) {
+    return partition.leader() == PartitionImage.NO_LEADER
+        && awaited(image, partition, restored).isEmpty();
+  }
+
+  /**
+   * The brokers whose newest files of a partition have all acknowledged records. Only an operator
+   * gives them up: by unregistering the broker, or by marking its older files as restored. A disk
+   * that failed, or was not mounted, or is the wrong one, is awaited.
+   */
+  public static List<Integer> awaited(
+      ClusterImage image, PartitionImage partition, Set<Integer> restored) {
+    if (RestoredMetadata.isWaiting(partition)) {
+      return List.of();
+    }
+    return Stream.concat(partition.isr().stream(), partition.elr().stream())
+        .filter(
+            broker ->
+                partition.doubted()
+                    ? image.brokers().containsKey(broker) && !restored.contains(broker)
+                    : mayHaveRecords(image, partition, broker)
+                        || mayComeBack(image, partition, broker))
+        .toList();
+  }
+
+  /**
+   * Whether a broker's lost directory may come back, or good files may replace its damaged ones.
+   * Directories from before the broker was unregistered do not count.
+   */
+  private static boolean mayComeBack(ClusterImage image, PartitionImage partition, int broker) {
+    BrokerImage found = image.brokers().get(broker);
+    return found != null
+        && (partition.isLost(broker)
+            || found.former().stream()
+                .anyMatch(former -> former.id().equals(partition.directoryOf(broker))));
+  }
+
+  /** Whether a broker may have records of a partition: it is a member, and has the directory. */
+  public static boolean mayHaveRecords(ClusterImage image, PartitionImage partition, int broker) {
+    BrokerImage found = image.brokers().get(broker);
+    return found != null && !Elections.isGone(partition.directoryOf(broker), found.directories());
+  }
+}

@@ -1,0 +1,340 @@
+package io.barnabas.metadata.partition;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.settings.TopicSettings;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Says which replicas may lead, and changes partitions when brokers come and go. Its image must
+ * have the brokers in their new states already. For one use by one thread.
+ */
+public final class Elections {
+  public static final String UNCLEAN = "unclean.leader.election.enable";
+  public static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
+
+  private static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
+
+  private final ClusterImage image;
+  private final Map<Uuid, Rules> rules = new HashMap<>();
+  private final DirectoryPlacer placer;
+
+  public Elections(ClusterImage image) {
+    this.image = image;
+    placer = new DirectoryPlacer(image);
+  }
+
+  /** A topic's settings for elections. */
+  public record Rules(int minInsyncReplicas, boolean unclean) {}
+
+  /** The topic's own setting, or the cluster's, or the default. */
+  public Rules rules(TopicImage topic) {
+    return rules.computeIfAbsent(topic.id(), id -> rules(image, topic.name()));
+  }
+
+  private static Rules rules(ClusterImage image, String topic) {
+    Map<String, String> own = image.configsOf(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+    Map<String, String> cluster = image.configsOf(CLUSTER);
+    return new Rules(
+        Integer.parseInt(TopicSettings.valueOf(MIN_INSYNC_REPLICAS, own, cluster).trim()),
+        Boolean.parseBoolean(TopicSettings.valueOf(UNCLEAN, own, cluster).trim()));
+  }
+
+  /** Whether a broker could lead, as far as the broker itself goes: alive, not about to stop. */
+  boolean isActive(int broker) {
+    BrokerImage found = image.brokers().get(broker);
+    return found != null && found.isActive();
+  }
+
+  /** Whether a replica could lead: its broker is active, and has the directory that it is in. */
+  boolean isOnline(int broker, Uuid directory) {
+    return isActive(broker) && isThere(broker, directory);
+  }
+
+  /**
+   * Whether a replica could lead for want of another: its broker takes part, even if it is about to
+   * stop or its disk hangs, and has the directory that it is in.
+   */
+  boolean isThere(int broker, Uuid directory) {
+    BrokerImage found = image.brokers().get(broker);
+    return found != null && !found.fenced() && !isGone(directory, found.directories());
+  }
+
+  /** Whether a replica can take records: its directory is not known to be full. */
+  boolean hasRoom(int broker, Uuid directory) {
+    BrokerImage found = image.brokers().get(broker);
+    return found != null && found.hasRoomIn(directory);
+  }
+
+  /**
+   * The online replicas that have room for records; all online replicas if none has room. So
+   * leadership never goes from one full directory to another, and never in circles.
+   */
+  List<Integer> withRoomIfAny(List<Integer> online, IntFunction<Uuid> directoryOf) {
+    List<Integer> roomy =
+        online.stream().filter(broker -> hasRoom(broker, directoryOf.apply(broker))).toList();
+    return roomy.isEmpty() ? online : roomy;
+  }
+
+  /** Whether a broker takes part, or could, where no other replica can lead. */
+  public boolean isNeeded(BrokerImage broker) {
+    return image.topics().values().stream()
+        .flatMap(topic -> topic.partitions().values().stream())
+        .anyMatch(partition -> isNeeded(broker, partition));
+  }
+
+  private boolean isNeeded(BrokerImage broker, PartitionImage partition) {
+    return partition.isr().contains(broker.id())
+        && !partition.doubted()
+        && !isGone(partition.directoryOf(broker.id()), broker.directories())
+        && partition.isr().stream()
+            .filter(other -> other != broker.id())
+            .noneMatch(other -> isOnline(other, partition.directoryOf(other)));
+  }
+
+  /**
+   * The changes when these brokers are no longer active: they leave the in-sync replicas, and other
+   * brokers lead.
+   */
+  public List<MetadataRecord> without(Set<Integer> brokers) {
+    List<MetadataRecord> facts = new ArrayList<>();
+    forEach(
+        (topic, number, partition) -> {
+          if (brokers.contains(partition.leader()) || containsAny(partition.isr(), brokers)) {
+            new PartitionChange(this, topic, number).fact().ifPresent(facts::add);
+          }
+        });
+    return inShort(facts);
+  }
+
+  /**
+   * Like {@link #without}, for a broker that lost unforced data or directories. It is no eligible
+   * leader of partitions that may have lost records. It leads the replicas of a lost directory
+   * again only when that directory is back. It reports the new places of its replicas bit by bit,
+   * as there may be a hundred thousand. A replica with old files leads only by an unclean election,
+   * even if no other replica is in sync. After a crash such a last replica does lead: it can lack
+   * only records that its topic acknowledges before they are forced.
+   *
+   * @param directories the directories that it still has; empty if that is not known
+   * @param isOld whether the files in a directory are older than the broker's last run
+   * @param crashed whether the files may lack data that was only in memory
+   * @param unforced the topics that may have acknowledged such data; empty if any topic may have
+   */
+  public List<MetadataRecord> withDoubtsAbout(
+      int broker,
+      List<Uuid> directories,
+      Predicate<Uuid> isOld,
+      boolean crashed,
+      Optional<Set<Uuid>> unforced) {
+    List<MetadataRecord> facts = new ArrayList<>();
+    forEach(
+        (topic, number, partition) -> {
+          if (!partition.isr().contains(broker)
+              && !partition.elr().contains(broker)
+              && partition.leader() != broker) {
+            return;
+          }
+          PartitionChange change = new PartitionChange(this, topic, number);
+          boolean torn =
+              crashed && unforced.map(topics -> topics.contains(topic.id())).orElse(true);
+          boolean gone = isGone(partition.directoryOf(broker), directories);
+          if (torn || gone) {
+            change.doubting(broker);
+          }
+          // A replica that is gone cannot lead anyway, and its files are judged when they come
+          // back. A damaged replica may come back in the same directory.
+          boolean here = !gone || partition.isLost(broker);
+          if (here && isOld.test(partition.directoryOf(broker))) {
+            change.distrusting(broker);
+          }
+          change.fact().ifPresent(facts::add);
+        });
+    return inShort(facts);
+  }
+
+  /** Whether a replica's directory is none of its broker's, or its data was found damaged. */
+  static boolean isGone(Uuid directory, List<Uuid> directories) {
+    return directory.equals(PartitionImage.LOST)
+        || (!directory.equals(PartitionImage.UNASSIGNED)
+            && !directories.isEmpty()
+            && !directories.contains(directory));
+  }
+
+  /**
+   * The changes when a broker, or some of its directories, came or went. Partitions without a
+   * leader get one. Partitions that the broker can no longer lead get another leader.
+   */
+  public List<MetadataRecord> after(int broker) {
+    List<MetadataRecord> facts = new ArrayList<>();
+    forEach(
+        (topic, number, partition) -> {
+          if (partition.leader() == PartitionImage.NO_LEADER || partition.isr().contains(broker)) {
+            new PartitionChange(this, topic, number).fact().ifPresent(facts::add);
+          }
+        });
+    return inShort(facts);
+  }
+
+  /** New leader epochs for all that a broker leads, or can lead now. */
+  public List<MetadataRecord> leadingAnew(int broker) {
+    List<MetadataRecord> facts = new ArrayList<>();
+    forEach(
+        (topic, number, partition) -> {
+          if (partition.leader() == broker || partition.leader() == PartitionImage.NO_LEADER) {
+            PartitionChange change = new PartitionChange(this, topic, number);
+            if (partition.leader() == broker) {
+              change.leadingAnew();
+            }
+            change.fact().ifPresent(facts::add);
+          }
+        });
+    return inShort(facts);
+  }
+
+  /**
+   * The changes that follow from new settings. Replicas are no longer eligible where records can
+   * now be acknowledged without them. Partitions without a leader get one where unclean elections
+   * are now allowed. Reassignments are complete where enough replicas are in sync now.
+   */
+  public static List<MetadataRecord> afterSettings(
+      ClusterImage before, List<MetadataRecord> settings) {
+    if (settings.stream().noneMatch(Elections::isAboutElections)) {
+      return List.of();
+    }
+    Elections elections = new Elections(before.apply(settings));
+    List<MetadataRecord> facts = new ArrayList<>();
+    elections.forEach(
+        (topic, number, partition) -> {
+          if (partition.leader() == PartitionImage.NO_LEADER
+              || !partition.elr().isEmpty()
+              || partition.isReassigning()) {
+            new PartitionChange(elections, topic, number).fact().ifPresent(facts::add);
+          }
+        });
+    return elections.inShort(facts);
+  }
+
+  private static boolean isAboutElections(MetadataRecord fact) {
+    return fact instanceof MetadataRecord.ConfigChanged changed
+        && (changed.name().equals(MIN_INSYNC_REPLICAS) || changed.name().equals(UNCLEAN));
+  }
+
+  /**
+   * The same changes in fewer bytes: one fact for all partitions of a topic in which only the
+   * leadership changes.
+   */
+  List<MetadataRecord> inShort(List<MetadataRecord> facts) {
+    List<MetadataRecord> all = new ArrayList<>();
+    Map<Uuid, List<MetadataRecord.LeaderAndIsr>> led = new LinkedHashMap<>();
+    for (MetadataRecord fact : facts) {
+      if (fact instanceof MetadataRecord.PartitionChanged changed && isLedOtherwiseOnly(changed)) {
+        PartitionImage after = changed.state();
+        led.computeIfAbsent(changed.topicId(), id -> new ArrayList<>())
+            .add(
+                new MetadataRecord.LeaderAndIsr(
+                    changed.partition(),
+                    after.leader(),
+                    after.isr(),
+                    after.elr(),
+                    after.leaderEpoch(),
+                    after.partitionEpoch(),
+                    after.doubted()));
+      } else {
+        all.add(fact);
+      }
+    }
+    led.forEach(
+        (topic, partitions) -> all.add(new MetadataRecord.LeadersChanged(topic, partitions)));
+    return all;
+  }
+
+  private boolean isLedOtherwiseOnly(MetadataRecord.PartitionChanged fact) {
+    PartitionImage before = image.partition(fact.topicId(), fact.partition()).orElseThrow();
+    PartitionImage after = fact.state();
+    return after.replicas().equals(before.replicas())
+        && after.directories().equals(before.directories())
+        && after.lastKnownElr().equals(before.lastKnownElr())
+        && after.addingReplicas().equals(before.addingReplicas())
+        && after.removingReplicas().equals(before.removingReplicas());
+  }
+
+  /** Whether a broker leads any partition. */
+  public static boolean leadsAny(ClusterImage image, int broker) {
+    return image.topics().values().stream()
+        .anyMatch(
+            topic ->
+                topic.partitions().values().stream()
+                    .anyMatch(partition -> partition.leader() == broker));
+  }
+
+  /** A new partition, empty and so in sync on all brokers that are active; empty if none is. */
+  public Optional<PartitionImage> newPartition(List<Integer> brokers) {
+    List<Integer> active = brokers.stream().filter(this::isActive).toList();
+    if (active.isEmpty()) {
+      return Optional.empty();
+    }
+    Map<Integer, Uuid> directories = new LinkedHashMap<>();
+    brokers.forEach(broker -> directories.put(broker, newDirectory(broker)));
+    return Optional.of(
+        new PartitionImage(
+            brokers,
+            known(directories.values()),
+            active,
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            withRoomIfAny(
+                    active, broker -> directories.getOrDefault(broker, PartitionImage.UNASSIGNED))
+                .getFirst(),
+            0,
+            0,
+            false));
+  }
+
+  /** One directory for each broker; an empty list if no directory is known. */
+  private static List<Uuid> known(Collection<Uuid> directories) {
+    return directories.stream().allMatch(PartitionImage.UNASSIGNED::equals)
+        ? List.of()
+        : List.copyOf(directories);
+  }
+
+  /** The directory for a new replica on this broker. */
+  Uuid newDirectory(int broker) {
+    return placer.place(broker);
+  }
+
+  private interface PartitionVisitor {
+    void visit(TopicImage topic, int number, PartitionImage partition);
+  }
+
+  /** Visits all partitions, in an order that depends on the image alone. */
+  private void forEach(PartitionVisitor visitor) {
+    for (TopicImage topic : image.topics().values()) {
+      topic.partitions().forEach((number, partition) -> visitor.visit(topic, number, partition));
+    }
+  }
+
+  private static boolean containsAny(Collection<Integer> brokers, Set<Integer> sought) {
+    for (int broker : brokers) {
+      if (sought.contains(broker)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,59 @@
+package io.barnabas.metadata.partition;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The first facts of a cluster that goes on with metadata from a backup. The in-sync replicas in
+ * the backup say nothing about later records. So no replica leads before {@link ElectNewest} has
+ * compared them all.
+ */
+public final class RestoredMetadata {
+  private RestoredMetadata() {}
+
+  /** The facts by which partitions wait for the comparison. A single replica needs none. */
+  public static List<MetadataRecord> facts(ClusterImage image) {
+    List<MetadataRecord> facts = new ArrayList<>();
+    for (TopicImage topic : image.topics().values()) {
+      List<MetadataRecord.LeaderAndIsr> waiting = new ArrayList<>();
+      topic
+          .partitions()
+          .forEach(
+              (number, state) -> {
+                if (state.replicas().size() > 1) {
+                  waiting.add(waiting(number, state));
+                }
+              });
+      if (!waiting.isEmpty()) {
+        facts.add(new MetadataRecord.LeadersChanged(topic.id(), waiting));
+      }
+    }
+    return facts;
+  }
+
+  /** The partition without a leader until its replicas were compared. */
+  public static MetadataRecord.LeaderAndIsr waiting(int partition, PartitionImage state) {
+    return new MetadataRecord.LeaderAndIsr(
+        partition,
+        PartitionImage.NO_LEADER,
+        state.replicas(),
+        List.of(),
+        state.leaderEpoch(),
+        state.partitionEpoch() + 1,
+        true);
+  }
+
+  /**
+   * Whether a partition waits for that: all of its replicas are in doubt. Otherwise only the last
+   * ones in sync come into doubt.
+   */
+  public static boolean isWaiting(PartitionImage partition) {
+    return partition.doubted()
+        && partition.replicas().size() > 1
+        && partition.isr().equals(partition.replicas());
+  }
+}

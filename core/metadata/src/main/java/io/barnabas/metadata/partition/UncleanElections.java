@@ -1,0 +1,53 @@
+package io.barnabas.metadata.partition;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/** Finds elections of leaders that may lack acknowledged records. */
+public final class UncleanElections {
+  private UncleanElections() {}
+
+  /**
+   * The number of partitions that get a leader which was neither in sync nor eligible before.
+   *
+   * @param before the image that the facts were decided on
+   */
+  public static int among(List<MetadataRecord> facts, ClusterImage before) {
+    long unclean = 0;
+    for (MetadataRecord fact : facts) {
+      unclean +=
+          switch (fact) {
+            case MetadataRecord.PartitionChanged(var topic, var number, var next) ->
+                count(before, topic, Stream.of(new Elected(number, next.leader())));
+            case MetadataRecord.LeadersChanged(var topic, var partitions) ->
+                count(
+                    before,
+                    topic,
+                    partitions.stream().map(each -> new Elected(each.partition(), each.leader())));
+            default -> 0;
+          };
+    }
+    return Math.toIntExact(unclean);
+  }
+
+  private record Elected(int partition, int leader) {}
+
+  private static long count(ClusterImage before, Uuid topic, Stream<Elected> elected) {
+    return elected
+        .filter(each -> each.leader() != PartitionImage.NO_LEADER)
+        .filter(
+            each -> {
+              Optional<PartitionImage> known = before.partition(topic, each.partition());
+              return known.isPresent()
+                  && known.get().leader() != each.leader()
+                  && !known.get().isr().contains(each.leader())
+                  && !known.get().elr().contains(each.leader());
+            })
+        .count();
+  }
+}

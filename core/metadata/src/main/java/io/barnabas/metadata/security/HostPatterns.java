@@ -1,0 +1,101 @@
+package io.barnabas.metadata.security;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.errors.InvalidRequestException;
+
+/** Addresses as rules and quotas name them. Nothing is looked up. */
+final class HostPatterns {
+  private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}");
+
+  private static final String ALL = "*";
+
+  private static final int IPV4_BITS = 32;
+  private static final int IPV6_BITS = 128;
+
+  private HostPatterns() {}
+
+  /** Whether the text is an address or can be the name of a host. */
+  static boolean isAddressOrHost(String text) {
+    return isAddress(text) || (HOST.matcher(text).matches() && !text.contains(".."));
+  }
+
+  private static boolean isAddress(String text) {
+    try {
+      return InetAddress.ofLiteral(text) != null;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Checks the host of an access rule: any text, but a range of addresses must be one.
+   *
+   * @throws InvalidRequestException with a sentence for the client
+   */
+  static void validate(String host) {
+    if (host.isEmpty()) {
+      throw new InvalidRequestException("Host pattern cannot be null or empty");
+    }
+    int slash = host.indexOf('/');
+    if (slash < 0) {
+      return;
+    }
+    try {
+      boolean isIpv4 = InetAddress.ofLiteral(host.substring(0, slash)) instanceof Inet4Address;
+      int most = isIpv4 ? IPV4_BITS : IPV6_BITS;
+      int bits = Integer.parseInt(host.substring(slash + 1));
+      if (bits < 0 || bits > most) {
+        throw invalid(host, "Value [%s] not in range [0,%s]".formatted(bits, most));
+      }
+    } catch (NumberFormatException e) {
+      throw invalid(host, "the length of the prefix is not a number");
+    } catch (IllegalArgumentException e) {
+      throw invalid(host, "not an address");
+    }
+  }
+
+  /**
+   * Whether the host of an access rule includes a client's address.
+   *
+   * @param host * for all, an address, or a range such as 10.0.0.0/8
+   * @param address of the client, as text
+   */
+  static boolean includes(String host, String address) {
+    return host.equals(ALL) || host.equals(address) || isInRange(host, address);
+  }
+
+  private static boolean isInRange(String range, String address) {
+    int slash = range.indexOf('/');
+    if (slash < 0) {
+      return false;
+    }
+    try {
+      byte[] begin = InetAddress.ofLiteral(range.substring(0, slash)).getAddress();
+      byte[] asked = InetAddress.ofLiteral(address).getAddress();
+      int bits = Integer.parseInt(range.substring(slash + 1));
+      return begin.length == asked.length
+          && bits >= 0
+          && bits <= Byte.SIZE * begin.length
+          && hasSameBits(begin, asked, bits);
+    } catch (IllegalArgumentException e) {
+      // A rule may have any text as its host.
+      return false;
+    }
+  }
+
+  private static boolean hasSameBits(byte[] one, byte[] other, int bits) {
+    for (int bit = 0; bit < bits; bit++) {
+      int mask = 1 << (Byte.SIZE - 1 - bit % Byte.SIZE);
+      if (((one[bit / Byte.SIZE] ^ other[bit / Byte.SIZE]) & mask) != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static InvalidRequestException invalid(String host, String reason) {
+    return new InvalidRequestException("Invalid CIDR notation '%s': %s".formatted(host, reason));
+  }
+}

@@ -1,0 +1,23 @@
+package io.barnabas.metadata.security;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.MetadataRecord;
+import java.util.List;
+import java.util.Optional;
+
+/** Removes the delegation tokens that have expired. The answer is their number. */
+public record RemoveExpiredTokens() implements Command<Integer> {
+  @Override
+  public Decision<Integer> decide(ClusterImage image, long nowMs) {
+    List<MetadataRecord> facts =
+        image.security().delegationTokens().entrySet().stream()
+            .filter(entry -> entry.getValue().hasExpired(nowMs))
+            .<MetadataRecord>map(
+                entry ->
+                    new MetadataRecord.DelegationTokenChanged(entry.getKey(), Optional.empty()))
+            .toList();
+    return new Decision<>(facts, facts.size());
+  }
+}

@@ -1,0 +1,32 @@
+package io.barnabas.metadata.settings;
+
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The canonical form of a setting's value: {@code 7} for {@code 007}. So programs read a value in
+ * the form in which they would write it.
+ */
+public final class CanonicalValue {
+  private CanonicalValue() {}
+
+  /**
+   * Returns the same text if the setting is unknown or the value is invalid. The validation refuses
+   * these.
+   */
+  public static String of(ConfigDef definitions, String name, String value) {
+    ConfigKey key = definitions.configKeys().get(name);
+    if (key == null || key.type == ConfigDef.Type.PASSWORD) {
+      return value;
+    }
+    try {
+      @Nullable String plain =
+          ConfigDef.convertToString(ConfigDef.parseType(name, value, key.type), key.type);
+      return plain == null ? value : plain;
+    } catch (ConfigException e) {
+      return value;
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.barnabas.metadata.settings;
+
+/**
+ * The bounds and defaults for the settings of groups of the consumer protocol, from the settings of
+ * the deciding node. All values are in milliseconds. The bounds are inclusive.
+ *
+ * @param minSessionTimeoutMs group.consumer.min.session.timeout.ms
+ * @param maxSessionTimeoutMs group.consumer.max.session.timeout.ms
+ * @param sessionTimeoutMs group.consumer.session.timeout.ms
+ * @param minHeartbeatIntervalMs group.consumer.min.heartbeat.interval.ms
+ * @param maxHeartbeatIntervalMs group.consumer.max.heartbeat.interval.ms
+ * @param heartbeatIntervalMs group.consumer.heartbeat.interval.ms
+ * @param streams the bounds for the settings of streams groups
+ */
+public record GroupBounds(
+    int minSessionTimeoutMs,
+    int maxSessionTimeoutMs,
+    int sessionTimeoutMs,
+    int minHeartbeatIntervalMs,
+    int maxHeartbeatIntervalMs,
+    int heartbeatIntervalMs,
+    Streams streams) {
+  /** From the settings group.streams.min.session.timeout.ms, and so on. */
+  public record Streams(
+      int minSessionTimeoutMs,
+      int maxSessionTimeoutMs,
+      int minHeartbeatIntervalMs,
+      int maxHeartbeatIntervalMs,
+      int maxStandbyReplicas) {}
+
+  /** The bounds of a node with default settings. */
+  public static final GroupBounds DEFAULTS =
+      new GroupBounds(
+          45_000,
+          60_000,
+          45_000,
+          5_000,
+          15_000,
+          5_000,
+          new Streams(45_000, 60_000, 5_000, 15_000, 2));
+}

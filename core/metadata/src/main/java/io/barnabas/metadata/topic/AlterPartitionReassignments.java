@@ -1,0 +1,46 @@
+package io.barnabas.metadata.topic;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Moves partitions to other brokers, or cancels moves. Each partition is decided separately. A
+ * moving partition has both its old and its new replicas, until the new ones are all in sync.
+ *
+ * @param allowReplicationFactorChange whether a partition may get more or fewer replicas than it
+ *     has
+ */
+public record AlterPartitionReassignments(
+    List<Target> targets, boolean allowReplicationFactorChange)
+    implements Command<List<AlterPartitionReassignments.Result>> {
+  /** Copies the list. */
+  public AlterPartitionReassignments {
+    targets = List.copyOf(targets);
+  }
+
+  /** One result for each target, in their order. */
+  @Override
+  public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
+    return new ReassignmentAlteration(image, this).decide();
+  }
+
+  /**
+   * Where a partition is to be.
+   *
+   * @param replicas the preferred leader first; empty for the protocol's null: back to the brokers
+   *     that it was on
+   */
+  public record Target(TopicPartition partition, Optional<List<Integer>> replicas) {}
+
+  /**
+   * The result for one target.
+   *
+   * @param message why it was refused
+   */
+  public record Result(TopicPartition partition, Errors error, Optional<String> message) {}
+}

@@ -1,0 +1,49 @@
+package io.barnabas.metadata.topic;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.Decision;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Gives topics more partitions. A refused topic does not stop the others.
+ *
+ * @param validateOnly whether to answer only, and change nothing
+ * @param quota of the client
+ */
+public record CreatePartitions(List<Growth> topics, boolean validateOnly, PartitionQuota quota)
+    implements Command<List<CreatePartitions.TopicResult>> {
+  /** Copies the list. */
+  public CreatePartitions {
+    topics = List.copyOf(topics);
+  }
+
+  /** For a client without a quota. */
+  public CreatePartitions(List<Growth> topics, boolean validateOnly) {
+    this(topics, validateOnly, PartitionQuota.UNLIMITED);
+  }
+
+  /** One result for each name, in the order in which the request first names it. */
+  @Override
+  public Decision<List<TopicResult>> decide(ClusterImage image, long nowMs) {
+    return new PartitionCreation(image, this).decide();
+  }
+
+  /**
+   * How a topic is to grow.
+   *
+   * @param partitions how many it has afterwards
+   * @param assignments the brokers of each new partition, the preferred leader first; empty leaves
+   *     it to the controller
+   */
+  public record Growth(String topic, int partitions, Optional<List<List<Integer>>> assignments) {}
+
+  /**
+   * The result for one topic.
+   *
+   * @param message why it was refused
+   */
+  public record TopicResult(String topic, Errors error, Optional<String> message) {}
+}

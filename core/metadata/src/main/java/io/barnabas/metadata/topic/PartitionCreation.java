@@ -1,0 +1,138 @@
+package io.barnabas.metadata.topic;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.TransactionTopic;
+import io.barnabas.metadata.partition.Elections;
+import io.barnabas.metadata.topic.CreatePartitions.Growth;
+import io.barnabas.metadata.topic.CreatePartitions.TopicResult;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides one {@link CreatePartitions}. For one use. */
+final class PartitionCreation {
+  private final ClusterImage image;
+  private final CreatePartitions command;
+  private final ReplicaPlacer placer;
+  private final Elections elections;
+  private final List<MetadataRecord> facts = new ArrayList<>();
+  private int partitionsAdded;
+
+  PartitionCreation(ClusterImage image, CreatePartitions command) {
+    this.image = image;
+    this.command = command;
+    this.placer = new ReplicaPlacer(image.brokers().values());
+    this.elections = new Elections(image);
+  }
+
+  Decision<List<TopicResult>> decide() {
+    command.quota().begin();
+    Map<String, Long> mentions =
+        command.topics().stream()
+            .collect(Collectors.groupingBy(Growth::topic, Collectors.counting()));
+    Map<String, TopicResult> results = new LinkedHashMap<>();
+    for (Growth growth : command.topics()) {
+      if (!results.containsKey(growth.topic())) {
+        results.put(growth.topic(), result(growth, mentions.getOrDefault(growth.topic(), 0L)));
+      }
+    }
+    return new Decision<>(
+        command.validateOnly() ? List.of() : facts, List.copyOf(results.values()));
+  }
+
+  private TopicResult result(Growth growth, long mentions) {
+    try {
+      if (mentions > 1) {
+        throw new InvalidRequestException("Duplicate topic name.");
+      }
+      grow(growth);
+      return new TopicResult(growth.topic(), Errors.NONE, Optional.empty());
+    } catch (ApiException e) {
+      return new TopicResult(
+          growth.topic(), Errors.forException(e), Optional.ofNullable(ErrorMessages.messageOf(e)));
+    }
+  }
+
+  private void grow(Growth growth) {
+    TopicImage topic =
+        image
+            .topicByName(growth.topic())
+            .orElseThrow(
+                () ->
+                    new UnknownTopicOrPartitionException(
+                        Errors.UNKNOWN_TOPIC_OR_PARTITION.message()));
+    int existing = topic.partitions().size();
+    if (growth.partitions() == existing) {
+      throw new InvalidPartitionsException(
+          "Topic already has %s partition(s).".formatted(existing));
+    }
+    if (growth.partitions() < existing) {
+      throw new InvalidPartitionsException(
+          "The topic %s currently has %s partition(s); %s would not be an increase."
+              .formatted(topic.name(), existing, growth.partitions()));
+    }
+    if (topic.name().equals(TransactionTopic.NAME)) {
+      throw new InvalidPartitionsException(
+          "%s cannot get more partitions: their number decides which one has a transactional id."
+              .formatted(topic.name()));
+    }
+    int additional = growth.partitions() - existing;
+    growth.assignments().ifPresent(given -> checkAssignments(topic, additional, given));
+    if (additional > TopicCreation.MAX_PARTITIONS_PER_REQUEST - partitionsAdded) {
+      throw new PolicyViolationException(
+          "Excessively large number of additional partitions per request: at most %s at once."
+              .formatted(TopicCreation.MAX_PARTITIONS_PER_REQUEST));
+    }
+    List<List<Integer>> placed =
+        growth.assignments().orElseGet(() -> place(topic, existing, additional));
+    command.quota().take(additional);
+    partitionsAdded += additional;
+    for (int i = 0; i < additional; i++) {
+      int number = existing + i;
+      facts.add(
+          new MetadataRecord.PartitionAdded(
+              topic.id(), number, ManualAssignment.newPartition(elections, number, placed.get(i))));
+    }
+  }
+
+  private void checkAssignments(TopicImage topic, int additional, List<List<Integer>> given) {
+    if (given.size() != additional) {
+      throw new InvalidReplicaAssignmentException(
+          ("Attempted to add %s additional partition(s), but only %s assignment(s) were"
+                  + " specified.")
+              .formatted(additional, given.size()));
+    }
+    int replicas = replicationFactor(topic);
+    given.forEach(brokers -> ManualAssignment.check(image, brokers, List.of(), replicas));
+  }
+
+  /** On from where the last partition is. */
+  private List<List<Integer>> place(TopicImage topic, int existing, int additional) {
+    PartitionImage last = topic.partitions().get(existing - 1);
+    int firstPlace = last == null ? existing : placer.placeOf(last.replicas().getFirst()) + 1;
+    return placer.place(firstPlace, existing, additional, replicationFactor(topic));
+  }
+
+  private static int replicationFactor(TopicImage topic) {
+    PartitionImage first = topic.partitions().get(0);
+    if (first == null) {
+      throw new IllegalStateException("The topic %s has no partition 0".formatted(topic.name()));
+    }
+    return first.replicas().size();
+  }
+}
