@@ -27,6 +27,7 @@
     <module>apps/cli</module>
     <module>packaging</module>
     <module>testing/conformance/frameworks</module>
+    <module>testing/harness</module>
     <module>testing/conformance</module>
     <module>testing/chaos</module>
     <module>bench/system</module>
@@ -141,6 +142,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-harness</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

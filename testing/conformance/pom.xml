@@ -12,6 +12,10 @@
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-harness</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
       <artifactId>barnabas-cli</artifactId>
     </dependency>
     <!-- Gives out ports to the processes of tests. -->
