@@ -2,8 +2,8 @@ package io.barnabas.console;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
-import io.barnabas.replica.Redundancy;
 import io.barnabas.replica.Replica;
+import io.barnabas.replica.ReplicationHealth;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.server.NodeWatch.Stage;
@@ -62,9 +62,10 @@ final class Health {
     int led = 0;
     int underReplicated = 0;
     for (Replica replica : parts.replicas().all()) {
-      Optional<Redundancy> redundancy = Redundancy.of(replica);
+      Optional<ReplicationHealth> redundancy = ReplicationHealth.of(replica);
       led += redundancy.isPresent() ? 1 : 0;
-      underReplicated += redundancy.filter(Redundancy::isUnderReplicated).isPresent() ? 1 : 0;
+      underReplicated +=
+          redundancy.filter(ReplicationHealth::isUnderReplicated).isPresent() ? 1 : 0;
     }
     status.put("clusterId", image.clusterId());
     status.put("activeController", parts.controller().leadership().leaderId().orElse(-1));

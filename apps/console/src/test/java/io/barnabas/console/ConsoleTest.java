@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.console.http.Page;
-import io.barnabas.replica.Traffic;
+import io.barnabas.replica.TrafficCounters;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.server.StartupException;
@@ -94,7 +94,7 @@ class ConsoleTest {
           node.complete();
           NodeParts parts = node.watch().parts().orElseThrow();
           var _ = parts.controller().submit(newTopic()).join();
-          parts.replicas().traffic().add("t", Traffic.Kind.BYTES_IN, 7);
+          parts.replicas().traffic().add("t", TrafficCounters.Kind.BYTES_IN, 7);
           node.send(new MetadataRequestData());
           node.send(new FetchRequestData());
           node.world().threads().sleep(60 * SECOND_NANOS);

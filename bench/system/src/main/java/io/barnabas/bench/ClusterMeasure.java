@@ -1,7 +1,7 @@
 package io.barnabas.bench;
 
-import io.barnabas.conformance.ClusterProcess;
-import io.barnabas.conformance.NodeHost;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.NodeHost;
 
 /** A load on three nodes of this machine that started in empty directories. */
 interface ClusterMeasure extends Measure {

@@ -1,6 +1,6 @@
 package io.barnabas.bench;
 
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

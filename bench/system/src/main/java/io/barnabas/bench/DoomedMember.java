@@ -2,7 +2,7 @@ package io.barnabas.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.conformance.JavaProcess;
+import io.barnabas.harness.JavaProcess;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.barnabas.bench;
 
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.barnabas.bench;
 
-import io.barnabas.conformance.faults.LoopDisk;
-import io.barnabas.conformance.faults.NodeNetwork;
+import io.barnabas.harness.faults.LoopDisk;
+import io.barnabas.harness.faults.NodeNetwork;
 import java.util.Optional;
 
 /** What is done to the node that leads, and how it is undone. */

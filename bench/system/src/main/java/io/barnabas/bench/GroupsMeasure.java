@@ -1,8 +1,8 @@
 package io.barnabas.bench;
 
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.ClusterProcess;
-import io.barnabas.conformance.NodeHost;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.NodeHost;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

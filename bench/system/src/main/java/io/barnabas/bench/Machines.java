@@ -1,8 +1,8 @@
 package io.barnabas.bench;
 
-import io.barnabas.conformance.NodeHost;
-import io.barnabas.conformance.faults.LoopDisk;
-import io.barnabas.conformance.faults.NodeNetwork;
+import io.barnabas.harness.NodeHost;
+import io.barnabas.harness.faults.LoopDisk;
+import io.barnabas.harness.faults.NodeNetwork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

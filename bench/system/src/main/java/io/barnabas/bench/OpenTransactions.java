@@ -2,7 +2,7 @@ package io.barnabas.bench;
 
 import static io.barnabas.bench.TransactionTrial.PARTITIONS;
 
-import io.barnabas.conformance.BrokerProcess;
+import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

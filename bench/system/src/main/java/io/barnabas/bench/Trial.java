@@ -1,6 +1,6 @@
 package io.barnabas.bench;
 
-import io.barnabas.conformance.BrokerProcess;
+import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.barnabas.bench;
 
-import io.barnabas.conformance.JavaProcess;
+import io.barnabas.harness.JavaProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

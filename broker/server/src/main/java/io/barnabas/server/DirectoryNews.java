@@ -2,7 +2,7 @@ package io.barnabas.server;
 
 import io.barnabas.control.Controller;
 import io.barnabas.log.LogDirectories;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.LiveSettings;
 import java.util.List;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.net.ClientServer;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.quotas.Quotas;
 
 /**

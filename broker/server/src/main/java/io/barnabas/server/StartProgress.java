@@ -5,7 +5,7 @@ import io.barnabas.net.BoundListeners;
 import io.barnabas.net.ClientServer;
 import io.barnabas.net.ConnectionLimits;
 import io.barnabas.net.EarlyHandlers;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.api.LeaderlessQuorum;
 import io.barnabas.server.api.LeaderlessQuorum.Known;
 import io.barnabas.server.api.LoginApis;

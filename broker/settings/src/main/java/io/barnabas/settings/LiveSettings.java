@@ -4,7 +4,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.metadata.settings.BrokerSettings;
-import io.barnabas.replica.ThrottleSettings;
+import io.barnabas.replica.throttle.ThrottleSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

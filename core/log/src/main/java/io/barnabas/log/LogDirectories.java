@@ -127,7 +127,7 @@ public final class LogDirectories {
    *     be in any
    * @param mayBeNew whether the log may not exist yet
    * @throws OfflineDirectoryException if the log may be in a directory that cannot be used
-   * @throws GoneDirectoryException if its directory is gone, and no other has the log
+   * @throws MissingDirectoryException if its directory is gone, and no other has the log
    */
   public LogDirectory home(TopicIdPartition id, Uuid known, boolean mayBeNew) {
     boolean isOnly = isOnly(known, mayBeNew);
@@ -154,7 +154,7 @@ public final class LogDirectories {
    * @param mayBeNew whether the log may begin empty
    * @param mayBeElsewhere whether its files may be in a directory that cannot be used
    * @throws OfflineDirectoryException as {@link #home}
-   * @throws GoneDirectoryException as {@link #home}
+   * @throws MissingDirectoryException as {@link #home}
    */
   public LogDirectory place(Uuid known, boolean mayBeNew, boolean mayBeElsewhere) {
     Optional<LogDirectory> wanted =
@@ -171,7 +171,7 @@ public final class LogDirectories {
           "it may be in a data directory that cannot be used, and is in no other");
     }
     if (!mayBeNew && !hasPlace) {
-      throw new GoneDirectoryException("its data directory is gone, and it is in no other");
+      throw new MissingDirectoryException("its data directory is gone, and it is in no other");
     }
     return wanted.orElseGet(this::emptiest);
   }

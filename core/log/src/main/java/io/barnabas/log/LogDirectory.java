@@ -2,24 +2,24 @@ package io.barnabas.log;
 
 import io.barnabas.log.compaction.Cleaner;
 import io.barnabas.log.directory.BrokerEpochs;
-import io.barnabas.log.directory.Checkpointed;
-import io.barnabas.log.directory.DamageListener;
+import io.barnabas.log.directory.CheckpointedLog;
+import io.barnabas.log.directory.CorruptionListener;
 import io.barnabas.log.directory.DataDirectory;
 import io.barnabas.log.directory.DirectoryFailure;
 import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.directory.DirectoryServices;
-import io.barnabas.log.directory.FailureMark;
-import io.barnabas.log.directory.Folders;
+import io.barnabas.log.directory.FailureMarker;
+import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.log.directory.StoredPartition;
-import io.barnabas.log.disk.DiskRoom;
+import io.barnabas.log.disk.DiskSpaceGuard;
 import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.ReservedSpace;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.journal.Journal;
-import io.barnabas.log.journal.JournalMark;
+import io.barnabas.log.journal.JournalMarker;
 import io.barnabas.log.journal.JournalReplay;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.World;
@@ -61,7 +61,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private final Journal journal;
 
   private LogDirectory(
-      World world, Path path, LogDirectoryOptions options, JournalMark mark, Closeable held)
+      World world, Path path, LogDirectoryOptions options, JournalMarker mark, Closeable held)
       throws IOException {
     this.path = path;
     this.held = held;
@@ -95,9 +95,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   private JournalReplay.Outcome replay(World world) throws IOException {
-    FailureMark failed = new FailureMark(disk, path);
+    FailureMarker failed = new FailureMarker(disk, path);
     try {
-      return new JournalReplay(world, disk, path, new Folders(disk, path)::takesReplay)
+      return new JournalReplay(world, disk, path, new PartitionFolders(disk, path)::takesReplay)
           .run(reserve, failed.isFound());
     } catch (NotWrittenException e) {
       throw e;
@@ -107,7 +107,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     }
   }
 
-  private Iterator<Checkpointed> checkpointed() {
+  private Iterator<CheckpointedLog> checkpointed() {
     return logs.checkpointed().iterator();
   }
 
@@ -118,7 +118,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    */
   public static LogDirectory open(World world, Path directory, LogDirectoryOptions options)
       throws IOException {
-    return open(world, directory, options, JournalMark.NONE);
+    return open(world, directory, options, JournalMarker.NONE);
   }
 
   /**
@@ -127,7 +127,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * @param mark keeps them from that while it has a journal
    */
   public static LogDirectory open(
-      World world, Path directory, LogDirectoryOptions options, JournalMark mark)
+      World world, Path directory, LogDirectoryOptions options, JournalMarker mark)
       throws IOException {
     world.disk().createDirectories(directory);
     Closeable held =
@@ -246,7 +246,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /** Has one listener hear of damage that is found from now on. */
-  public void onDamage(DamageListener listener) {
+  public void onDamage(CorruptionListener listener) {
     services.onDamage(listener);
   }
 
@@ -254,7 +254,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return services;
   }
 
-  DiskRoom room() {
+  DiskSpaceGuard room() {
     return services.room();
   }
 
@@ -322,7 +322,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     markAsFailed(files.failure());
   }
 
-  private void markAsFailed(FailureMark mark) {
+  private void markAsFailed(FailureMarker mark) {
     try {
       mark.set();
     } catch (IOException e) {
@@ -352,7 +352,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * @param isCopied whether others have all of it that was acknowledged. Then a bad batch with good
    *     ones behind it is damage even where a crash can have torn something; else all from it on is
    *     cut off there
-   * @throws DamagedLogException if it is damaged
+   * @throws CorruptLogException if it is damaged
    * @throws KafkaStorageException if the disk has no room for it now, or the directory has failed,
    *     of which this may be the first sign
    */
@@ -365,7 +365,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * Opens a partition's log that was found damaged, anew, after all of it has been read and was
    * good. What was open of it is closed.
    *
-   * @throws DamagedLogException if it is still damaged, or gone
+   * @throws CorruptLogException if it is still damaged, or gone
    * @throws KafkaStorageException as {@link #openOrCreate}
    */
   public PartitionLog reopenIfSound(TopicIdPartition id, LogConfig config) throws IOException {
@@ -393,7 +393,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   private void makeRecoverable() throws IOException {
-    LogRounds.of(
+    PeriodicLogWork.of(
         logs.all(),
         log -> {
           // What was put off when the disk was full.
@@ -420,7 +420,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private void freeResources() throws IOException {
     services.openFiles().closeIdle();
     if (services.room().isFull()) {
-      LogRounds.retain(
+      PeriodicLogWork.retain(
           services,
           logs.all().stream()
               .filter(log -> log.parts().core().state().hasDeletedRecords())
@@ -429,7 +429,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   void clean() throws IOException {
-    LogRounds.retain(services, logs.all());
+    PeriodicLogWork.retain(services, logs.all());
   }
 
   /**
@@ -463,7 +463,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private void closeAll() throws IOException {
     cleaner.ifPresent(Cleaner::stop);
     services.stop();
-    boolean areOnDisk = Closing.closeAll(services.world(), logs.all());
+    boolean areOnDisk = LogCloser.closeAll(services.world(), logs.all());
     failure.awaitTold();
     if (areOnDisk && failure().isEmpty()) {
       services.checkpoint();

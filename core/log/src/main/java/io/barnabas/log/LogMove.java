@@ -2,7 +2,7 @@ package io.barnabas.log;
 
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.world.FileRegion;
@@ -95,7 +95,7 @@ public final class LogMove {
    *
    * @param log as it is open now; it may have been truncated or opened again since the last call
    * @return the number of bytes; 0 if the copy has all batches
-   * @throws DamagedLogException if the log is damaged
+   * @throws CorruptLogException if the log is damaged
    */
   public int copy(PartitionLog log, int mostBytes) throws IOException {
     // Before the ends are compared, so that the next call notices a truncation from now on.

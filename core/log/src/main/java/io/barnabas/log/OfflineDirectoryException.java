@@ -5,7 +5,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 
 /** A partition's log is, or may be, in a data directory that cannot be used. */
 public sealed class OfflineDirectoryException extends KafkaStorageException
-    permits GoneDirectoryException {
+    permits MissingDirectoryException {
   @Serial private static final long serialVersionUID = 1;
 
   OfflineDirectoryException(String message) {

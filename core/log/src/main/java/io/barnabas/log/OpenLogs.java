@@ -1,6 +1,6 @@
 package io.barnabas.log;
 
-import io.barnabas.log.directory.Checkpointed;
+import io.barnabas.log.directory.CheckpointedLog;
 import io.barnabas.log.directory.DirectoryFiles;
 import io.barnabas.log.directory.DirectoryServices;
 import io.barnabas.log.directory.OffsetCheckpoints;
@@ -11,7 +11,7 @@ import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.journal.JournalledLog;
 import io.barnabas.log.partition.LogLoader;
 import io.barnabas.log.partition.LogParts;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.TooManyFilesException;
 import java.io.IOException;
@@ -93,8 +93,9 @@ final class OpenLogs {
   }
 
   /** The open logs, for the checkpoint files: each iteration sees the logs of that moment. */
-  Iterable<Checkpointed> checkpointed() {
-    return () -> logs.values().stream().<Checkpointed>map(log -> log.parts().flushes()).iterator();
+  Iterable<CheckpointedLog> checkpointed() {
+    return () ->
+        logs.values().stream().<CheckpointedLog>map(log -> log.parts().flushes()).iterator();
   }
 
   /** The topics that may lose acknowledged records in a crash. */
@@ -117,7 +118,7 @@ final class OpenLogs {
     held.lock();
     try {
       return work.run();
-    } catch (NotWrittenException | DamagedLogException | ForeignFilesException e) {
+    } catch (NotWrittenException | CorruptLogException | ForeignFilesException e) {
       throw e;
     } catch (TooManyFilesException e) {
       throw new NotWrittenException(directory.path(), e);
@@ -177,7 +178,7 @@ final class OpenLogs {
     alone(
         () -> {
           PartitionLog log = Objects.requireNonNull(logs.get(id), "an open copy");
-          if (!Closing.close(log)) {
+          if (!LogCloser.close(log)) {
             logs.remove(id);
             throw new KafkaStorageException("The copy of " + id + " could not be forced");
           }
@@ -245,7 +246,7 @@ final class OpenLogs {
           close(id);
           Path folder = files.folders().of(id);
           if (!files.folders().isMarked(folder)) {
-            throw new DamagedLogException(folder, 0, 0, Long.MAX_VALUE, "is gone");
+            throw new CorruptLogException(folder, 0, 0, Long.MAX_VALUE, "is gone");
           }
           return lookedAfter(open(folder, id, config, true, false));
         });
@@ -303,7 +304,7 @@ final class OpenLogs {
       }
     } catch (MalformedFileException e) {
       // A topic that is gone was taken away, so most likely it is this one's.
-      throw new DamagedLogException(
+      throw new CorruptLogException(
           files.folders().mark(folder), 0, 0, Long.MAX_VALUE, "names no topic");
     }
   }

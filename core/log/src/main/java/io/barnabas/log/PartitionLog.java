@@ -15,10 +15,10 @@ import io.barnabas.log.partition.LogState;
 import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.ActiveProducer;
-import io.barnabas.log.producer.SilentTransaction;
+import io.barnabas.log.producer.IdleTransaction;
 import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.producer.VerificationGuard;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LeaderEpoch;
 import io.barnabas.log.segment.LogSlice;
@@ -86,7 +86,7 @@ public final class PartitionLog {
    * The open transactions whose producers have written nothing here for some time, by this node's
    * clock.
    */
-  public List<SilentTransaction> silentTransactions(long forMs) {
+  public List<IdleTransaction> silentTransactions(long forMs) {
     return parts.appender().silentTransactions(forMs);
   }
 
@@ -168,9 +168,9 @@ public final class PartitionLog {
    * @param fromOffset of the first batch to check; the log's start if that is higher
    * @param mostBytes ends the check after so many bytes, but not before one batch
    * @return the offset to go on with; the log end if nothing is left to check
-   * @throws DamagedLogException if it is damaged
+   * @throws CorruptLogException if it is damaged
    */
-  public long verify(long fromOffset, int mostBytes) throws DamagedLogException {
+  public long verify(long fromOffset, int mostBytes) throws CorruptLogException {
     return parts.verification().verify(fromOffset, mostBytes);
   }
 

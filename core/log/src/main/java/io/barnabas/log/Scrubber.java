@@ -1,7 +1,7 @@
 package io.barnabas.log;
 
 import io.barnabas.log.disk.Housekeeper;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.Clock;
 import java.util.LinkedHashMap;
@@ -125,7 +125,7 @@ final class Scrubber {
       nextOffset = log.verify(before, STEP_BYTES);
       // The offset stays the same if the log was truncated below it.
       return nextOffset > before;
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       // The log has called the directory's listener.
       return false;
     }

@@ -2,10 +2,10 @@ package io.barnabas.log;
 
 import io.barnabas.log.directory.BrokerEpochs;
 import io.barnabas.log.directory.CleanerCheckpoint;
-import io.barnabas.log.directory.Folders;
+import io.barnabas.log.directory.HighWatermarkCheckpoint;
 import io.barnabas.log.directory.OffsetCheckpoints;
+import io.barnabas.log.directory.PartitionFolders;
 import io.barnabas.log.directory.StoredPartition;
-import io.barnabas.log.directory.Watermarks;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.world.Disk;
@@ -30,13 +30,13 @@ public final class StrayFolders {
 
   private final Disk disk;
   private final Path directory;
-  private final Folders folders;
+  private final PartitionFolders folders;
 
   /** The folders of a data directory. */
   public StrayFolders(Disk disk, Path directory) {
     this.disk = disk;
     this.directory = directory;
-    folders = new Folders(disk, directory);
+    folders = new PartitionFolders(disk, directory);
   }
 
   /** Whether a node of a cluster has used the directory, and not only a node alone. */
@@ -55,7 +55,7 @@ public final class StrayFolders {
     List<StoredPartition> all = new ArrayList<>();
     for (StoredPartition found : folders.setAside()) {
       Optional<String> topic =
-          Folders.isCut(found.folder())
+          PartitionFolders.isCut(found.folder())
               ? fullName(found.id(), checkpoints)
               : Optional.of(found.id().topic());
       if (topic.isEmpty()) {
@@ -127,7 +127,7 @@ public final class StrayFolders {
   private void forgetOther(StoredPartition stray) throws IOException {
     TopicPartition partition = stray.id().topicPartition();
     new OffsetCheckpoints(disk, directory, folders).replace(stray);
-    Watermarks watermarks = new Watermarks(disk, directory);
+    HighWatermarkCheckpoint watermarks = new HighWatermarkCheckpoint(disk, directory);
     watermarks.forget(partition);
     watermarks.writeForgotten(partition);
     new CleanerCheckpoint(disk, directory).cut(partition, 0);

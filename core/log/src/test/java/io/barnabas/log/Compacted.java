@@ -1,7 +1,7 @@
 package io.barnabas.log;
 
 import io.barnabas.log.batch.Origin;
-import io.barnabas.log.compaction.CleanerPace;
+import io.barnabas.log.compaction.CleanerThrottle;
 import io.barnabas.log.compaction.CleaningPass;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.segment.LogSlice;
@@ -69,7 +69,7 @@ final class Compacted {
 
   static boolean compact(World world, PartitionLog log, CleanerOptions options) throws Exception {
     return CleaningPass.run(
-        log.parts(), options, new CleanerPace(world, options.ioMaxBytesPerSecond()));
+        log.parts(), options, new CleanerThrottle(world, options.ioMaxBytesPerSecond()));
   }
 
   static SimpleRecord keyed(long timestampMs, String key, @Nullable String value) {

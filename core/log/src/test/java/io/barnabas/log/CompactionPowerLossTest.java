@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.LogModel.Batch;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.World;
@@ -207,7 +207,7 @@ class CompactionPowerLossTest {
                 write(log, RECORDS);
                 disk.corrupt(Samples.log(0), 70, 1);
                 assertThatThrownBy(() -> Compacted.compact(world, log))
-                    .isInstanceOf(DamagedLogException.class);
+                    .isInstanceOf(CorruptLogException.class);
                 assertThat(log.isUsable()).isFalse();
                 assertThat(logs.failure()).isEmpty();
                 assertThat(disk.list(FOLDER).toString()).doesNotContain("swap");

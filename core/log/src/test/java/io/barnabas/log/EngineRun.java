@@ -2,7 +2,7 @@ package io.barnabas.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.log.compaction.CleanerPace;
+import io.barnabas.log.compaction.CleanerThrottle;
 import io.barnabas.log.compaction.CleaningPass;
 import io.barnabas.log.compaction.UncleanableException;
 import io.barnabas.log.directory.StoredPartition;
@@ -310,7 +310,7 @@ final class EngineRun {
     try {
       script.add("compact");
       if (CleaningPass.run(
-          log.parts(), cleaner, new CleanerPace(world, cleaner.ioMaxBytesPerSecond()))) {
+          log.parts(), cleaner, new CleanerThrottle(world, cleaner.ioMaxBytesPerSecond()))) {
         script.add(
             COMPACTED,
             Samples.directory(log)

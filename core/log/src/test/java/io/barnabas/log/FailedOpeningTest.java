@@ -11,7 +11,7 @@ import static io.barnabas.log.Samples.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
@@ -128,7 +128,7 @@ class FailedOpeningTest {
         logs -> {
           overwrite(world, MARK, "version: 0\ntopic_id: ???");
           assertThatThrownBy(() -> logs.openOrCreate(ID, config()))
-              .isInstanceOf(DamagedLogException.class)
+              .isInstanceOf(CorruptLogException.class)
               .hasMessageContaining(MARK.toString());
           assertThat(logs.setDamagedAside(ID)).isPresent();
           PartitionLog anew = logs.openOrCreate(ID, config());

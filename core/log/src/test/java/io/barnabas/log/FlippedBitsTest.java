@@ -2,7 +2,7 @@ package io.barnabas.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.RunEnd;
@@ -101,7 +101,7 @@ class FlippedBitsTest {
 
   private void check(World world, Path flipped) throws IOException {
     try (LogDirectory logs = Compacted.open(world)) {
-      List<DamagedLogException> heard = new ArrayList<>();
+      List<CorruptLogException> heard = new ArrayList<>();
       logs.onDamage((id, damage) -> heard.add(damage));
       for (Expected right : expected) {
         check(world, logs, right, flipped, heard);
@@ -121,7 +121,7 @@ class FlippedBitsTest {
   }
 
   private static void check(
-      World world, LogDirectory logs, Expected right, Path flipped, List<DamagedLogException> heard)
+      World world, LogDirectory logs, Expected right, Path flipped, List<CorruptLogException> heard)
       throws IOException {
     TopicIdPartition id = right.partition.id();
     boolean mayBeDamaged =
@@ -139,12 +139,12 @@ class FlippedBitsTest {
       Served.read(log, log.view().logStartOffset(), 700, false, records);
       assertThat(records).isEqualTo(right.records);
       check(answers(world, log), right, flipped);
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       assertThat(mayBeDamaged).as("is damaged: " + e).isTrue();
       assertThat(e.file()).isEqualTo(flipped);
     } catch (KafkaStorageException e) {
       assertThat(mayBeDamaged).as("is damaged: " + e).isTrue();
-      assertThat(heard).extracting(DamagedLogException::file).containsExactly(flipped);
+      assertThat(heard).extracting(CorruptLogException::file).containsExactly(flipped);
       assertThat(right.records).containsAll(records);
     }
   }

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.barnabas.log.directory.RestoredCopy;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.DiskFile;
@@ -91,9 +91,9 @@ class GapTest {
         world.run(
             () -> {
               try (LogDirectory logs = openWithoutJournal(world)) {
-                DamagedLogException damage =
+                CorruptLogException damage =
                     catchThrowableOfType(
-                        DamagedLogException.class, () -> logs.openOrCreate(ID, config(), true));
+                        CorruptLogException.class, () -> logs.openOrCreate(ID, config(), true));
                 assertThat(damage.firstOffset()).isEqualTo(first);
                 assertThat(damage.lastOffset()).isEqualTo(last);
                 assertThat(damage.tornEnd()).contains(new EpochEnd(0, first));

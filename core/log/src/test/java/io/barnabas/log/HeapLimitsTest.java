@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.batch.Origin;
-import io.barnabas.log.inspect.Damage;
+import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.Inspection;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.TransactionEnd;
@@ -247,7 +247,7 @@ class HeapLimitsTest {
           check.run(world, logs);
         });
     run(check);
-    List<Damage> found = new ArrayList<>();
+    List<Corruption> found = new ArrayList<>();
     new Inspection(disk, found::add).folder(Samples.FOLDER);
     assertThat(found).isEmpty();
   }

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.partition.OffsetAndTimestamp;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.world.FileRegion;
 import io.barnabas.world.simulated.RunEnd;
@@ -130,7 +130,7 @@ class IdleFilesTest {
               .isInstanceOf(KafkaStorageException.class)
               .hasMessageContaining("was changed by another program");
           assertThatThrownBy(() -> log.read(0, 3, 1_000, true)).isInstanceOf(IOException.class);
-          assertThatThrownBy(() -> log.verify(0, 1_000)).isInstanceOf(DamagedLogException.class);
+          assertThatThrownBy(() -> log.verify(0, 1_000)).isInstanceOf(CorruptLogException.class);
           assertThat(logs.failure()).isEmpty();
         });
   }

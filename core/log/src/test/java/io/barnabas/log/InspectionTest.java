@@ -15,9 +15,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.inspect.BatchHeader;
 import io.barnabas.log.inspect.BatchReader;
-import io.barnabas.log.inspect.Damage;
+import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.Inspection;
-import io.barnabas.log.inspect.RecordPlace;
+import io.barnabas.log.inspect.RecordPosition;
 import io.barnabas.log.inspect.SegmentSummary;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.TransactionEnd;
@@ -73,8 +73,8 @@ class InspectionTest {
     }
   }
 
-  private static List<Damage> damages(SimulatedMachine machine) throws IOException {
-    List<Damage> damages = new ArrayList<>();
+  private static List<Corruption> damages(SimulatedMachine machine) throws IOException {
+    List<Corruption> damages = new ArrayList<>();
     Inspection inspection = new Inspection(machine.disk(), damages::add);
     inspection.folder(FOLDER);
     inspection.folder(DIRECTORY);
@@ -87,7 +87,7 @@ class InspectionTest {
     run(
         machine -> {
           write(machine);
-          List<Damage> damages = new ArrayList<>();
+          List<Corruption> damages = new ArrayList<>();
           Inspection inspection = new Inspection(machine.disk(), damages::add);
           inspection.folder(FOLDER);
           assertThat(damages).isEmpty();
@@ -110,7 +110,7 @@ class InspectionTest {
           disk.corrupt(log(0), BATCH_BYTES + 70, 1);
           assertThat(damages(machine))
               .containsExactly(
-                  new Damage(
+                  new Corruption(
                       log(0),
                       BATCH_BYTES,
                       BATCH_BYTES,
@@ -122,18 +122,19 @@ class InspectionTest {
           // The checksum does not cover the length, which now points behind the file's end.
           disk.corrupt(log(0), BATCH_BYTES + 9, 1);
           assertThat(damages(machine))
-              .containsExactly(new Damage(log(0), BATCH_BYTES, BATCH_BYTES, 1, 1, "is no batch"));
+              .containsExactly(
+                  new Corruption(log(0), BATCH_BYTES, BATCH_BYTES, 1, 1, "is no batch"));
           disk.corrupt(log(0), BATCH_BYTES + 9, 1);
           disk.corrupt(log(0), BATCH_BYTES + 7, 4);
           assertThat(damages(machine))
-              .extracting(Damage::position)
+              .extracting(Corruption::position)
               .as("offset 5 where 1 was, and then 2")
               .containsExactly(2L * BATCH_BYTES);
           disk.corrupt(log(0), BATCH_BYTES + 7, 4);
           cut(disk, log(0), 5 * BATCH_BYTES - 30);
           assertThat(damages(machine))
               .contains(
-                  new Damage(
+                  new Corruption(
                       log(0),
                       4 * BATCH_BYTES,
                       BATCH_BYTES - 30,
@@ -210,7 +211,7 @@ class InspectionTest {
             machine.disk().corrupt(file, at, 1 << (at % 8));
             assertThat(damages(machine))
                 .as("byte %s", at)
-                .extracting(Damage::file)
+                .extracting(Corruption::file)
                 .containsExactly(file);
             machine.disk().corrupt(file, at, 1 << (at % 8));
           }
@@ -226,17 +227,17 @@ class InspectionTest {
           overwrite(machine, epochs, "0\n2\n1 5\n0 9\n");
           assertThat(damages(machine))
               .containsExactly(
-                  new Damage(epochs, 8, -1, -1, -1, "has epochs that are not in order"));
+                  new Corruption(epochs, 8, -1, -1, -1, "has epochs that are not in order"));
           machine.disk().delete(epochs);
           Path mark = FOLDER.resolve("partition.metadata");
           overwrite(machine, mark, "version: 0\ntopic-id: x\n");
-          assertThat(damages(machine)).extracting(Damage::file).containsExactly(mark);
+          assertThat(damages(machine)).extracting(Corruption::file).containsExactly(mark);
           overwrite(machine, mark, "version: 0\ntopic_id: " + ID.topicId());
           Path points = DIRECTORY.resolve("recovery-point-offset-checkpoint");
           overwrite(machine, points, "0\n1\ntopic 0 -4\n");
           assertThat(damages(machine))
               .containsExactly(
-                  new Damage(points, 4, -1, -1, -1, "has '-4' where a number must be"));
+                  new Corruption(points, 4, -1, -1, -1, "has '-4' where a number must be"));
         });
   }
 
@@ -267,7 +268,7 @@ class InspectionTest {
           SegmentFiles.delete(machine.disk(), FOLDER, 4);
           assertThat(damages(machine))
               .containsExactly(
-                  new Damage(
+                  new Corruption(
                       log(0),
                       4 * BATCH_BYTES,
                       -1,
@@ -292,8 +293,8 @@ class InspectionTest {
           int half = all.length / 2;
           cut(machine.disk(), file, half);
           Path index = FOLDER.resolve(Segment.name(0, ".index"));
-          assertThat(damages(machine)).extracting(Damage::file).contains(index);
-          List<Damage> damages = new ArrayList<>();
+          assertThat(damages(machine)).extracting(Corruption::file).contains(index);
+          List<Corruption> damages = new ArrayList<>();
           Inspection inspection =
               new Inspection(
                   machine.disk(),
@@ -305,7 +306,7 @@ class InspectionTest {
                   });
           // The batch is half written. The rest is written while the inspection reports that.
           inspection.file(file);
-          assertThat(damages).extracting(Damage::file).containsExactly(file);
+          assertThat(damages).extracting(Corruption::file).containsExactly(file);
         });
   }
 
@@ -327,21 +328,23 @@ class InspectionTest {
           assertThat(summary.firstOffset()).isZero();
           assertThat(summary.lastOffset()).isEqualTo(summary.records() - 1);
           assertThat(summary.maxTimestampMs()).isEqualTo(5_002);
-          List<Damage> passed = new ArrayList<>();
-          RecordPlace second = RecordPlace.ofOffset(disk, log(0), 2, passed::add).orElseThrow();
+          List<Corruption> passed = new ArrayList<>();
+          RecordPosition second =
+              RecordPosition.ofOffset(disk, log(0), 2, passed::add).orElseThrow();
           assertThat(second.offset()).isEqualTo(2);
           assertThat(second.batch().baseOffset()).isEqualTo(1);
           assertThat(second.batch().position()).isEqualTo(BATCH_BYTES);
-          RecordPlace late = RecordPlace.ofTime(disk, log(0), 5_001, passed::add).orElseThrow();
+          RecordPosition late =
+              RecordPosition.ofTime(disk, log(0), 5_001, passed::add).orElseThrow();
           assertThat(late.offset()).isEqualTo(2);
-          assertThat(RecordPlace.ofTime(disk, log(0), 5_003, passed::add)).isEmpty();
-          assertThat(RecordPlace.ofOffset(disk, log(0), summary.lastOffset() + 1, passed::add))
+          assertThat(RecordPosition.ofTime(disk, log(0), 5_003, passed::add)).isEmpty();
+          assertThat(RecordPosition.ofOffset(disk, log(0), summary.lastOffset() + 1, passed::add))
               .isEmpty();
           assertThat(passed).isEmpty();
           disk.corrupt(log(0), BATCH_BYTES + 70, 1);
-          assertThat(RecordPlace.ofOffset(disk, log(0), 2, passed::add).orElseThrow().offset())
+          assertThat(RecordPosition.ofOffset(disk, log(0), 2, passed::add).orElseThrow().offset())
               .isGreaterThan(2);
-          assertThat(passed).extracting(Damage::position).containsExactly((long) BATCH_BYTES);
+          assertThat(passed).extracting(Corruption::position).containsExactly((long) BATCH_BYTES);
         });
   }
 

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.simulated.CrashMode;
@@ -169,7 +169,7 @@ class JournalDiskTest {
     fill(journalled(world, logs), 2);
     disk.delete(FOLDER.resolve("partition.metadata"));
     assertThatThrownBy(() -> logs.reopenIfSound(ID, config()))
-        .isInstanceOf(DamagedLogException.class);
+        .isInstanceOf(CorruptLogException.class);
   }
 
   @Test

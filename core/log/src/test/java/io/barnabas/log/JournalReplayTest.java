@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.log.batch.Origin;
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.WorldThread;
@@ -122,7 +122,7 @@ class JournalReplayTest {
   @Test
   void aFolderOfAnotherTopicGetsNoRecords() throws IOException {
     takeJournalledFolderAway();
-    Checkpoints.replace(disk, MARK, "version: 0\ntopic_id: " + LATER.topicId());
+    AtomicFiles.replace(disk, MARK, "version: 0\ntopic_id: " + LATER.topicId());
 
     live((world, logs) -> assertThat(valuesOf(logs.openOrCreate(LATER, config()))).isEmpty());
   }

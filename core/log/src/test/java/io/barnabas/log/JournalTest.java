@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.journal.JournalContent;
-import io.barnabas.log.journal.JournalMark;
+import io.barnabas.log.journal.JournalMarker;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.JournalOptions;
 import io.barnabas.log.settings.LogConfig;
@@ -176,8 +176,8 @@ class JournalTest {
   @Test
   void aCleanStopLeavesNoJournalAndNoMark() {
     List<String> marks = new ArrayList<>();
-    JournalMark mark =
-        new JournalMark() {
+    JournalMarker mark =
+        new JournalMarker() {
           @Override
           public void set() {
             marks.add("set");

@@ -11,8 +11,8 @@ import static io.barnabas.log.Samples.flushed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.batch.Origin;
-import io.barnabas.log.disk.Checkpoints;
-import io.barnabas.log.inspect.Damage;
+import io.barnabas.log.disk.AtomicFiles;
+import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.Inspection;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.segment.Segment;
@@ -92,13 +92,13 @@ class LateFollowerTest {
     Path index = FOLDER.resolve(Segment.name(3, ".txnindex"));
     assertThat(disk.exists(Samples.log(3))).isTrue();
     ByteBuffer entry = ByteBuffer.allocate(34).putShort((short) 0).putLong(PRODUCER);
-    Checkpoints.replace(disk, index, entry.putLong(1).putLong(3).putLong(4).flip());
+    AtomicFiles.replace(disk, index, entry.putLong(1).putLong(3).putLong(4).flip());
     disk.delete(FOLDER.resolve("transaction-index-checkpoint"));
-    List<Damage> found = new ArrayList<>();
+    List<Corruption> found = new ArrayList<>();
     new Inspection(disk, found::add).folder(FOLDER);
     assertThat(run(disk, (world, log) -> assertThat(committed(log)).contains(committed[0])))
         .isEqualTo(RunEnd.FINISHED);
-    assertThat(found).extracting(Damage::file).containsExactly(index);
+    assertThat(found).extracting(Corruption::file).containsExactly(index);
     assertThat(disk.exists(index)).isFalse();
   }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.settings.LogConfig;
@@ -312,7 +312,7 @@ class LogMoveTest {
                 Path file = node.first.path().resolve("topic-0").resolve(Segment.name(0, ".log"));
                 world.disk().corrupt(file, world.disk().size(file) - 1, 1);
                 assertThatThrownBy(() -> move.copy(log, STEP_BYTES))
-                    .isInstanceOf(DamagedLogException.class);
+                    .isInstanceOf(CorruptLogException.class);
                 assertThat(log.isUsable()).isFalse();
                 assertThat(move.isPossible()).isTrue();
               }

@@ -11,7 +11,7 @@ import static io.barnabas.log.Samples.ID;
 import static io.barnabas.log.Samples.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.log.inspect.Damage;
+import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.Inspection;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.DiskFile;
@@ -87,7 +87,7 @@ class LostTransactionIndexTest {
     withLog((world, log) -> write(log, 8));
     Path index = files(".txnindex").get(1);
     lose(loss, index);
-    assertThat(damage()).extracting(Damage::file).contains(index);
+    assertThat(damage()).extracting(Corruption::file).contains(index);
   }
 
   @ParameterizedTest
@@ -195,8 +195,8 @@ class LostTransactionIndexTest {
         .toList();
   }
 
-  private List<Damage> damage() throws IOException {
-    List<Damage> found = new ArrayList<>();
+  private List<Corruption> damage() throws IOException {
+    List<Corruption> found = new ArrayList<>();
     new Inspection(disk, found::add).folder(FOLDER);
     return found;
   }

@@ -19,9 +19,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.barnabas.log.batch.Origin;
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.partition.AppendContext;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.settings.LogConfig;
@@ -88,9 +88,9 @@ class RecoveryTest {
         world -> {
           Map<Path, byte[]> before = content(world);
           try (LogDirectory logs = open(world)) {
-            DamagedLogException e =
+            CorruptLogException e =
                 catchThrowableOfType(
-                    DamagedLogException.class, () -> logs.openOrCreate(ID, FOUR_A_SEGMENT));
+                    CorruptLogException.class, () -> logs.openOrCreate(ID, FOUR_A_SEGMENT));
             assertThat(e.file()).isEqualTo(file);
             assertThat(e.position()).isEqualTo(position);
             assertThat(e.firstOffset()).isEqualTo(first);
@@ -294,7 +294,7 @@ class RecoveryTest {
             }
             world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
             Path points = DIRECTORY.resolve("recovery-point-offset-checkpoint");
-            assertThat(Checkpoints.readOffsets(world.disk(), points))
+            assertThat(AtomicFiles.readOffsets(world.disk(), points))
                 .containsEntry(ID.topicPartition(), 68L);
             assertThat(world.disk().exists(FOLDER.resolve(Segment.name(0, ".index")))).isTrue();
           }

@@ -109,7 +109,7 @@ class TooManyFilesTest {
           fill(log, 4);
           log.append(batch("value-4"), AppendContext.unforced(0, Origin.CLIENT));
           disk.limitOpenFiles(0);
-          assertThat(Closing.closeAll(world, List.of(log))).isFalse();
+          assertThat(LogCloser.closeAll(world, List.of(log))).isFalse();
           assertThat(logs.failure()).isEmpty();
           disk.limitOpenFiles(Integer.MAX_VALUE);
         });

@@ -15,7 +15,7 @@ import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.ActiveProducer;
-import io.barnabas.log.producer.SilentTransaction;
+import io.barnabas.log.producer.IdleTransaction;
 import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.AbortedTransaction;
@@ -354,12 +354,12 @@ class TransactionsTest {
           write(log, 5, 3, 0);
           write(log, 6, 0, 0);
           assertThat(log.silentTransactions(1)).isEmpty();
-          List<SilentTransaction> silent = log.silentTransactions(0);
+          List<IdleTransaction> silent = log.silentTransactions(0);
           assertThat(silent)
-              .extracting(SilentTransaction::producerId)
+              .extracting(IdleTransaction::producerId)
               .containsExactlyInAnyOrder(5L, 6L);
           write(log, 6, 0, 1);
-          for (SilentTransaction each : silent) {
+          for (IdleTransaction each : silent) {
             TransactionEnd end =
                 new TransactionEnd(
                     each.producerId(),

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
@@ -55,7 +55,7 @@ class VerificationTest {
     machine.disk().corrupt(log(base), position, 0x10);
   }
 
-  private static long verifyAll(PartitionLog log, int step) throws DamagedLogException {
+  private static long verifyAll(PartitionLog log, int step) throws CorruptLogException {
     long next = 0;
     while (next < log.view().logEndOffset()) {
       long after = log.verify(next, step);
@@ -101,8 +101,8 @@ class VerificationTest {
               PartitionLog log = logs.openOrCreate(ID, CONFIG);
               assertThatThrownBy(() -> verifyAll(log, 1))
                   .as("byte %s", at - batch)
-                  .isInstanceOf(DamagedLogException.class);
-            } catch (DamagedLogException e) {
+                  .isInstanceOf(CorruptLogException.class);
+            } catch (CorruptLogException e) {
               assertThat(e.firstOffset()).isEqualTo(base + 1);
             }
             flip(machine, base, at);
@@ -123,7 +123,7 @@ class VerificationTest {
             fill(log, 2);
             assertThat(log.verify(0, most)).isEqualTo(2);
             flip(machine, 0, place);
-            assertThatThrownBy(() -> log.verify(0, most)).isInstanceOf(DamagedLogException.class);
+            assertThatThrownBy(() -> log.verify(0, most)).isInstanceOf(CorruptLogException.class);
           }
         });
   }
@@ -158,8 +158,8 @@ class VerificationTest {
             fill(log, RECORDS);
             flip(machine, 4, IN_A_VALUE);
             assertThat(log.verify(0, 1_000_000)).isEqualTo(4);
-            DamagedLogException e =
-                catchThrowableOfType(DamagedLogException.class, () -> log.verify(4, 1_000_000));
+            CorruptLogException e =
+                catchThrowableOfType(CorruptLogException.class, () -> log.verify(4, 1_000_000));
             assertThat(e.file()).isEqualTo(log(4));
             assertThat(e.firstOffset()).isEqualTo(5);
             assertThat(e.lastOffset()).as("of the one batch that is bad").isEqualTo(5);
@@ -239,13 +239,13 @@ class VerificationTest {
           try (LogDirectory logs = open(machine)) {
             assertThat(logs.openOrCreate(ID, CONFIG).isUsable()).isTrue();
             assertThatThrownBy(() -> logs.reopenIfSound(ID, CONFIG))
-                .isInstanceOf(DamagedLogException.class);
+                .isInstanceOf(CorruptLogException.class);
             flip(machine, 4, IN_A_VALUE);
             PartitionLog log = logs.reopenIfSound(ID, CONFIG);
             assertThat(valuesOf(log)).isEqualTo(expected(0, RECORDS));
             logs.setDamagedAside(ID);
             assertThatThrownBy(() -> logs.reopenIfSound(ID, CONFIG))
-                .isInstanceOf(DamagedLogException.class)
+                .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("gone");
           }
         });

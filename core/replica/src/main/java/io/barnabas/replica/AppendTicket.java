@@ -5,12 +5,12 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** An append that is in the leader's log, with which a caller can wait for the acknowledgement. */
 public final class AppendTicket {
-  private final Replication replication;
+  private final ReplicationState replication;
   private final Acks acks;
   private final int leaderEpoch;
   private final Appended appended;
 
-  AppendTicket(Replication replication, Acks acks, int leaderEpoch, Appended appended) {
+  AppendTicket(ReplicationState replication, Acks acks, int leaderEpoch, Appended appended) {
     this.replication = replication;
     this.acks = acks;
     this.leaderEpoch = leaderEpoch;

@@ -1,6 +1,7 @@
 package io.barnabas.replica;
 
 import io.barnabas.log.PartitionLog;
+import io.barnabas.replica.isr.Role;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -46,7 +47,7 @@ public final class CompactedEnds {
   }
 
   /** Takes the leader's {@link #ofOthers} for this node. */
-  void takeFromLeader(int leaderEpoch, long offset) {
+  public void takeFromLeader(int leaderEpoch, long offset) {
     ofLeader = offset == NONE ? Report.MISSING : new Report(leaderEpoch, offset);
   }
 

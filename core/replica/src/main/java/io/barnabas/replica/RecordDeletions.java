@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Deletes records by raising the start offsets of logs, on the worker of their data directory.
  * Requests that arrive while it is busy share one checkpoint. Thread-safe.
  */
-final class RecordDeletions {
+public final class RecordDeletions {
   private static final int MAX_WAITING = 10_000;
 
   private final Map<DataDirectory, Waiting> byDirectory = new HashMap<>();
@@ -27,7 +27,7 @@ final class RecordDeletions {
   private record Raised(Deletion deletion, long start) {}
 
   /** With a worker for each data directory. */
-  RecordDeletions(Map<DataDirectory, Worker> workers) {
+  public RecordDeletions(Map<DataDirectory, Worker> workers) {
     workers.forEach((directory, worker) -> byDirectory.put(directory, new Waiting(worker)));
   }
 

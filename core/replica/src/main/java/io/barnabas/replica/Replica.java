@@ -9,6 +9,10 @@ import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.replica.isr.LogBounds;
+import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.replica.throttle.ReplicaThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -34,9 +38,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 public final class Replica {
   private final PartitionLog log;
   private final ReplicaContext context;
-  private final Replication replication;
+  private final ReplicationState replication;
   private final RoleReads reads;
-  private final CatchUp catchUp = new CatchUp();
+  private final MissedMarkerCheck catchUp = new MissedMarkerCheck();
   private final CompactedEnds compactedEnds;
   private volatile boolean deletable;
 
@@ -49,15 +53,15 @@ public final class Replica {
   /**
    * Begins with a role.
    *
-   * @param epochInDoubt as in {@link Replication}
+   * @param epochInDoubt as in {@link ReplicationState}
    */
-  Replica(
+  public Replica(
       PartitionLog log, ReplicaContext context, Role role, TopicConfig config, int epochInDoubt) {
     this.log = log;
     this.context = context;
     sending = new ReplicaThrottle(context.throttles().sending());
     fetching = new ReplicaThrottle(context.throttles().fetching());
-    replication = new Replication(log, context, epochInDoubt);
+    replication = new ReplicationState(log, context, epochInDoubt);
     reads = new RoleReads(log, replication);
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // Before the high watermark, which lets compaction begin.
@@ -227,7 +231,7 @@ public final class Replica {
       int epoch = leader.leaderEpoch();
       return new AppendTicket(replication, acks, epoch, writing.in(epoch));
     } catch (IOException e) {
-      throw Refusals.storage(id(), e);
+      throw ReplicaErrors.storage(id(), e);
     }
   }
 
@@ -262,7 +266,7 @@ public final class Replica {
     try {
       return reads.read(role, spec);
     } catch (IOException e) {
-      throw Refusals.storage(id(), e);
+      throw ReplicaErrors.storage(id(), e);
     }
   }
 
@@ -337,7 +341,7 @@ public final class Replica {
       }
       return held ? read.withoutRecords() : read;
     } catch (IOException e) {
-      throw Refusals.storage(id(), e);
+      throw ReplicaErrors.storage(id(), e);
     }
   }
 
@@ -352,7 +356,7 @@ public final class Replica {
   }
 
   /** Whether and how fetching its records from the leader is slowed down. */
-  ReplicaThrottle fetching() {
+  public ReplicaThrottle fetching() {
     return fetching;
   }
 
@@ -374,7 +378,7 @@ public final class Replica {
       return ReplicaReads.listOffset(
           log, timestampMs, log.view().logEndOffset(), log.latestEpoch().value());
     } catch (IOException e) {
-      throw Refusals.storage(id(), e);
+      throw ReplicaErrors.storage(id(), e);
     }
   }
 
@@ -418,7 +422,7 @@ public final class Replica {
   private Role.Leader leader(OptionalInt currentLeaderEpoch) {
     Role.Leader leader = leaderOfFollowers(currentLeaderEpoch);
     if (replication.standsAside()) {
-      throw Refusals.notLeader(id());
+      throw ReplicaErrors.notLeader(id());
     }
     return leader;
   }
@@ -426,7 +430,7 @@ public final class Replica {
   /** Followers may fetch even if this node refuses clients, because they may lead next. */
   private Role.Leader leaderOfFollowers(OptionalInt currentLeaderEpoch) {
     if (!(role(currentLeaderEpoch) instanceof Role.Leader leader)) {
-      throw Refusals.notLeader(id());
+      throw ReplicaErrors.notLeader(id());
     }
     return leader;
   }
@@ -454,12 +458,12 @@ public final class Replica {
     return compactedEnds;
   }
 
-  CatchUp catchUp() {
+  public MissedMarkerCheck catchUp() {
     return catchUp;
   }
 
   /** The state of this partition's replication. */
-  Replication replication() {
+  public ReplicationState replication() {
     return replication;
   }
 
@@ -470,7 +474,7 @@ public final class Replica {
   }
 
   /** Takes the topic's settings, except min.insync.replicas. Must run on a platform thread. */
-  void takeSettings(TopicConfig config) {
+  public void takeSettings(TopicConfig config) {
     // A topic may have neither policy. It then keeps all records that are not deleted explicitly.
     deletable = !config.log().compacted() || config.log().cleanupPolicy().contains("delete");
     sending.apply(config.throttledSenders().contains(id().partition(), context.nodeId()));
@@ -480,12 +484,12 @@ public final class Replica {
   }
 
   /** Takes a new role. Ignores an older one. Does not wait for a force. */
-  void changeRole(Role changed, int minInsyncReplicas) {
+  public void changeRole(Role changed, int minInsyncReplicas) {
     replication.update(changed, minInsyncReplicas);
   }
 
   /** Refuses all requests from now on, also those that wait. */
-  void close() {
+  public void close() {
     replication.close();
   }
 }

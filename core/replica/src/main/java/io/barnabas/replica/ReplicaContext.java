@@ -2,6 +2,7 @@ package io.barnabas.replica;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.replica.throttle.ReplicationQuotas;
 import io.barnabas.world.Clock;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -12,16 +13,16 @@ import java.util.function.Supplier;
  * @param image returns the newest image
  * @param aside whether this node refuses clients where others can lead
  */
-record ReplicaContext(
+public record ReplicaContext(
     int nodeId,
     Clock clock,
     Supplier<ClusterImage> image,
     RecordDeletions deletions,
-    IsrChanges isrChanges,
-    Throttles throttles,
-    StandingAside aside) {
+    IsrProposer isrChanges,
+    ReplicationQuotas throttles,
+    HungDiskGuard aside) {
   /** The epoch of a broker's registration, as far as this node knows; -1 if it has none. */
-  long brokerEpoch(int broker) {
+  public long brokerEpoch(int broker) {
     return image.get().broker(broker).map(MetadataRecord.BrokerImage::epoch).orElse(-1L);
   }
 

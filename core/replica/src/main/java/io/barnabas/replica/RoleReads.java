@@ -3,6 +3,7 @@ package io.barnabas.replica;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.replica.isr.Role;
 import java.io.IOException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -14,9 +15,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  */
 final class RoleReads {
   private final PartitionLog log;
-  private final Replication replication;
+  private final ReplicationState replication;
 
-  RoleReads(PartitionLog log, Replication replication) {
+  RoleReads(PartitionLog log, ReplicationState replication) {
     this.log = log;
     this.replication = replication;
   }
@@ -43,7 +44,7 @@ final class RoleReads {
     long watermark = replication.highWatermark();
     long upTo = limit == ReadLimit.LAST_STABLE_OFFSET ? log.lastStableOffset(watermark) : watermark;
     if (mayLag && mayHaveBeenServed(timestampMs, upTo, role)) {
-      throw Refusals.unsettled(log.id());
+      throw ReplicaErrors.unsettled(log.id());
     }
     OffsetAndTimestamp found = ReplicaReads.listOffset(log, timestampMs, upTo, role.leaderEpoch());
     checkStill(role);
@@ -70,7 +71,7 @@ final class RoleReads {
     Role now = replication.roleAfterChange();
     if (now.leaderEpoch() != before.leaderEpoch()
         || now instanceof Role.Leader != before instanceof Role.Leader) {
-      throw Refusals.notLeader(log.id());
+      throw ReplicaErrors.notLeader(log.id());
     }
   }
 }

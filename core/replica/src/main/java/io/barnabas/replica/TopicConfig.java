@@ -2,11 +2,12 @@ package io.barnabas.replica;
 
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.metadata.settings.TopicSettings;
+import io.barnabas.replica.throttle.ThrottledReplicas;
 import java.util.HashMap;
 import java.util.Map;
 
 /** The settings of a topic that its replicas need. */
-record TopicConfig(
+public record TopicConfig(
     LogConfig log,
     int minInsyncReplicas,
     ThrottledReplicas throttledSenders,
@@ -16,7 +17,8 @@ record TopicConfig(
   private static final String THROTTLED_FETCHERS = "follower.replication.throttled.replicas";
 
   /** Combines the topic's own settings with the node's defaults. */
-  static TopicConfig of(String topic, Map<String, String> defaults, Map<String, String> own) {
+  public static TopicConfig of(
+      String topic, Map<String, String> defaults, Map<String, String> own) {
     Map<String, String> all = new HashMap<>(TopicSettings.inheritedBy(topic, defaults));
     all.putAll(own);
     return new TopicConfig(

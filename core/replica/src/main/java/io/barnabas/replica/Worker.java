@@ -14,7 +14,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A platform thread that runs tasks one after the other, such as those that force files. */
-final class Worker {
+public final class Worker {
   /** A queue that its users never fill: each submits again only when its last task has begun. */
   private static final int MAX_WAITING = 32;
 
@@ -31,7 +31,7 @@ final class Worker {
   private Optional<Runnable> delayed = Optional.empty();
   private long delayedUntilNanos;
 
-  Worker(World world, String name) {
+  public Worker(World world, String name) {
     this.world = world;
     monitor = world.threads().newMonitor();
     thread = world.threads().startPlatform(name, this::run);
@@ -55,12 +55,12 @@ final class Worker {
    * Queues a task and returns its result. Fails with the exception of the task, if the queue is
    * full, or if the worker stops before the task has begun.
    */
-  <T> CompletableFuture<T> submit(Supplier<T> body) {
+  public <T> CompletableFuture<T> submit(Supplier<T> body) {
     return submit(body, MAX_WAITING);
   }
 
   /** Like {@link #submit}, for tasks that clients may request any number of times. */
-  <T> CompletableFuture<T> offer(Supplier<T> body) {
+  public <T> CompletableFuture<T> offer(Supplier<T> body) {
     return submit(body, MAX_OFFERED);
   }
 
@@ -83,7 +83,7 @@ final class Worker {
   }
 
   /** Runs a task after a pause. Replaces the previous delayed task, if it has not begun. */
-  void later(long pauseNanos, Runnable body) {
+  public void later(long pauseNanos, Runnable body) {
     monitor.lock();
     try {
       delayed = Optional.of(body);
@@ -99,7 +99,7 @@ final class Worker {
   }
 
   /** Whether the worker must begin no more tasks. */
-  boolean isStopping() {
+  public boolean isStopping() {
     return stopped;
   }
 
@@ -108,7 +108,7 @@ final class Worker {
    *
    * @throws KafkaStorageException if the worker must stop
    */
-  void checkNotStopping() {
+  public void checkNotStopping() {
     if (stopped) {
       throw stopping();
     }
@@ -150,7 +150,7 @@ final class Worker {
   }
 
   /** Refuses the waiting tasks, waits for the present one, and ends the thread. */
-  void stop() {
+  public void stop() {
     List<Task<?>> refused;
     monitor.lock();
     try {

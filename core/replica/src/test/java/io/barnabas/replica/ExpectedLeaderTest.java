@@ -8,8 +8,14 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.replica.LeaderFetch.FetchOrder;
-import io.barnabas.replica.LeaderFetch.Fetched;
+import io.barnabas.replica.link.DirectoryReporter;
+import io.barnabas.replica.link.LeaderConnector;
+import io.barnabas.replica.link.LeaderConnector.FetchOrder;
+import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LogEnds;
+import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.replica.throttle.ThrottleSettings;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -33,7 +39,7 @@ class ExpectedLeaderTest {
   private final List<String> events = new ArrayList<>();
   private boolean isSilent;
 
-  private final class NotedLine implements LeaderFetch.Line {
+  private final class NotedLine implements LeaderConnector.Line {
     private CompletableFuture<Void> givenUp = new CompletableFuture<>();
 
     NotedLine() {

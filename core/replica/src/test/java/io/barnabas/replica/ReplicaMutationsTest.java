@@ -2,6 +2,8 @@ package io.barnabas.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.replica.fetcher.LeaderFetcherTest;
+import io.barnabas.replica.isr.LeaderStateTest;
 import io.barnabas.world.simulated.mutation.MutatedClasses;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ReplicaMutationsTest {
   private static final String REPLICA = "io.barnabas.replica.";
-  private static final String LEADER = REPLICA + "LeaderState";
+  private static final String LEADER = REPLICA + "isr.LeaderState";
   private static final ClassDesc MATH = ClassDesc.of("java.lang.Math");
 
   private static List<SafetyRule> inSync() {
@@ -70,9 +72,9 @@ class ReplicaMutationsTest {
             "whoWaitsForAnAcknowledgementIsRefusedWhenTheLeadershipEnds",
             "could not find the following elements:\\s+\\[NOT_LEADER_OR_FOLLOWER",
             Mutation.call(
-                REPLICA + "Replication",
+                REPLICA + "ReplicationState",
                 "take",
-                ClassDesc.of(REPLICA + "Replication"),
+                ClassDesc.of(REPLICA + "ReplicationState"),
                 "refuse",
                 code -> code.pop2().pop())),
         SafetyRule.ofTest(
@@ -81,13 +83,15 @@ class ReplicaMutationsTest {
             "aLogIsCutWhereItsOwnRecordsOfTheCommonEpochEnd",
             "to contain exactly",
             // The end of the leader's epoch is the first argument of two.
-            Mutation.call(REPLICA + "FollowedPartition", "cutTo", MATH, "min", CodeBuilder::pop2)),
+            Mutation.call(
+                REPLICA + "fetcher.FollowedPartition", "cutTo", MATH, "min", CodeBuilder::pop2)),
         SafetyRule.ofTest(
             "A restarted node does not lead on in its old leader epoch",
             EarlierEpochTest.class,
             "aRestartedNodeDoesNotLeadOnInItsOldEpoch",
             "to be false but was true",
-            Mutation.body(REPLICA + "NodeInImage", "isMember", code -> code.iconst_1().ireturn())),
+            Mutation.body(
+                REPLICA + "manager.NodeInImage", "isMember", code -> code.iconst_1().ireturn())),
         SafetyRule.ofTest(
             "A log refuses a write of an earlier leader epoch",
             EarlierEpochTest.class,

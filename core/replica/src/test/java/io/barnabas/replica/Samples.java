@@ -13,16 +13,16 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Images and records for tests. */
-final class Samples {
+public final class Samples {
   private Samples() {}
 
   /** A partition with one replica, which leads. */
-  static PartitionImage led(int leader, int epoch) {
+  public static PartitionImage led(int leader, int epoch) {
     return new PartitionImage(List.of(leader), List.of(leader), leader, epoch, epoch);
   }
 
   /** Adds a topic whose partitions are on broker 1 alone. */
-  static ClusterImage topic(ClusterImage to, String name, Uuid id, int partitions) {
+  public static ClusterImage topic(ClusterImage to, String name, Uuid id, int partitions) {
     List<MetadataRecord> facts =
         new ArrayList<>(List.of(new MetadataRecord.TopicCreated(name, id)));
     for (int i = 0; i < partitions; i++) {
@@ -32,7 +32,7 @@ final class Samples {
   }
 
   /** A batch of one record. */
-  static ByteBuffer batch(String value) {
+  public static ByteBuffer batch(String value) {
     byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
     return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1_000, bytes)).buffer();
   }

@@ -1,7 +1,7 @@
 package io.barnabas.chaos;
 
 import io.barnabas.chaos.plan.Step;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

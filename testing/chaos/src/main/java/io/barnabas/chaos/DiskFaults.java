@@ -2,7 +2,7 @@ package io.barnabas.chaos;
 
 import io.barnabas.chaos.plan.Step;
 import io.barnabas.chaos.site.Disks;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.List;
 

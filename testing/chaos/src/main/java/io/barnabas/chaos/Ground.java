@@ -1,7 +1,7 @@
 package io.barnabas.chaos;
 
 import io.barnabas.chaos.site.Site;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -10,7 +10,7 @@ import io.barnabas.chaos.secured.SecuredRun;
 import io.barnabas.chaos.secured.SecuredSetup;
 import io.barnabas.chaos.secured.User;
 import io.barnabas.chaos.site.Site;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.barnabas.chaos;
 
 import io.barnabas.chaos.plan.Step;
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

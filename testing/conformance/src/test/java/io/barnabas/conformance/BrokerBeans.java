@@ -3,6 +3,7 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.tools.attach.VirtualMachine;
+import io.barnabas.harness.BrokerProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.conformance.Subject.Topic;
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

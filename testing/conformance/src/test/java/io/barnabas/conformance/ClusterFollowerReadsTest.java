@@ -9,6 +9,7 @@ import static io.barnabas.conformance.Requests.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.conformance.Subject.Topic;
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,10 @@ package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.JavaProcess;
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

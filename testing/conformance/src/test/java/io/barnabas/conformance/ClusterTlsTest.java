@@ -3,6 +3,10 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.JavaProcess;
+import io.barnabas.harness.RawClient;
 import java.io.File;
 import java.net.Socket;
 import java.nio.ByteBuffer;

@@ -3,6 +3,7 @@ package io.barnabas.conformance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.harness.RawClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

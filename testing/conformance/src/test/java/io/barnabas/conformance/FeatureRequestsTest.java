@@ -4,6 +4,7 @@ import static io.barnabas.conformance.Requests.error;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,6 +2,10 @@ package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

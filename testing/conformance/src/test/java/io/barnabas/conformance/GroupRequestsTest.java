@@ -3,6 +3,7 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.conformance.Subject.Topic;
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

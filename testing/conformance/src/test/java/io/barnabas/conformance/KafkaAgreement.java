@@ -1,5 +1,6 @@
 package io.barnabas.conformance;
 
+import io.barnabas.harness.ClassPaths;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

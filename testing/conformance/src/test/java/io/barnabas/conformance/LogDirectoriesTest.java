@@ -3,6 +3,8 @@ package io.barnabas.conformance;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClassPaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

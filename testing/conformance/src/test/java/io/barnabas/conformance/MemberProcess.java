@@ -1,5 +1,7 @@
 package io.barnabas.conformance;
 
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.JavaProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,14 @@ package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.conformance.load.NamedCluster;
-import io.barnabas.conformance.load.ReleasedData;
-import io.barnabas.conformance.load.SampleData;
-import io.barnabas.conformance.load.SampleTransactions;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.JavaProcess;
+import io.barnabas.harness.released.NamedCluster;
+import io.barnabas.harness.released.ReleasedData;
+import io.barnabas.harness.released.SampleData;
+import io.barnabas.harness.released.SampleTransactions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,8 @@ package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.JavaProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.Writer;

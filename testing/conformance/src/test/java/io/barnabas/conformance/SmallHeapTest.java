@@ -3,6 +3,9 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.RawClient;
 import io.barnabas.world.simulated.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;

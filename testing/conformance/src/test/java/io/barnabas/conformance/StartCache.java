@@ -1,5 +1,6 @@
 package io.barnabas.conformance;
 
+import io.barnabas.harness.JavaProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

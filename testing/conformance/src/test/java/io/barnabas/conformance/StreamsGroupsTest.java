@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.barnabas.conformance.Subject.Topic;
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.barnabas.conformance;
 
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.RawClient;
 import io.barnabas.world.simulated.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,6 +3,9 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.conformance.Subject.Topic;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

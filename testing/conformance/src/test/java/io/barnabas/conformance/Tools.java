@@ -1,5 +1,6 @@
 package io.barnabas.conformance;
 
+import io.barnabas.harness.ClassPaths;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

@@ -3,6 +3,8 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.conformance.Subject.Topic;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.JavaProcess;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static io.barnabas.conformance.Requests.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.conformance.Subject.Topic;
+import io.barnabas.harness.RawClient;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -3,6 +3,8 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClassPaths;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.barnabas.cli.files;
 import io.barnabas.cli.CliException;
 import io.barnabas.cli.HelpOption;
 import io.barnabas.cli.text.Output;
-import io.barnabas.log.inspect.Damage;
+import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.FileKind;
 import io.barnabas.world.Disk;
 import io.barnabas.world.RealWorld;
@@ -136,7 +136,7 @@ abstract class FilesCommand implements Callable<Integer> {
   }
 
   /** Damage, for a program. */
-  static Map<String, @Nullable Object> json(Damage damage) {
+  static Map<String, @Nullable Object> json(Corruption damage) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("file", damage.file().toString());
     json.put("type", "damage");

@@ -3,8 +3,8 @@ package io.barnabas.cli.files;
 import io.barnabas.cli.text.Output;
 import io.barnabas.log.inspect.BatchHeader;
 import io.barnabas.log.inspect.BatchReader;
-import io.barnabas.log.inspect.Damage;
-import io.barnabas.log.inspect.DamagedFileException;
+import io.barnabas.log.inspect.CorruptFileException;
+import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.FileKind;
 import io.barnabas.log.inspect.IndexEntry;
 import io.barnabas.log.inspect.IndexReader;
@@ -43,7 +43,7 @@ final class LogDump extends FilesCommand {
       }
       try {
         dump(file, out);
-      } catch (DamagedFileException e) {
+      } catch (CorruptFileException e) {
         damaged(e.damage(), out);
       }
       if (!out.flush()) {
@@ -53,7 +53,7 @@ final class LogDump extends FilesCommand {
     return isGood;
   }
 
-  private void damaged(Damage damage, Output out) {
+  private void damaged(Corruption damage, Output out) {
     isGood = false;
     if (out.isJson()) {
       out.json(json(damage));
@@ -137,11 +137,11 @@ final class LogDump extends FilesCommand {
     try (BatchReader reader = BatchReader.open(disk(), file)) {
       for (var piece = reader.next(); piece.isPresent(); piece = reader.next()) {
         switch (piece.get()) {
-          case Damage damage -> damaged(damage, out);
+          case Corruption damage -> damaged(damage, out);
           case BatchHeader batch -> {
             try {
               printer.print(reader, batch);
-            } catch (DamagedFileException e) {
+            } catch (CorruptFileException e) {
               damaged(e.damage(), out);
             }
           }

@@ -7,9 +7,9 @@ import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.cli.text.Times;
 import io.barnabas.log.inspect.BatchHeader;
-import io.barnabas.log.inspect.Damage;
+import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.FileKind;
-import io.barnabas.log.inspect.RecordPlace;
+import io.barnabas.log.inspect.RecordPosition;
 import io.barnabas.log.inspect.SegmentSummary;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -123,7 +123,7 @@ final class LogOffsets extends FilesCommand {
 
   private boolean find(List<Path> files, Wanted wanted, Output out) throws IOException {
     long timeMs = wanted.time == null ? -1 : millis(wanted.time);
-    List<Damage> passed = new ArrayList<>();
+    List<Corruption> passed = new ArrayList<>();
     Path done = null;
     for (int i = 0; i < files.size(); i++) {
       Path file = files.get(i);
@@ -136,10 +136,10 @@ final class LogOffsets extends FilesCommand {
       if (isPassed || Objects.equals(folder, done)) {
         continue;
       }
-      Optional<RecordPlace> place =
+      Optional<RecordPosition> place =
           wanted.offset == null
-              ? RecordPlace.ofTime(disk(), file, timeMs, passed::add)
-              : RecordPlace.ofOffset(disk(), file, wanted.offset, passed::add);
+              ? RecordPosition.ofTime(disk(), file, timeMs, passed::add)
+              : RecordPosition.ofOffset(disk(), file, wanted.offset, passed::add);
       if (place.isPresent()) {
         done = folder;
         show(place.get(), out);
@@ -160,7 +160,7 @@ final class LogOffsets extends FilesCommand {
     return passed.isEmpty();
   }
 
-  private static void show(RecordPlace place, Output out) {
+  private static void show(RecordPosition place, Output out) {
     BatchHeader batch = place.batch();
     if (out.isJson()) {
       Map<String, @Nullable Object> json = new LinkedHashMap<>();

@@ -2,7 +2,7 @@ package io.barnabas.cli.files;
 
 import io.barnabas.cli.text.Amounts;
 import io.barnabas.cli.text.Output;
-import io.barnabas.log.inspect.Damage;
+import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.FileKind;
 import io.barnabas.log.inspect.Inspection;
 import io.barnabas.log.journal.JournalContent;
@@ -68,7 +68,7 @@ final class LogVerify extends FilesCommand {
     if (lacking.isPresent()) {
       String what = "has a corrupt journal: " + lacking.get();
       if (out.isJson()) {
-        out.json(json(new Damage(directory, 0, -1, -1, -1, what)));
+        out.json(json(new Corruption(directory, 0, -1, -1, -1, what)));
       } else {
         out.line(directory.resolve("journal.*") + ": " + lacking.get());
       }
@@ -80,7 +80,7 @@ final class LogVerify extends FilesCommand {
     return Amounts.count(count) + (count == 1 ? " batch" : " batches");
   }
 
-  private static void show(Damage damage, Output out) {
+  private static void show(Corruption damage, Output out) {
     if (out.isJson()) {
       out.json(json(damage));
     } else {

@@ -4,8 +4,8 @@ import io.barnabas.console.http.Reply;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
-import io.barnabas.replica.Following;
-import io.barnabas.replica.Traffic;
+import io.barnabas.replica.TrafficCounters;
+import io.barnabas.replica.fetcher.FetcherStats;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.NodeSettings;
@@ -93,7 +93,7 @@ public final class Metrics {
   }
 
   /** The topics that have had traffic here and still exist. */
-  private static List<Row> topics(Traffic traffic, ClusterImage image) {
+  private static List<Row> topics(TrafficCounters traffic, ClusterImage image) {
     List<Row> rows = new ArrayList<>();
     traffic.forEachTopic(
         (name, numbers) -> {
@@ -150,7 +150,7 @@ public final class Metrics {
     }
   }
 
-  private static void following(Following following, MetricText text) throws IOException {
+  private static void following(FetcherStats following, MetricText text) throws IOException {
     ofFetchers(
         "maxlag",
         "Most records that a follower here lacked after its last fetch.",

@@ -1,6 +1,6 @@
 package io.barnabas.console.metrics;
 
-import io.barnabas.replica.Traffic;
+import io.barnabas.replica.TrafficCounters;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +18,7 @@ public record NodeMetric(
     BeanKind kind,
     String meaning,
     DoubleSupplier value,
-    Optional<Traffic.Kind> byTopic) {
+    Optional<TrafficCounters.Kind> byTopic) {
   NodeMetric(KafkaName name, BeanKind kind, String meaning, DoubleSupplier value) {
     this(name, kind, meaning, value, Optional.empty());
   }
@@ -40,7 +40,7 @@ public record NodeMetric(
   }
 
   /** The same metric, which Kafka also reports by topic. */
-  NodeMetric byTopic(Traffic.Kind number) {
+  NodeMetric byTopic(TrafficCounters.Kind number) {
     return new NodeMetric(name, kind, meaning, value, Optional.of(number));
   }
 }

@@ -1,7 +1,7 @@
 package io.barnabas.console.metrics;
 
-import io.barnabas.replica.Replicas;
-import io.barnabas.replica.Traffic;
+import io.barnabas.replica.TrafficCounters;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.NodeParts;
 import io.barnabas.world.Counters;
 import java.util.ArrayList;
@@ -59,27 +59,42 @@ public final class NodeMetrics {
   // --- what clients write and read
 
   private void traffic() {
-    traffic("MessagesInPerSec", "messages", "Records that clients wrote.", Traffic.Kind.RECORDS_IN);
     traffic(
-        "BytesInPerSec", "bytes", "Bytes of batches that clients wrote.", Traffic.Kind.BYTES_IN);
+        "MessagesInPerSec",
+        "messages",
+        "Records that clients wrote.",
+        TrafficCounters.Kind.RECORDS_IN);
     traffic(
-        "BytesOutPerSec", "bytes", "Bytes of batches sent to consumers.", Traffic.Kind.BYTES_OUT);
-    traffic("TotalProduceRequestsPerSec", "requests", "Writes to partitions.", Traffic.Kind.WRITES);
-    traffic("TotalFetchRequestsPerSec", "requests", "Reads of partitions.", Traffic.Kind.READS);
+        "BytesInPerSec",
+        "bytes",
+        "Bytes of batches that clients wrote.",
+        TrafficCounters.Kind.BYTES_IN);
+    traffic(
+        "BytesOutPerSec",
+        "bytes",
+        "Bytes of batches sent to consumers.",
+        TrafficCounters.Kind.BYTES_OUT);
+    traffic(
+        "TotalProduceRequestsPerSec",
+        "requests",
+        "Writes to partitions.",
+        TrafficCounters.Kind.WRITES);
+    traffic(
+        "TotalFetchRequestsPerSec", "requests", "Reads of partitions.", TrafficCounters.Kind.READS);
     traffic(
         "FailedProduceRequestsPerSec",
         "requests",
         "Refused writes to partitions that this node leads.",
-        Traffic.Kind.FAILED_WRITES);
+        TrafficCounters.Kind.FAILED_WRITES);
     traffic(
         "FailedFetchRequestsPerSec",
         "requests",
         "Reads that failed because of the disk or damaged data.",
-        Traffic.Kind.FAILED_READS);
+        TrafficCounters.Kind.FAILED_READS);
   }
 
-  private void traffic(String name, String eventType, String meaning, Traffic.Kind kind) {
-    Traffic traffic = parts.replicas().traffic();
+  private void traffic(String name, String eventType, String meaning, TrafficCounters.Kind kind) {
+    TrafficCounters traffic = parts.replicas().traffic();
     all.add(
         NodeMetric.counter(
                 new KafkaName("server", "BrokerTopicMetrics", name),
@@ -95,12 +110,12 @@ public final class NodeMetrics {
         new KafkaName("server", type, "ReplicationBytesInPerSec"),
         "bytes",
         "Bytes of batches fetched from leaders.",
-        Traffic.REPLICATION_IN);
+        TrafficCounters.REPLICATION_IN);
     addCounter(
         new KafkaName("server", type, "ReplicationBytesOutPerSec"),
         "bytes",
         "Bytes of batches sent to followers.",
-        Traffic.REPLICATION_OUT);
+        TrafficCounters.REPLICATION_OUT);
   }
 
   /** Records have one format, so a node converts none. The same holds for Kafka 4. */

@@ -2,8 +2,8 @@ package io.barnabas.console.metrics;
 
 import io.barnabas.log.LogView;
 import io.barnabas.log.PartitionLog;
-import io.barnabas.replica.Redundancy;
 import io.barnabas.replica.Replica;
+import io.barnabas.replica.ReplicationHealth;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -64,10 +64,10 @@ final class PartitionMetrics {
     values[SEGMENTS] = log.segmentCount();
     Row row = new Row(Labels.NONE.andTopic(id.topic()).andPartition(id.partition()), values);
     replicas.add(row);
-    Optional<Redundancy> ofLeader = Redundancy.of(replica);
+    Optional<ReplicationHealth> ofLeader = ReplicationHealth.of(replica);
     counts.add(ofLeader);
     if (ofLeader.isPresent()) {
-      Redundancy redundancy = ofLeader.get();
+      ReplicationHealth redundancy = ofLeader.get();
       values[REPLICAS] = redundancy.replicas();
       values[IN_SYNC] = redundancy.inSync();
       values[UNDER_REPLICATED] = redundancy.isUnderReplicated() ? 1 : 0;

@@ -1,7 +1,7 @@
 package io.barnabas.console.metrics;
 
-import io.barnabas.replica.Redundancy;
 import io.barnabas.replica.Replica;
+import io.barnabas.replica.ReplicationHealth;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +16,7 @@ final class ReplicaCounts {
   static ReplicaCounts of(List<Replica> all) {
     ReplicaCounts counts = new ReplicaCounts();
     for (Replica replica : all) {
-      counts.add(Redundancy.of(replica));
+      counts.add(ReplicationHealth.of(replica));
     }
     return counts;
   }
@@ -26,7 +26,7 @@ final class ReplicaCounts {
    *
    * @param ofLeader empty if the replica does not lead
    */
-  void add(Optional<Redundancy> ofLeader) {
+  void add(Optional<ReplicationHealth> ofLeader) {
     replicas++;
     if (ofLeader.isPresent()) {
       led++;

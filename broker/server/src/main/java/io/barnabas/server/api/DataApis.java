@@ -2,7 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.ApiHandler;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.quotas.Quotas;
 import io.barnabas.server.verification.TransactionVerifier;
 import io.barnabas.world.World;

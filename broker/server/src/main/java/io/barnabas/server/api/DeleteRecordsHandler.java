@@ -2,7 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.control.FutureFailures;
 import io.barnabas.net.Call;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@ package io.barnabas.server.api;
 import io.barnabas.log.producer.ActiveProducer;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -6,8 +6,8 @@ import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Registration;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.ReplicaRead;
-import io.barnabas.replica.Replicas;
-import io.barnabas.replica.Traffic;
+import io.barnabas.replica.TrafficCounters;
+import io.barnabas.replica.manager.Replicas;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -185,7 +185,7 @@ final class FetchReader {
     } catch (KafkaStorageException e) {
       partition
           .topic()
-          .ifPresent(topic -> replicas.traffic().add(topic, Traffic.Kind.FAILED_READS, 1));
+          .ifPresent(topic -> replicas.traffic().add(topic, TrafficCounters.Kind.FAILED_READS, 1));
       result.failed(place, Errors.KAFKA_STORAGE_ERROR, -1);
     } catch (ApiException e) {
       result.failed(place, Errors.forException(e), -1);

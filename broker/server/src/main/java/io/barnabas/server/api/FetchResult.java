@@ -4,7 +4,7 @@ import io.barnabas.log.segment.LogSlice;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.ReplicaRead;
-import io.barnabas.replica.Traffic;
+import io.barnabas.replica.TrafficCounters;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -184,19 +184,19 @@ final class FetchResult {
    *
    * @param toFollower whether another node gets them
    */
-  void sent(Traffic traffic, boolean toFollower) {
+  void sent(TrafficCounters traffic, boolean toFollower) {
     for (int i = 0; i < reads.length; i++) {
       Replica replica = replicas[i];
       ReplicaRead read = reads[i];
       if (replica != null && read != null) {
         String topic = replica.id().topic();
         int sentBytes = read.records().sizeBytes();
-        traffic.add(topic, Traffic.Kind.READS, 1);
+        traffic.add(topic, TrafficCounters.Kind.READS, 1);
         if (toFollower) {
           replica.sent(sentBytes);
           traffic.sentToFollower(sentBytes);
         } else {
-          traffic.add(topic, Traffic.Kind.BYTES_OUT, sentBytes);
+          traffic.add(topic, TrafficCounters.Kind.BYTES_OUT, sentBytes);
         }
       }
     }

@@ -6,7 +6,7 @@ import io.barnabas.replica.FetchSpec;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Registration;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.TopicPartition;

@@ -7,7 +7,7 @@ import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.runtime.CoordinatorOptions;
 import io.barnabas.coordinator.runtime.StateMemory;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.GroupCoordinatorSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.HeapShare;

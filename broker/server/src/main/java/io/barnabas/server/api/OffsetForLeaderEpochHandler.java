@@ -2,7 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.net.Call;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

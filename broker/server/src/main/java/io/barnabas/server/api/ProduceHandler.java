@@ -10,8 +10,8 @@ import io.barnabas.net.Call;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.AppendTicket;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.Replicas;
-import io.barnabas.replica.Traffic;
+import io.barnabas.replica.TrafficCounters;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.verification.TransactionVerifier;
 import io.barnabas.world.World;
 import java.nio.ByteBuffer;
@@ -295,9 +295,9 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
   private void count(Replica replica, int sizeBytes, Appended appended) {
     String topic = replica.id().topic();
     long records = appended.lastOffset() - appended.firstOffset() + 1;
-    replicas.traffic().add(topic, Traffic.Kind.WRITES, 1);
-    replicas.traffic().add(topic, Traffic.Kind.BYTES_IN, sizeBytes);
-    replicas.traffic().add(topic, Traffic.Kind.RECORDS_IN, records);
+    replicas.traffic().add(topic, TrafficCounters.Kind.WRITES, 1);
+    replicas.traffic().add(topic, TrafficCounters.Kind.BYTES_IN, sizeBytes);
+    replicas.traffic().add(topic, TrafficCounters.Kind.RECORDS_IN, records);
   }
 
   /**
@@ -311,7 +311,7 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
       @Nullable Replica replica) {
     response.setErrorCode(error.code()).setErrorMessage(ErrorMessages.messageOf(reason));
     if (replica != null) {
-      replicas.traffic().add(replica.id().topic(), Traffic.Kind.WRITES, 1);
+      replicas.traffic().add(replica.id().topic(), TrafficCounters.Kind.WRITES, 1);
     }
     switch (error) {
       case UNKNOWN_TOPIC_OR_PARTITION,
@@ -324,7 +324,7 @@ final class ProduceHandler extends Handler<ProduceRequestData> {
           KAFKA_STORAGE_ERROR -> {}
       default -> {
         if (replica != null) {
-          replicas.traffic().add(replica.id().topic(), Traffic.Kind.FAILED_WRITES, 1);
+          replicas.traffic().add(replica.id().topic(), TrafficCounters.Kind.FAILED_WRITES, 1);
           response.setLogStartOffset(replica.view().logStartOffset());
         }
       }

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.log.batch.Unpacked;
+import io.barnabas.log.batch.Decompression;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import io.barnabas.server.telemetry.ClientMetricsReceiver;
@@ -117,7 +117,7 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
 
   private ByteBuffer unpack(CompressionType type, ByteBuffer packed) {
     byte[] metrics;
-    try (InputStream stream = Unpacked.stream(type, packed)) {
+    try (InputStream stream = Decompression.stream(type, packed)) {
       metrics = stream.readNBytes(maxBytes);
       if (metrics.length == maxBytes && stream.read() >= 0) {
         throw new TelemetryTooLargeException("More than %s bytes".formatted(maxBytes));

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;

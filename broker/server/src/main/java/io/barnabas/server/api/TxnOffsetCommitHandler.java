@@ -7,7 +7,7 @@ import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.verification.Question;
 import io.barnabas.server.verification.TransactionVerifier;
 import java.util.Map;

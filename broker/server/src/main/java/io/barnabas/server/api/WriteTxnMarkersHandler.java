@@ -5,7 +5,7 @@ import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.net.Call;
 import io.barnabas.replica.AppendListener;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
-import io.barnabas.replica.DirectoryReporter;
+import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;

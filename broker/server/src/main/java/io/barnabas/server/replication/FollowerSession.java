@@ -2,9 +2,9 @@ package io.barnabas.server.replication;
 
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.replica.CompactedEndField;
-import io.barnabas.replica.LeaderFetch.FetchOrder;
-import io.barnabas.replica.LeaderFetch.Fetched;
-import io.barnabas.replica.LeaderFetch.Wanted;
+import io.barnabas.replica.link.LeaderConnector.FetchOrder;
+import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.Wanted;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,9 +2,9 @@ package io.barnabas.server.replication;
 
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.PeerLine;
-import io.barnabas.replica.LeaderFetch;
-import io.barnabas.replica.LeaderFetch.FetchOrder;
-import io.barnabas.replica.LeaderFetch.Fetched;
+import io.barnabas.replica.link.LeaderConnector;
+import io.barnabas.replica.link.LeaderConnector.FetchOrder;
+import io.barnabas.replica.link.LeaderConnector.Fetched;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The connection to one leader, with its fetch session. */
-final class LeaderLine implements LeaderFetch.Line {
+final class LeaderLine implements LeaderConnector.Line {
   private static final short VERSION = 18;
 
   /**

@@ -2,14 +2,14 @@ package io.barnabas.server.replication;
 
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.replica.LeaderFetch;
+import io.barnabas.replica.link.LeaderConnector;
 import io.barnabas.world.World;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Fetches records from leaders, over the listener that nodes use among each other. Thread-safe. */
-public final class PeerFetch implements LeaderFetch {
+public final class PeerFetch implements LeaderConnector {
   /**
    * The limits of a fetch.
    *

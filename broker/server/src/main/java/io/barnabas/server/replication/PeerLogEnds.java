@@ -5,7 +5,7 @@ import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.net.peers.Peers;
-import io.barnabas.replica.LogEnds;
+import io.barnabas.replica.link.LogEnds;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.barnabas.server.replication;
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.net.peers.NotSentException;
-import io.barnabas.replica.IsrProposals;
+import io.barnabas.replica.link.IsrProposals;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

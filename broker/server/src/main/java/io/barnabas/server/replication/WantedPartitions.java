@@ -1,7 +1,7 @@
 package io.barnabas.server.replication;
 
-import io.barnabas.replica.LeaderFetch.FetchOrder;
-import io.barnabas.replica.LeaderFetch.Wanted;
+import io.barnabas.replica.link.LeaderConnector.FetchOrder;
+import io.barnabas.replica.link.LeaderConnector.Wanted;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.barnabas.server.verification;
 
 import io.barnabas.log.partition.TransactionEnd;
-import io.barnabas.log.producer.SilentTransaction;
+import io.barnabas.log.producer.IdleTransaction;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Replica;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.util.HashMap;
@@ -189,7 +189,7 @@ public final class HangingTransactions implements AutoCloseable {
     Map<Suspect, Supplier<CompletableFuture<?>>> suspects = new HashMap<>();
     for (Replica replica : replicas.all()) {
       if (replica.isLeader() && replica.lastStableOffset() < replica.highWatermark()) {
-        for (SilentTransaction silent : replica.log().silentTransactions(maxTimeoutMs)) {
+        for (IdleTransaction silent : replica.log().silentTransactions(maxTimeoutMs)) {
           suspects.put(
               new Suspect(replica.id(), silent.producerId(), silent.firstOffset()),
               () -> ender.apply(replica, abort(silent)));
@@ -203,7 +203,7 @@ public final class HangingTransactions implements AutoCloseable {
    * The abort marker, with the epoch of the transaction's records, as an administrator would write
    * it.
    */
-  private static TransactionEnd abort(SilentTransaction silent) {
+  private static TransactionEnd abort(IdleTransaction silent) {
     return new TransactionEnd(
         silent.producerId(),
         silent.producerEpoch(),

@@ -9,7 +9,7 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.verification.TransactionVerifier;
 import io.barnabas.world.World;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import io.barnabas.net.peers.Peers;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
-import io.barnabas.replica.DirectoryReporter;
+import io.barnabas.replica.link.DirectoryReporter;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedMachine;
 import io.barnabas.world.simulated.SimulatedWorld;

@@ -2,7 +2,7 @@ package io.barnabas.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.replica.LeaderFetch.FetchOrder;
+import io.barnabas.replica.link.LeaderConnector.FetchOrder;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Listener;
 import io.barnabas.world.simulated.RunEnd;

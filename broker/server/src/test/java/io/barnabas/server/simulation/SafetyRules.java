@@ -109,7 +109,7 @@ final class SafetyRules {
                 Moment.APPEND,
                 LOSS,
                 Mutation.call(
-                    REPLICA + "Replication",
+                    REPLICA + "ReplicationState",
                     "advance",
                     LOG,
                     "acknowledgedEnd",
@@ -126,31 +126,31 @@ final class SafetyRules {
             "The high watermark counts every in-sync replica",
             Moment.FETCH,
             LOSS,
-            Mutation.call(REPLICA + "LeaderState", "replicatedEnd", LIST, "iterator", none())),
+            Mutation.call(REPLICA + "isr.LeaderState", "replicatedEnd", LIST, "iterator", none())),
         rule(
             "The high watermark counts replicas that were proposed and may be in sync",
             Moment.PROPOSAL,
             LOSS,
-            Mutation.call(REPLICA + "LeaderState", "replicatedEnd", SET, "iterator", none())),
+            Mutation.call(REPLICA + "isr.LeaderState", "replicatedEnd", SET, "iterator", none())),
         rule(
                 "Nothing is acknowledged while fewer than min.insync.replicas are in sync",
                 Moment.PROPOSAL,
                 LOSS,
-                Mutation.body(REPLICA + "Role$Leader", "enough", returning(1)))
+                Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)))
             .lastFoundBy(211));
   }
 
   private static Mutation followerThatDoesNotForce() {
     ClassDesc runnable = ClassDesc.of("java.lang.Runnable");
     return Mutation.call(
-            REPLICA + "LeaderFetcher",
+            REPLICA + "fetcher.LeaderFetcher",
             "take",
             LOG,
             "whenFlushed",
             code -> code.invokeinterface(runnable, "run", TO_VOID).pop2().pop())
         .and(
             Mutation.call(
-                REPLICA + "LeaderFetcher",
+                REPLICA + "fetcher.LeaderFetcher",
                 "round",
                 LOG,
                 "makeSafe",
@@ -193,7 +193,7 @@ final class SafetyRules {
                 "A new leader tells no lower end of a partition than an earlier leader has told",
                 Moment.EPOCH,
                 "stale-end|end-back",
-                Mutation.body(REPLICA + "Replication", "isSettled", returning(1)))
+                Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)))
             .lastFoundBy(153),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
@@ -201,7 +201,8 @@ final class SafetyRules {
                 "io.barnabas.server.DeletedRecordsTest", "theNextLeaderDoesNotHaveThem"),
             seed -> true,
             "expected: OFFSET_OUT_OF_RANGE",
-            Mutation.body(REPLICA + "LeaderState", "deletedTo", code -> code.lload(1).lreturn()),
+            Mutation.body(
+                REPLICA + "isr.LeaderState", "deletedTo", code -> code.lload(1).lreturn()),
             0));
   }
 

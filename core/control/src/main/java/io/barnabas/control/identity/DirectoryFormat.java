@@ -1,6 +1,6 @@
 package io.barnabas.control.identity;
 
-import io.barnabas.log.journal.JournalMark;
+import io.barnabas.log.journal.JournalMarker;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,7 +10,7 @@ import java.util.Optional;
  * States in a data directory's {@code meta.properties} whether it has a journal. Releases without
  * journals refuse such a directory. Once the node has stopped cleanly, they open it again.
  */
-public record DirectoryFormat(Disk disk, Path directory) implements JournalMark {
+public record DirectoryFormat(Disk disk, Path directory) implements JournalMarker {
   @Override
   public void set() throws IOException {
     state(MetaProperties.JOURNALLED);

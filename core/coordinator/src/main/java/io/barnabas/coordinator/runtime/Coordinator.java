@@ -6,7 +6,7 @@ import io.barnabas.coordinator.StateMachine;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.replica.Replicas;
+import io.barnabas.replica.manager.Replicas;
 import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -112,7 +112,7 @@ public final class BatchValidator {
         return;
       }
       ByteBuffer packed = buffer.slice(from, at + size - from);
-      try (InputStream stream = Unpacked.stream(type, packed)) {
+      try (InputStream stream = Decompression.stream(type, packed)) {
         walk(
             new RecordWalker.OfStream(stream, config.maxDecompressedMessageBytes()),
             buffer,

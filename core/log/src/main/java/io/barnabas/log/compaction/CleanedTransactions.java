@@ -15,7 +15,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * left. It must see all batches of a segment, in order. For one thread.
  */
 final class CleanedTransactions {
-  private final Transactions outcomes;
+  private final TransactionOutcomes outcomes;
 
   /** The numbers of the open transactions with batches in this segment, by their producers. */
   private final Map<Long, Integer> numbers = new HashMap<>();
@@ -26,7 +26,7 @@ final class CleanedTransactions {
   private long baseOffset;
   private int nextNumber;
 
-  CleanedTransactions(Transactions outcomes) {
+  CleanedTransactions(TransactionOutcomes outcomes) {
     this.outcomes = outcomes;
   }
 

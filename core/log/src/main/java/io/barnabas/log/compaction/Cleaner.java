@@ -4,7 +4,7 @@ import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.partition.Cleanable;
 import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.partition.LogParts;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.CleanerOptions;
 import io.barnabas.world.TooManyFilesException;
 import io.barnabas.world.World;
@@ -38,7 +38,7 @@ public final class Cleaner {
   private final World world;
   private final Iterable<LogParts> logs;
   private volatile CleanerOptions options;
-  private final CleanerPace pace;
+  private final CleanerThrottle pace;
   private final WorldThread thread;
 
   // Used by the cleaner's thread only.
@@ -55,7 +55,7 @@ public final class Cleaner {
     this.world = world;
     this.logs = logs;
     this.options = options;
-    pace = new CleanerPace(world, options.ioMaxBytesPerSecond());
+    pace = new CleanerThrottle(world, options.ioMaxBytesPerSecond());
     thread = world.threads().startPlatform("barnabas-log-cleaner", this::run);
   }
 
@@ -154,7 +154,7 @@ public final class Cleaner {
       LOG.warn("{} is compacted later: {}", log.core().id(), e.getMessage());
     } catch (UncleanableException e) {
       setAside(log, now, e);
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       LOG.error("{} is not compacted, as it is damaged: {}", log.core().id(), e.getMessage());
     } catch (KafkaStorageException e) {
       LOG.warn("{} is not compacted: {}", log.core().id(), e.getMessage());

@@ -42,7 +42,7 @@ public final class CleaningPass {
   private final long cuts;
   private final LogConfig config;
 
-  private CleaningPass(LogParts log, CleanerOptions options, CleanerPace pace) {
+  private CleaningPass(LogParts log, CleanerOptions options, CleanerThrottle pace) {
     this.log = log;
     compaction = log.compaction();
     this.options = options;
@@ -56,7 +56,7 @@ public final class CleaningPass {
    *
    * @return whether there was anything to compact
    */
-  public static boolean run(LogParts log, CleanerOptions options, CleanerPace pace)
+  public static boolean run(LogParts log, CleanerOptions options, CleanerThrottle pace)
       throws IOException, CleaningAbortedException, UncleanableException {
     return new CleaningPass(log, options, pace).run();
   }
@@ -67,8 +67,8 @@ public final class CleaningPass {
     LogState state = log.core().state();
     // A crash or a new leader can still remove later markers.
     long kept = Math.min(durable, compaction.replicatedEnd());
-    Transactions transactions =
-        Transactions.read(reader, state.segments(), cleanable.firstDirty(), kept);
+    TransactionOutcomes transactions =
+        TransactionOutcomes.read(reader, state.segments(), cleanable.firstDirty(), kept);
     long limit = Math.min(Math.min(cleanable.upTo(), kept), transactions.firstUndecided());
     long upTo = Cleanable.segmentAt(state, limit);
     // Retention may have removed segments meanwhile.
@@ -89,7 +89,7 @@ public final class CleaningPass {
   }
 
   /** The newest record of each key between two offsets. */
-  private OffsetMap newest(LogState state, long from, long upTo, Transactions transactions)
+  private OffsetMap newest(LogState state, long from, long upTo, TransactionOutcomes transactions)
       throws IOException, CleaningAbortedException, UncleanableException {
     OffsetMap map =
         OffsetMap.of(options.dedupeBufferBytes(), options.loadFactor(), upTo - from, from);
@@ -152,7 +152,7 @@ public final class CleaningPass {
     }
   }
 
-  private void rewrite(LogState state, OffsetMap newest, long end, Transactions transactions)
+  private void rewrite(LogState state, OffsetMap newest, long end, TransactionOutcomes transactions)
       throws IOException, CleaningAbortedException, UncleanableException {
     CleanedBatches batches =
         new CleanedBatches(

@@ -4,7 +4,7 @@ import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.partition.CleaningAbortedException;
 import io.barnabas.log.partition.LogParts;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,9 +15,9 @@ import java.nio.ByteBuffer;
  */
 final class SegmentReader {
   private final LogParts log;
-  private final CleanerPace pace;
+  private final CleanerThrottle pace;
 
-  SegmentReader(LogParts log, CleanerPace pace) {
+  SegmentReader(LogParts log, CleanerThrottle pace) {
     this.log = log;
     this.pace = pace;
   }
@@ -128,10 +128,10 @@ final class SegmentReader {
   /**
    * Has the log verify a batch that this reader could not read.
    *
-   * @throws DamagedLogException if the log is damaged
+   * @throws CorruptLogException if the log is damaged
    */
   private UncleanableException damaged(Segment segment, long offset)
-      throws DamagedLogException, CleaningAbortedException {
+      throws CorruptLogException, CleaningAbortedException {
     if (!log.core().isUsable()
         || log.core().state().segments().stream().noneMatch(s -> s == segment)) {
       throw new CleaningAbortedException("a segment was cut or removed");

@@ -2,7 +2,7 @@ package io.barnabas.log.directory;
 
 import static java.util.stream.Collectors.joining;
 
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ public final class BrokerEpochs {
     if (!disk.exists(file)) {
       return OptionalLong.empty();
     }
-    Matcher matcher = EPOCH.matcher(String.join("\n", Checkpoints.readLines(disk, file)));
+    Matcher matcher = EPOCH.matcher(String.join("\n", AtomicFiles.readLines(disk, file)));
     if (!matcher.find()) {
       LOG.warn("{} names no epoch of a broker", file);
       return OptionalLong.of(NONE);
@@ -89,7 +89,7 @@ public final class BrokerEpochs {
     Path file = directory.resolve(USED);
     return disk.exists(file)
         ? BEGUN
-            .matcher(String.join("\n", Checkpoints.readLines(disk, file)))
+            .matcher(String.join("\n", AtomicFiles.readLines(disk, file)))
             .results()
             .map(found -> Uuid.fromString(found.group(1)))
             .toList()
@@ -100,7 +100,7 @@ public final class BrokerEpochs {
     String names =
         incarnations.stream().map(id -> "\"begun:%s\"".formatted(id)).collect(joining(","));
     String others = names.isEmpty() ? "" : ",\"registrations\":[" + names + "]";
-    Checkpoints.replace(
+    AtomicFiles.replace(
         disk,
         directory.resolve(name),
         "{\"version\":0,\"brokerEpoch\":%s%s}".formatted(epoch, others));

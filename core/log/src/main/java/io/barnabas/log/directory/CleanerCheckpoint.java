@@ -1,6 +1,6 @@
 package io.barnabas.log.directory;
 
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
@@ -37,7 +37,7 @@ public final class CleanerCheckpoint {
     this.disk = disk;
     file = directory.resolve(FILE);
     try {
-      known.putAll(Checkpoints.readOffsets(disk, file));
+      known.putAll(AtomicFiles.readOffsets(disk, file));
       written = Map.copyOf(known);
     } catch (MalformedFileException e) {
       LOG.warn("All compacted logs are compacted from their starts: {}", e.getMessage());
@@ -95,7 +95,7 @@ public final class CleanerCheckpoint {
   private void write() throws IOException {
     if (!known.equals(written)) {
       Map<TopicPartition, Long> now = Map.copyOf(known);
-      Checkpoints.writeOffsets(disk, file, now);
+      AtomicFiles.writeOffsets(disk, file, now);
       written = now;
     }
   }

@@ -17,22 +17,22 @@ import java.nio.file.Path;
  */
 public record DirectoryFiles(
     Disk disk,
-    Folders folders,
+    PartitionFolders folders,
     OffsetCheckpoints bounds,
-    Watermarks watermarks,
+    HighWatermarkCheckpoint watermarks,
     CleanerCheckpoint cleaned,
-    UnforcedTopicsFile unforced,
-    FailureMark failure) {
+    DeferredFsyncTopics unforced,
+    FailureMarker failure) {
   /** Reads the files. */
   public static DirectoryFiles read(Disk disk, Path path) throws IOException {
-    Folders folders = new Folders(disk, path);
+    PartitionFolders folders = new PartitionFolders(disk, path);
     return new DirectoryFiles(
         disk,
         folders,
         new OffsetCheckpoints(disk, path, folders),
-        new Watermarks(disk, path),
+        new HighWatermarkCheckpoint(disk, path),
         new CleanerCheckpoint(disk, path),
-        new UnforcedTopicsFile(disk, path),
-        new FailureMark(disk, path));
+        new DeferredFsyncTopics(disk, path),
+        new FailureMarker(disk, path));
   }
 }

@@ -1,13 +1,13 @@
 package io.barnabas.log.directory;
 
-import io.barnabas.log.disk.DiskRoom;
+import io.barnabas.log.disk.DiskSpaceGuard;
 import io.barnabas.log.disk.Flusher;
 import io.barnabas.log.disk.Housekeeper;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.ReservedSpace;
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.journal.Journal;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.OpenFiles;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
@@ -27,7 +27,7 @@ public final class DirectoryServices {
   private final DirectoryFiles files;
   private final DirectoryFailure failure;
   private final ReservedSpace reserve;
-  private final Iterable<? extends Checkpointed> open;
+  private final Iterable<? extends CheckpointedLog> open;
   private final OpenFiles openFiles = new OpenFiles();
   private final HeapBudgets heap;
   private final ColdReads coldReads;
@@ -35,9 +35,9 @@ public final class DirectoryServices {
   private final Flusher backgroundFlusher;
   private final Journal journal;
   private final Housekeeper housekeeper;
-  private final DiskRoom room;
+  private final DiskSpaceGuard room;
   private volatile LogDirectoryOptions options;
-  private volatile Optional<DamageListener> damageListener = Optional.empty();
+  private volatile Optional<CorruptionListener> damageListener = Optional.empty();
 
   /**
    * Starts the threads.
@@ -53,7 +53,7 @@ public final class DirectoryServices {
       DirectoryFailure failure,
       ReservedSpace reserve,
       Journal journal,
-      Iterable<? extends Checkpointed> open) {
+      Iterable<? extends CheckpointedLog> open) {
     this.world = world;
     this.directory = directory;
     this.options = options;
@@ -69,7 +69,8 @@ public final class DirectoryServices {
     this.journal = journal;
     housekeeper =
         new Housekeeper(world, directory.path(), failure::fail, "barnabas-log-housekeeper");
-    room = new DiskRoom(disk, world.clock(), directory.path(), housekeeper, journal::usedBytes);
+    room =
+        new DiskSpaceGuard(disk, world.clock(), directory.path(), housekeeper, journal::usedBytes);
   }
 
   public World world() {
@@ -130,7 +131,7 @@ public final class DirectoryServices {
     return housekeeper;
   }
 
-  public DiskRoom room() {
+  public DiskSpaceGuard room() {
     return room;
   }
 
@@ -150,12 +151,12 @@ public final class DirectoryServices {
   }
 
   /** Has one listener hear of damage that is found from now on. */
-  public void onDamage(DamageListener listener) {
+  public void onDamage(CorruptionListener listener) {
     damageListener = Optional.of(listener);
   }
 
   /** A log was found damaged. */
-  public void foundDamage(TopicIdPartition id, DamagedLogException damage) {
+  public void foundDamage(TopicIdPartition id, CorruptLogException damage) {
     damageListener.ifPresent(listener -> listener.damaged(id, damage));
   }
 
@@ -200,7 +201,7 @@ public final class DirectoryServices {
    *
    * @throws KafkaStorageException if the directory has failed, or its disk is full
    */
-  public void persistStarts(Collection<? extends Checkpointed> raised) {
+  public void persistStarts(Collection<? extends CheckpointedLog> raised) {
     try {
       checkNotFailed();
       reserve.write(() -> files.bounds().writeStarts(raised, open));

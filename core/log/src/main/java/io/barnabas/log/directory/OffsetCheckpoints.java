@@ -1,6 +1,6 @@
 package io.barnabas.log.directory;
 
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.world.Disk;
@@ -45,7 +45,7 @@ public final class OffsetCheckpoints {
   private boolean outdated;
 
   /** Reads a directory's files. */
-  public OffsetCheckpoints(Disk disk, Path directory, Folders folders) throws IOException {
+  public OffsetCheckpoints(Disk disk, Path directory, PartitionFolders folders) throws IOException {
     this.disk = disk;
     this.directory = directory;
     Optional<Map<TopicPartition, Long>> points = read(RECOVERY_POINTS);
@@ -59,7 +59,7 @@ public final class OffsetCheckpoints {
 
   private Optional<Map<TopicPartition, Long>> read(String name) throws IOException {
     try {
-      return Optional.of(Checkpoints.readOffsets(disk, directory.resolve(name)));
+      return Optional.of(AtomicFiles.readOffsets(disk, directory.resolve(name)));
     } catch (MalformedFileException e) {
       LOG.warn("The checkpoint is not used, and written anew: {}", e.getMessage());
       return Optional.empty();
@@ -133,11 +133,11 @@ public final class OffsetCheckpoints {
    * @param logs the open ones; read under the lock, so that no forgotten log gets an entry again
    * @throws NotWrittenException if the disk is full; the first of the files may have been written
    */
-  void write(Iterable<? extends Checkpointed> logs) throws IOException {
+  void write(Iterable<? extends CheckpointedLog> logs) throws IOException {
     lock.lock();
     try {
-      Map<Checkpointed, Long> written = new HashMap<>();
-      for (Checkpointed log : logs) {
+      Map<CheckpointedLog, Long> written = new HashMap<>();
+      for (CheckpointedLog log : logs) {
         long start = log.startOffset();
         recoveryPoints.put(log.partition(), log.recoveryPoint());
         starts.put(log.partition(), start);
@@ -145,10 +145,10 @@ public final class OffsetCheckpoints {
       }
       outdated = true;
       Map<Path, ByteBuffer> files = new LinkedHashMap<>();
-      files.put(directory.resolve(RECOVERY_POINTS), Checkpoints.offsets(recoveryPoints));
-      files.put(directory.resolve(LOG_STARTS), Checkpoints.offsets(starts));
-      files.put(directory.resolve(LOG_STARTS_COPY), Checkpoints.offsets(starts));
-      Checkpoints.replace(disk, files);
+      files.put(directory.resolve(RECOVERY_POINTS), AtomicFiles.offsets(recoveryPoints));
+      files.put(directory.resolve(LOG_STARTS), AtomicFiles.offsets(starts));
+      files.put(directory.resolve(LOG_STARTS_COPY), AtomicFiles.offsets(starts));
+      AtomicFiles.replace(disk, files);
       outdated = false;
       written.forEach((log, start) -> log.startCheckpointed(start));
     } finally {
@@ -157,7 +157,8 @@ public final class OffsetCheckpoints {
   }
 
   /** As {@link #write}, but only if the start of a raised log is not on disk yet. */
-  void writeStarts(Collection<? extends Checkpointed> raised, Iterable<? extends Checkpointed> logs)
+  void writeStarts(
+      Collection<? extends CheckpointedLog> raised, Iterable<? extends CheckpointedLog> logs)
       throws IOException {
     lock.lock();
     try {
@@ -169,7 +170,7 @@ public final class OffsetCheckpoints {
     }
   }
 
-  private boolean isRaised(Checkpointed log) {
+  private boolean isRaised(CheckpointedLog log) {
     return starts.getOrDefault(log.partition(), 0L) != log.startOffset();
   }
 }

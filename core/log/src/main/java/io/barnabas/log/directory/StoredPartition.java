@@ -16,6 +16,6 @@ public record StoredPartition(TopicIdPartition id, Path folder) {
    * partition.metadata. Ids are random, so those of two topics differ in more.
    */
   public boolean misspells(Uuid topicId) {
-    return Folders.isMisspelt(id.topicId(), topicId);
+    return PartitionFolders.isMisspelt(id.topicId(), topicId);
   }
 }

@@ -3,7 +3,7 @@
  *
  * <p>Owns the room on the disk, the time that calls to it take, and how a small file is replaced so
  * that a crash leaves the old or the new one. Knows nothing of logs. Start at {@link
- * io.barnabas.log.disk.WatchedDisk} and {@link io.barnabas.log.disk.Checkpoints}.
+ * io.barnabas.log.disk.WatchedDisk} and {@link io.barnabas.log.disk.AtomicFiles}.
  */
 @NullMarked
 package io.barnabas.log.disk;

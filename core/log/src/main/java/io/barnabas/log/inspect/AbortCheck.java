@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AbortCheck implements Closeable {
   private final Disk disk;
-  private final Consumer<Damage> found;
+  private final Consumer<Corruption> found;
   private final long startOffset;
   private final long endOffset;
 
@@ -36,7 +36,7 @@ final class AbortCheck implements Closeable {
    *
    * @param endOffset that of the newest producer snapshot. Later entries may not be written yet
    */
-  AbortCheck(Disk disk, Consumer<Damage> found, long startOffset, long endOffset) {
+  AbortCheck(Disk disk, Consumer<Corruption> found, long startOffset, long endOffset) {
     this.disk = disk;
     this.found = found;
     this.startOffset = startOffset;
@@ -50,7 +50,7 @@ final class AbortCheck implements Closeable {
     try {
       reader = disk.exists(file) ? IndexReader.aborted(disk, file) : null;
       advance();
-    } catch (DamagedFileException e) {
+    } catch (CorruptFileException e) {
       // The inspection of the file itself reports that.
       close();
     }
@@ -73,7 +73,7 @@ final class AbortCheck implements Closeable {
     if (index != null && offset < endOffset) {
       try {
         compare(index, offset, batch.isControl() && isAbort(batch, batches), hasRecords);
-      } catch (DamagedFileException e) {
+      } catch (CorruptFileException e) {
         close();
       }
     }
@@ -94,7 +94,7 @@ final class AbortCheck implements Closeable {
 
   private void say(Path file, long position, String what, long offset) throws IOException {
     String text = "%s at offset %s (a restart rebuilds the file)".formatted(what, offset);
-    found.accept(Damage.of(file, position, text));
+    found.accept(Corruption.of(file, position, text));
     close();
   }
 

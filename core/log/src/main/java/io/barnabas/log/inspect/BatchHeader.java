@@ -31,7 +31,7 @@ public record BatchHeader(
     int producerEpoch,
     int baseSequence,
     int count)
-    implements Piece {
+    implements SegmentRegion {
 
   static final int BYTES = 61;
 

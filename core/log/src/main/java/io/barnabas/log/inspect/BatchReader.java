@@ -65,7 +65,7 @@ public final class BatchReader implements Closeable {
   }
 
   /** The next batch or damage in the file; empty at its end. */
-  public Optional<Piece> next() throws IOException {
+  public Optional<SegmentRegion> next() throws IOException {
     if (next >= end) {
       return Optional.empty();
     }
@@ -79,8 +79,8 @@ public final class BatchReader implements Closeable {
     return Optional.of(broken(header));
   }
 
-  private Damage disorder(BatchHeader header, long expected) {
-    return new Damage(
+  private Corruption disorder(BatchHeader header, long expected) {
+    return new Corruption(
         path,
         header.position(),
         header.sizeBytes(),
@@ -91,7 +91,7 @@ public final class BatchReader implements Closeable {
   }
 
   /** Goes to the next good batch, or to the end. */
-  private Damage broken(@Nullable BatchHeader header) throws IOException {
+  private Corruption broken(@Nullable BatchHeader header) throws IOException {
     long position = next;
     boolean possible = header != null && header.isPossible(segmentBase, end - next);
     BatchHeader later = null;
@@ -113,7 +113,7 @@ public final class BatchReader implements Closeable {
     } else if (end - position < BatchHeader.BYTES) {
       what = "is the beginning of a batch";
     }
-    return new Damage(path, position, next - position, notBelow, lastOffset, what);
+    return new Corruption(path, position, next - position, notBelow, lastOffset, what);
   }
 
   private @Nullable BatchHeader search(long from) throws IOException {
@@ -197,7 +197,7 @@ public final class BatchReader implements Closeable {
   /**
    * Reads the records of a good batch in turn, unpacked piece by piece.
    *
-   * @throws DamagedFileException if a record is damaged; the taker had the records before it
+   * @throws CorruptFileException if a record is damaged; the taker had the records before it
    */
   public void records(BatchHeader header, RecordTaker taker) throws IOException {
     ByteBuffer batch = ByteBuffer.allocate(header.sizeBytes());
@@ -217,9 +217,9 @@ public final class BatchReader implements Closeable {
     }
   }
 
-  private DamagedFileException unreadable(BatchHeader header, int given, Exception cause) {
-    return new DamagedFileException(
-        new Damage(
+  private CorruptFileException unreadable(BatchHeader header, int given, Exception cause) {
+    return new CorruptFileException(
+        new Corruption(
             path,
             header.position(),
             header.sizeBytes(),

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 abstract class IndexCheck<E extends IndexEntry> implements Closeable {
   private final Path path;
   private final IndexReader<E> reader;
-  private final Consumer<Damage> found;
+  private final Consumer<Corruption> found;
 
   /** The first entry whose batch has not come yet; null at the end and after an error. */
   protected @Nullable E entry;
 
-  IndexCheck(Path path, IndexReader<E> reader, Consumer<Damage> found) {
+  IndexCheck(Path path, IndexReader<E> reader, Consumer<Corruption> found) {
     this.path = path;
     this.reader = reader;
     this.found = found;
@@ -33,7 +33,7 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
   abstract void batch(BatchHeader batch) throws IOException;
 
   /** Takes damage in place of a batch. */
-  abstract void gap(Damage gap) throws IOException;
+  abstract void gap(Corruption gap) throws IOException;
 
   /** The error of an entry behind the last batch; null if it may be right. */
   protected abstract @Nullable String surplus(E left);
@@ -54,14 +54,14 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
       } else {
         entry = next;
       }
-    } catch (DamagedFileException e) {
+    } catch (CorruptFileException e) {
       found.accept(e.damage());
     }
   }
 
   /** Reports an error and ends the comparison. */
   protected final void say(E wrong, String what) {
-    found.accept(Damage.of(path, wrong.at(), what));
+    found.accept(Corruption.of(path, wrong.at(), what));
     entry = null;
   }
 
@@ -81,7 +81,7 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
 
   /** Checks an {@code .index}. */
   static final class OfOffsets extends IndexCheck<IndexEntry.OfOffset> {
-    OfOffsets(Path path, IndexReader<IndexEntry.OfOffset> reader, Consumer<Damage> found) {
+    OfOffsets(Path path, IndexReader<IndexEntry.OfOffset> reader, Consumer<Corruption> found) {
       super(path, reader, found);
     }
 
@@ -110,7 +110,7 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     }
 
     @Override
-    void gap(Damage gap) throws IOException {
+    void gap(Corruption gap) throws IOException {
       while (entry != null && entry.position() < gap.position() + gap.bytes()) {
         advance();
       }
@@ -128,7 +128,7 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     private long maxTimestampMs = -1;
     private boolean hasGap;
 
-    OfTimes(Path path, IndexReader<IndexEntry.OfTime> reader, Consumer<Damage> found) {
+    OfTimes(Path path, IndexReader<IndexEntry.OfTime> reader, Consumer<Corruption> found) {
       super(path, reader, found);
     }
 
@@ -155,7 +155,7 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     }
 
     @Override
-    void gap(Damage gap) {
+    void gap(Corruption gap) {
       hasGap = true;
     }
 

@@ -111,7 +111,7 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
   /**
    * The next entry; nothing at the end.
    *
-   * @throws DamagedFileException if the next bytes cannot be an entry. The entries behind them
+   * @throws CorruptFileException if the next bytes cannot be an entry. The entries behind them
    *     cannot be read
    */
   public Optional<E> next() throws IOException {
@@ -152,8 +152,8 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
     return true;
   }
 
-  private DamagedFileException damaged(String what) {
-    return new DamagedFileException(new Damage(path, next, end - next, -1, -1, what));
+  private CorruptFileException damaged(String what) {
+    return new CorruptFileException(new Corruption(path, next, end - next, -1, -1, what));
   }
 
   @Override

@@ -18,7 +18,7 @@ public final class Inspection {
   private static final String EPOCHS = "leader-epoch-checkpoint";
 
   private final Disk disk;
-  private final Consumer<Damage> listener;
+  private final Consumer<Corruption> listener;
   private long files;
   private long batches;
   private long records;
@@ -29,7 +29,7 @@ public final class Inspection {
   private long endOffset;
 
   /** Inspects files on a disk, and reports damage to the listener. */
-  public Inspection(Disk disk, Consumer<Damage> listener) {
+  public Inspection(Disk disk, Consumer<Corruption> listener) {
     this.disk = disk;
     this.listener = listener;
   }
@@ -49,7 +49,7 @@ public final class Inspection {
     return new Totals(files, batches, records, bytes, damaged);
   }
 
-  private void found(Damage damage) {
+  private void found(Corruption damage) {
     damaged++;
     listener.accept(damage);
   }
@@ -89,7 +89,7 @@ public final class Inspection {
       if (next != null && endOffset < next && !isCompactedByKafka(folder, endOffset)) {
         Path log = path(folder, base, ".log");
         String what = "is not followed by the next offsets: a file is gone";
-        found(new Damage(log, disk.size(log), -1, endOffset, next - 1, what));
+        found(new Corruption(log, disk.size(log), -1, endOffset, next - 1, what));
       }
     }
   }
@@ -110,7 +110,7 @@ public final class Inspection {
                 .mapToLong(SmallFiles.PartitionOffset::offset)
                 .reduce(0, Math::max);
       }
-    } catch (DamagedFileException e) {
+    } catch (CorruptFileException e) {
       // That is reported with the data directory. Any record may be deleted then.
       start = Long.MAX_VALUE;
     }
@@ -126,7 +126,7 @@ public final class Inspection {
           && SmallFiles.offsets(disk, file).stream()
               .filter(noted -> folder.endsWith(noted.partition().toString()))
               .anyMatch(noted -> noted.offset() > offset);
-    } catch (DamagedFileException e) {
+    } catch (CorruptFileException e) {
       return false;
     }
   }
@@ -135,7 +135,7 @@ public final class Inspection {
     String name = String.valueOf(file.getFileName());
     Path log = file.resolveSibling(name.substring(0, name.indexOf('.')) + ".log");
     long base = FileKind.baseOffset(file).orElseThrow();
-    found(new Damage(log, 0, -1, base, -1, "is gone, as " + name + " says"));
+    found(new Corruption(log, 0, -1, base, -1, "is gone, as " + name + " says"));
   }
 
   /** Inspects a file. A segment is read with its indexes, and an index with its segment. */
@@ -177,7 +177,7 @@ public final class Inspection {
         }
         default -> throw new IllegalArgumentException(file + " is of a segment");
       }
-    } catch (DamagedFileException e) {
+    } catch (CorruptFileException e) {
       found(e.damage());
     }
   }
@@ -187,7 +187,7 @@ public final class Inspection {
     for (SmallFiles.Producer producer : SmallFiles.producers(disk, file)) {
       if (producer.lastOffset() >= offset) {
         found(
-            Damage.of(
+            Corruption.of(
                 file,
                 0,
                 "has producer %s at offset %s, which its name excludes"
@@ -202,7 +202,7 @@ public final class Inspection {
     String wanted = isOfPartition ? "topic_id" : "cluster.id";
     String value = SmallFiles.properties(disk, file).get(wanted);
     if (value == null || (isOfPartition && !value.matches("[A-Za-z0-9_-]{22}"))) {
-      found(Damage.of(file, 0, "has no " + wanted));
+      found(Corruption.of(file, 0, "has no " + wanted));
     }
   }
 
@@ -219,7 +219,7 @@ public final class Inspection {
     Path aborted = path(folder, base, ".txnindex");
     aborts.segment(aborted);
     try (BatchReader reader = BatchReader.open(disk, log);
-        Checks checks = new Checks(epochs(folder.resolve(EPOCHS)), epochBefore)) {
+        SegmentChecks checks = new SegmentChecks(epochs(folder.resolve(EPOCHS)), epochBefore)) {
       files++;
       bytes += reader.sizeBytes();
       if (disk.exists(offsets)) {
@@ -242,14 +242,15 @@ public final class Inspection {
     return lastEpoch;
   }
 
-  private void walk(Path log, BatchReader reader, Checks checks, AbortCheck aborts, long nextBase)
+  private void walk(
+      Path log, BatchReader reader, SegmentChecks checks, AbortCheck aborts, long nextBase)
       throws IOException {
     boolean hasPassed = false;
-    for (Piece piece = reader.next().orElse(null);
+    for (SegmentRegion piece = reader.next().orElse(null);
         piece != null;
         piece = reader.next().orElse(null)) {
       switch (piece) {
-        case Damage damage -> {
+        case Corruption damage -> {
           found(damage);
           checks.gap(damage);
           aborts.gap();
@@ -266,7 +267,7 @@ public final class Inspection {
             hasPassed = true;
             String what = "is a batch with offsets that the next file begins with";
             found(
-                new Damage(
+                new Corruption(
                     log, batch.position(), batch.sizeBytes(), nextBase, batch.lastOffset(), what));
           }
         }
@@ -284,7 +285,7 @@ public final class Inspection {
   private List<SmallFiles.EpochStart> epochs(Path file) throws IOException {
     try {
       return disk.exists(file) ? SmallFiles.epochs(disk, file) : List.of();
-    } catch (DamagedFileException e) {
+    } catch (CorruptFileException e) {
       return List.of();
     }
   }
@@ -299,7 +300,7 @@ public final class Inspection {
             || aborted.lastOffset() >= nextBase
             || aborted.firstOffset() > aborted.lastOffset()) {
           found(
-              Damage.of(
+              Corruption.of(
                   file,
                   aborted.at(),
                   "is a transaction at the offsets %s to %s, which cannot be one of these"
@@ -308,7 +309,7 @@ public final class Inspection {
         }
         last = aborted.lastOffset();
       }
-    } catch (DamagedFileException e) {
+    } catch (CorruptFileException e) {
       found(e.damage());
     }
   }

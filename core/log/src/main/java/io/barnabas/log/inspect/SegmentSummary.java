@@ -33,7 +33,7 @@ public record SegmentSummary(
         now =
             switch (piece.get()) {
               case BatchHeader batch -> now.with(batch);
-              case Damage damage -> now.withDamage();
+              case Corruption damage -> now.withDamage();
             };
       }
       return now;

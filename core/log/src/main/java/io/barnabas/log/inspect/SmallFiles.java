@@ -14,7 +14,7 @@ import java.util.SequencedMap;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads small files as a whole. An impossible content throws a {@link DamagedFileException}. */
+/** Reads small files as a whole. An impossible content throws a {@link CorruptFileException}. */
 public final class SmallFiles {
   /** More than a million entries. A larger file is not one of these files. */
   private static final int MOST_BYTES = 64 << 20;
@@ -178,11 +178,11 @@ public final class SmallFiles {
   }
 
   private record Line(Path path, long position, String text, List<String> fields) {
-    long offset(int field) throws DamagedFileException {
+    long offset(int field) throws CorruptFileException {
       return number(field, Long.MAX_VALUE);
     }
 
-    long number(int field, long most) throws DamagedFileException {
+    long number(int field, long most) throws CorruptFileException {
       String digits = fields.get(field);
       if (digits.matches("[0-9]{1,18}") && Long.parseLong(digits) <= most) {
         return Long.parseLong(digits);
@@ -229,7 +229,7 @@ public final class SmallFiles {
   }
 
   private static String text(Path path, int position, ByteBuffer bytes)
-      throws DamagedFileException {
+      throws CorruptFileException {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
     } catch (CharacterCodingException e) {
@@ -248,7 +248,7 @@ public final class SmallFiles {
     }
   }
 
-  private static DamagedFileException damaged(Path path, long position, String what) {
-    return new DamagedFileException(Damage.of(path, position, what));
+  private static CorruptFileException damaged(Path path, long position, String what) {
+    return new CorruptFileException(Corruption.of(path, position, what));
   }
 }

@@ -37,9 +37,9 @@ public final class Journal {
   private final World world;
   private final JournalOptions options;
   private final WatchedDisk disk;
-  private final Ring ring;
+  private final JournalRing ring;
   private final JournalFiles files;
-  private final JournalKeeper keeper;
+  private final JournalSpaceManager keeper;
   private final Consumer<IOException> onFailure;
   private final long id;
 
@@ -80,7 +80,7 @@ public final class Journal {
       WatchedDisk disk,
       Path directory,
       JournalOptions options,
-      JournalMark mark,
+      JournalMarker mark,
       Consumer<IOException> onFailure)
       throws IOException {
     this.world = world;
@@ -88,10 +88,11 @@ public final class Journal {
     this.options = options.onDisk(disk.totalBytes(directory));
     this.onFailure = onFailure;
     id = world.randomness().nextLong();
-    ring = new Ring(this.options);
+    ring = new JournalRing(this.options);
     files = new JournalFiles(disk, directory, this.options, id);
     keeper =
-        new JournalKeeper(world, options.delayMs(), files, mark, ring, this::knownLogs, this::fail);
+        new JournalSpaceManager(
+            world, options.delayMs(), files, mark, ring, this::knownLogs, this::fail);
     monitor = world.threads().newMonitor();
     turns = new WriteTurns(world.threads().newMonitor());
   }
@@ -264,7 +265,7 @@ public final class Journal {
   /** Whether the round is on the disk; if not, the journal has ended. */
   private boolean write(JournalRound round) {
     try {
-      Optional<Ring.Place> place = ring.place(round.blockBytes(), newestRound + 1);
+      Optional<JournalRing.Place> place = ring.place(round.blockBytes(), newestRound + 1);
       while (place.isEmpty()) {
         if (!announce() && !disk.await(keeper::awaitRoom)) {
           return false;
@@ -284,7 +285,7 @@ public final class Journal {
     onFailure.accept(cause);
   }
 
-  private void write(JournalRound round, Ring.Place place) throws IOException {
+  private void write(JournalRound round, JournalRing.Place place) throws IOException {
     long sequence = newestRound + 1;
     place
         .file()
@@ -298,7 +299,7 @@ public final class Journal {
 
   /** Calls files free that no log needs any more; false if there are none. */
   private boolean announce() throws IOException {
-    Optional<Ring.Place> place = ring.placeForAnnouncement();
+    Optional<JournalRing.Place> place = ring.placeForAnnouncement();
     if (place.isPresent()) {
       announcement.clear(0);
       write(announcement, place.get());

@@ -1,6 +1,6 @@
 package io.barnabas.log.journal;
 
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.world.Disk;
 import java.io.IOException;
@@ -35,7 +35,7 @@ record JournalCheckpoint(long journalId, int files, int fileBytes, long newestRo
       return Optional.empty();
     }
     try {
-      return Optional.of(parse(file, Checkpoints.readEntries(disk, file, FIELDS)));
+      return Optional.of(parse(file, AtomicFiles.readEntries(disk, file, FIELDS)));
     } catch (MalformedFileException | NumberFormatException e) {
       LOG.warn("{} is corrupt, so a loss of the journal's end would not be noticed", file);
       return Optional.empty();
@@ -58,9 +58,9 @@ record JournalCheckpoint(long journalId, int files, int fileBytes, long newestRo
     throw new MalformedFileException(file + " does not match its checksum");
   }
 
-  /** As {@link Checkpoints#replace}. */
+  /** As {@link AtomicFiles#replace}. */
   void write(Disk disk, Path directory) throws IOException {
-    Checkpoints.replace(disk, directory.resolve(FILE), "0\n1\n" + line() + "\n");
+    AtomicFiles.replace(disk, directory.resolve(FILE), "0\n1\n" + line() + "\n");
   }
 
   private String line() {

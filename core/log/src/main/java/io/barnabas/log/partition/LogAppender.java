@@ -5,8 +5,8 @@ import io.barnabas.log.batch.BatchValidator;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.batch.Recompression;
 import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.producer.IdleTransaction;
 import io.barnabas.log.producer.ProducerStates;
-import io.barnabas.log.producer.SilentTransaction;
 import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.LogSlice;
@@ -70,7 +70,7 @@ public final class LogAppender {
   }
 
   /** As {@code PartitionLog.silentTransactions}. */
-  public List<SilentTransaction> silentTransactions(long forMs) {
+  public List<IdleTransaction> silentTransactions(long forMs) {
     core.lock.lock();
     try {
       return core.producers.silent(core.nowMs() - forMs, core.leaderEpoch, core.state.endOffset());

@@ -10,7 +10,7 @@ import io.barnabas.log.producer.ProducerLoader;
 import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.producer.ProducerTimes;
 import io.barnabas.log.producer.UnstableTransactions;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.settings.LogConfig;
@@ -91,7 +91,7 @@ public final class LogCore {
   long cuts;
 
   /** Why it must not be used any more, if so. */
-  final AtomicReference<Optional<DamagedLogException>> damage =
+  final AtomicReference<Optional<CorruptLogException>> damage =
       new AtomicReference<>(Optional.empty());
 
   // Written under the lock, read without it.
@@ -238,14 +238,14 @@ public final class LogCore {
    * @throws KafkaStorageException if the log is damaged
    */
   void checkSound() {
-    Optional<DamagedLogException> found = damage.get();
+    Optional<CorruptLogException> found = damage.get();
     if (found.isPresent()) {
       throw new KafkaStorageException("The log of " + id + " is damaged", found.get());
     }
   }
 
   /** Notes damage, and has the listener hear of it; false if some was known. */
-  boolean foundDamage(DamagedLogException found) {
+  boolean foundDamage(CorruptLogException found) {
     if (!damage.compareAndSet(Optional.empty(), Optional.of(found))) {
       return false;
     }
@@ -263,7 +263,7 @@ public final class LogCore {
    * its directory. The result is for the caller to throw.
    */
   public KafkaStorageException fail(IOException cause) {
-    Optional<DamagedLogException> found = damageIn(cause);
+    Optional<CorruptLogException> found = damageIn(cause);
     if (found.isEmpty()) {
       return directory.fail(cause);
     }
@@ -274,8 +274,8 @@ public final class LogCore {
     return new KafkaStorageException("The log of " + id + " is damaged", cause);
   }
 
-  private Optional<DamagedLogException> damageIn(IOException cause) {
-    if (cause instanceof DamagedLogException found) {
+  private Optional<CorruptLogException> damageIn(IOException cause) {
+    if (cause instanceof CorruptLogException found) {
       return Optional.of(found);
     }
     boolean isFileGone =
@@ -287,7 +287,7 @@ public final class LogCore {
     }
     LogState now = state;
     return Optional.of(
-        new DamagedLogException(
+        new CorruptLogException(
             folder,
             0,
             now.startOffset(),

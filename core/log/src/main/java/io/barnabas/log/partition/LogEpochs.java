@@ -1,6 +1,6 @@
 package io.barnabas.log.partition;
 
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.EpochEnd;
@@ -81,7 +81,7 @@ public final class LogEpochs {
   /** Writes a log's epochs to their file; whether that succeeded. A failure is noted. */
   static boolean write(LogCore core, String epochs) {
     try {
-      Checkpoints.replace(core.disk, core.folder.resolve(EpochCache.FILE), epochs);
+      AtomicFiles.replace(core.disk, core.folder.resolve(EpochCache.FILE), epochs);
       return true;
     } catch (NotWrittenException e) {
       return false;

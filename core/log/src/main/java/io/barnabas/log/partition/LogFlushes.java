@@ -1,6 +1,6 @@
 package io.barnabas.log.partition;
 
-import io.barnabas.log.directory.Checkpointed;
+import io.barnabas.log.directory.CheckpointedLog;
 import io.barnabas.log.disk.Flusher;
 import io.barnabas.log.journal.JournalledLog;
 import java.nio.ByteBuffer;
@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Forces a log, and keeps its ends on disk and the callbacks that wait for them. */
-public final class LogFlushes implements Flusher.Forced, Checkpointed {
+public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   /** A log that was only opened saves its epochs so much later, when the start is over. */
   private static final long OPENED_EPOCHS_MS = 15_000;
 

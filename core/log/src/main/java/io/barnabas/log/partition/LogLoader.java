@@ -1,16 +1,16 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.BatchCursor;
-import io.barnabas.log.directory.FailureMark;
+import io.barnabas.log.directory.FailureMarker;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.disk.WatchedDisk;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.EpochEnd;
-import io.barnabas.log.segment.LaterBatches;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
+import io.barnabas.log.segment.ValidBatchSearch;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.Disk;
 import java.io.IOException;
@@ -56,7 +56,7 @@ public final class LogLoader {
   private final boolean endIsDoubtful;
   private final boolean rebuildEpochs;
   private final List<Path> forced;
-  private final FoundFiles found;
+  private final FolderListing found;
 
   /** The epochs below the recovery point, by where they begin. */
   private final NavigableMap<Long, Integer> notedEpochs;
@@ -100,7 +100,7 @@ public final class LogLoader {
    * @param gapIsDamage whether it is damage, too, if a bad batch above the recovery point has good
    *     ones behind it
    * @param endIsDoubtful whether the data above the recovery point may be in memory only and has to
-   *     be written anew: see {@link FailureMark}
+   *     be written anew: see {@link FailureMarker}
    * @param forced segments' files that were forced since their last change, with their names
    */
   public record Known(
@@ -133,7 +133,7 @@ public final class LogLoader {
     // were cut away.
     epochs.truncateFromEnd(recoveryPoint);
     notedEpochs = epochs.byStart();
-    found = FoundFiles.tidied(disk, folder, nowMs);
+    found = FolderListing.tidied(disk, folder, nowMs);
   }
 
   private static Optional<EpochCache> loadEpochs(Disk disk, Path file) throws IOException {
@@ -148,7 +148,7 @@ public final class LogLoader {
   /**
    * Opens the segments.
    *
-   * @throws DamagedLogException if the data below the recovery point has changed, or bad data above
+   * @throws CorruptLogException if the data below the recovery point has changed, or bad data above
    *     it is no torn end
    * @throws NotWrittenException if the disk has no room for the file of a new log
    */
@@ -300,17 +300,17 @@ public final class LogLoader {
     return true;
   }
 
-  private DamagedLogException damaged(
+  private CorruptLogException damaged(
       @org.jspecify.annotations.Nullable Segment segment,
       long position,
       long lastOffset,
       String what) {
     Path file = segment == null ? folder : segment.path(".log");
-    return new DamagedLogException(file, position, logEndOffset, lastOffset, what);
+    return new CorruptLogException(file, position, logEndOffset, lastOffset, what);
   }
 
   /** Like {@link #damaged}, for damage that a power loss can explain. */
-  private DamagedLogException doubtful(
+  private CorruptLogException doubtful(
       Segment segment, long position, long lastOffset, String what) {
     return damaged(segment, position, lastOffset, what)
         .orTornBehind(new EpochEnd(epochs.epochOf(logEndOffset - 1), logEndOffset));
@@ -337,7 +337,7 @@ public final class LogLoader {
         logEndOffset = base;
         Path file = folder.resolve(Segment.name(base, ".log"));
         long last = Math.min(next == null ? recoveryPoint : next, recoveryPoint) - 1;
-        throw new DamagedLogException(file, 0, base, last, "is gone");
+        throw new CorruptLogException(file, 0, base, last, "is gone");
       }
     }
     return logs;
@@ -399,7 +399,7 @@ public final class LogLoader {
     for (long base : later) {
       Segment segment = new Segment(disk, folder, base, nowMs);
       try {
-        OptionalLong first = LaterBatches.first(segment, logEndOffset);
+        OptionalLong first = ValidBatchSearch.first(segment, logEndOffset);
         if (first.isPresent()) {
           throw doubtful(
               at, position, first.getAsLong() - 1, "is followed by good batches in a later file");
@@ -412,7 +412,7 @@ public final class LogLoader {
 
   private void cutTorn(Segment segment, int good, Set<Long> laterSegments) throws IOException {
     checkGap(segment, good, laterSegments);
-    OptionalLong later = LaterBatches.first(segment, good, logEndOffset);
+    OptionalLong later = ValidBatchSearch.first(segment, good, logEndOffset);
     if (later.isPresent() && gapIsDamage) {
       throw doubtful(segment, good, later.getAsLong() - 1, "has good batches behind bad ones");
     }

@@ -1,7 +1,7 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.directory.DirectoryServices;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.settings.LogConfig;
 import java.io.IOException;
@@ -30,7 +30,7 @@ public record LogParts(
   /**
    * Opens a log, and recovers it after a crash.
    *
-   * @throws DamagedLogException if it is damaged
+   * @throws CorruptLogException if it is damaged
    */
   public static LogParts open(
       DirectoryServices directory,

@@ -3,7 +3,7 @@ package io.barnabas.log.partition;
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.directory.ColdReads;
 import io.barnabas.log.disk.MalformedFileException;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.world.FileRegion;
@@ -129,7 +129,7 @@ public final class LogReads {
     core.checkSound();
     try {
       return inLatestState(look, discard);
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       core.checkSound();
       throw e;
     }

@@ -1,9 +1,9 @@
 package io.barnabas.log.partition;
 
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.producer.TransactionIndexLoader;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.TransactionCheckpoint;
 import io.barnabas.log.segment.TransactionIndex.Checksum;
@@ -60,7 +60,7 @@ public final class LogTransactions {
         core.folder.resolve(TransactionCheckpoint.FILE),
         new TransactionCheckpoint(now.endOffset(), checksums).toFile());
     files.putAll(others);
-    Checkpoints.replace(core.disk, files);
+    AtomicFiles.replace(core.disk, files);
     isOutdated = false;
   }
 
@@ -73,7 +73,7 @@ public final class LogTransactions {
         new TransactionIndexLoader(core.disk, core.folder, core.state.segments()).rebuildLost();
         noteChanges();
       }
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       throw core.fail(e);
     } finally {
       core.lock.unlock();

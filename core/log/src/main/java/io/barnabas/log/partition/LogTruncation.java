@@ -4,7 +4,7 @@ import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.producer.ProducerLoader;
 import io.barnabas.log.producer.ProducerTimes;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import java.io.IOException;
@@ -194,7 +194,7 @@ public final class LogTruncation {
       at += cursor.size();
     }
     if (at < bytes) {
-      throw new DamagedLogException(
+      throw new CorruptLogException(
           fresh.path(".log"), at, end, Math.max(end, offset - 1), "has no batch");
     }
     List<Segment> segments = new ArrayList<>(old.segments().subList(0, index));

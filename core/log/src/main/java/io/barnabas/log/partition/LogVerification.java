@@ -2,7 +2,7 @@ package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.disk.MalformedFileException;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
@@ -25,10 +25,10 @@ public final class LogVerification {
   }
 
   /** As {@code PartitionLog.verify}. */
-  public long verify(long fromOffset, int mostBytes) throws DamagedLogException {
+  public long verify(long fromOffset, int mostBytes) throws CorruptLogException {
     try {
       return compare(fromOffset, mostBytes);
-    } catch (DamagedLogException e) {
+    } catch (CorruptLogException e) {
       if (core.foundDamage(e)) {
         core.failWaiters.run();
       }
@@ -50,7 +50,7 @@ public final class LogVerification {
     }
   }
 
-  private long compare(long fromOffset, int mostBytes) throws DamagedLogException {
+  private long compare(long fromOffset, int mostBytes) throws CorruptLogException {
     // Against truncation and removal of segments. Appends go on behind the batches that are read.
     core.maintenance.lock();
     try {
@@ -62,7 +62,7 @@ public final class LogVerification {
     }
   }
 
-  private long verify(LogState now, long from, int mostBytes) throws DamagedLogException {
+  private long verify(LogState now, long from, int mostBytes) throws CorruptLogException {
     int index = now.indexOf(from);
     Segment segment = now.segments().get(index);
     int end = now.bytesOf(index);
@@ -79,7 +79,7 @@ public final class LogVerification {
   }
 
   private long verify(Segment segment, long segmentEnd, int end, long from, int mostBytes)
-      throws DamagedLogException {
+      throws CorruptLogException {
     int start = segment.offsetIndex.positionAtOrBefore(from - segment.baseOffset);
     Walked walked = walk(segment, start, end, from, mostBytes);
     if (walked.problem == null && walked.next > segmentEnd) {
@@ -87,18 +87,18 @@ public final class LogVerification {
     }
     if (walked.problem != null) {
       long lastBad = Math.min(walked.lastBad, segmentEnd - 1);
-      throw new DamagedLogException(
+      throw new CorruptLogException(
           segment.path(".log"), walked.at, walked.next, lastBad, walked.problem);
     }
     return walked.at == end ? segmentEnd : walked.next;
   }
 
   /** Whether the segment's file can be opened. Too many open files, for example, are no damage. */
-  private static boolean hold(Segment segment, long segmentEnd) throws DamagedLogException {
+  private static boolean hold(Segment segment, long segmentEnd) throws CorruptLogException {
     try {
       return segment.hold();
     } catch (NoSuchFileException | MalformedFileException e) {
-      throw new DamagedLogException(
+      throw new CorruptLogException(
           segment.path(".log"), 0, segment.baseOffset, segmentEnd - 1, "is gone or was replaced");
     } catch (IOException e) {
       LOG.warn("{} cannot be opened to be checked: {}", segment.path(".log"), e.getMessage());
@@ -113,10 +113,10 @@ public final class LogVerification {
    * @param fromOffset the offset that the reader asked for
    * @param stop the position up to which the reader has searched or gets batches
    * @param end the position behind the segment's last batch
-   * @throws DamagedLogException if the log is damaged
+   * @throws CorruptLogException if the log is damaged
    */
   void beforeReading(Segment segment, long fromOffset, int stop, int end)
-      throws DamagedLogException {
+      throws CorruptLogException {
     if (segment.unverified.isEmpty()) {
       return;
     }

@@ -1,7 +1,7 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.BatchCursor;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -111,7 +111,7 @@ public final class TimeSearch {
 
   /** Verifies the batches from an offset up to the cursor's. */
   private void checkUpTo(Segment segment, long fromOffset, BatchCursor cursor)
-      throws DamagedLogException {
+      throws CorruptLogException {
     int stop = cursor.position() + cursor.size();
     verification.beforeReading(segment, fromOffset, stop, segment.size());
   }

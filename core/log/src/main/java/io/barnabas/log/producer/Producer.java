@@ -130,7 +130,7 @@ final class Producer {
   }
 
   /** Its open transaction, seen at the moment of the guard. */
-  SilentTransaction silent(VerificationGuard guard) {
-    return new SilentTransaction(id, epoch, Math.max(0, coordinatorEpoch), transactionStart, guard);
+  IdleTransaction silent(VerificationGuard guard) {
+    return new IdleTransaction(id, epoch, Math.max(0, coordinatorEpoch), transactionStart, guard);
   }
 }

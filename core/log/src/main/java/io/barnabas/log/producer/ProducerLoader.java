@@ -2,9 +2,9 @@ package io.barnabas.log.producer;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.segment.AbortedTransaction;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.world.Disk;
 import java.io.IOException;
@@ -116,7 +116,7 @@ public final class ProducerLoader {
       Path snapshot = folder.resolve(Segment.name(offset, ".snapshot"));
       if (offset >= notBelow
           && offset <= notAbove
-          && producers.load(Checkpoints.read(disk, snapshot), nowMs)) {
+          && producers.load(AtomicFiles.read(disk, snapshot), nowMs)) {
         from = offset;
         break;
       }
@@ -168,7 +168,7 @@ public final class ProducerLoader {
     boolean control =
         (BatchFormat.attributes(cursor.header(), cursor.at()) & BatchFormat.CONTROL) != 0;
     if (control && (cursor.whole() == null || !cursor.crcHolds())) {
-      throw new DamagedLogException(
+      throw new CorruptLogException(
           segment.path(".log"),
           cursor.position(),
           cursor.baseOffset(),

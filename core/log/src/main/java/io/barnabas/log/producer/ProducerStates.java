@@ -356,8 +356,8 @@ public final class ProducerStates {
   }
 
   /** The open transactions whose producers have written nothing since a time. */
-  public List<SilentTransaction> silent(long sinceMs, int leaderEpoch, long endOffset) {
-    List<SilentTransaction> silent = new ArrayList<>();
+  public List<IdleTransaction> silent(long sinceMs, int leaderEpoch, long endOffset) {
+    List<IdleTransaction> silent = new ArrayList<>();
     for (Producer p : producers.all()) {
       if (p.transactionStart >= 0 && p.lastSeenMs <= sinceMs) {
         TransactionStart start = new TransactionStart(p.id, p.epoch, 0, false);

@@ -2,9 +2,9 @@ package io.barnabas.log.producer;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.batch.BatchFormat;
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.segment.AbortedTransaction;
-import io.barnabas.log.segment.DamagedLogException;
+import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.TransactionCheckpoint;
 import io.barnabas.log.segment.TransactionIndex;
@@ -117,7 +117,7 @@ public final class TransactionIndexLoader {
     Path file = segment.path(".snapshot");
     Optional<SequencedMap<Long, Long>> found =
         disk.exists(file)
-            ? ProducerSnapshot.openTransactions(Checkpoints.read(disk, file))
+            ? ProducerSnapshot.openTransactions(AtomicFiles.read(disk, file))
             : Optional.empty();
     open = found.orElse(open);
     return found.isPresent();
@@ -130,7 +130,7 @@ public final class TransactionIndexLoader {
     int at = 0;
     while (at < segment.size() && end < belowOffset) {
       if (!batch.advance() || !batch.isPlausible(end)) {
-        throw new DamagedLogException(
+        throw new CorruptLogException(
             segment.path(".log"), at, end, Long.MAX_VALUE, "has no batch");
       }
       at += batch.size();

@@ -1,7 +1,7 @@
 package io.barnabas.log.segment;
 
 import io.barnabas.log.batch.BatchCursor;
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.MalformedFileException;
 import io.barnabas.world.Disk;
 import java.io.IOException;
@@ -37,7 +37,7 @@ public final class EpochCache {
       return Optional.empty();
     }
     EpochCache cache = new EpochCache();
-    List<String[]> entries = Checkpoints.readEntries(disk, file, 2);
+    List<String[]> entries = AtomicFiles.readEntries(disk, file, 2);
     // Kafka writes each entry once.
     boolean twice = entries.size() > 1 && Arrays.equals(entries.get(0), entries.get(1));
     try {

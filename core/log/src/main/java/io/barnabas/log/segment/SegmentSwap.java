@@ -78,7 +78,7 @@ public final class SegmentSwap {
   /**
    * Removes or completes an interrupted replacement, when a log is opened.
    *
-   * @throws DamagedLogException if a new file is damaged, so that its end does not tell which files
+   * @throws CorruptLogException if a new file is damaged, so that its end does not tell which files
    *     it replaces
    */
   public static void complete(WatchedDisk disk, Path folder, long nowMs) throws IOException {
@@ -125,7 +125,7 @@ public final class SegmentSwap {
         end = cursor.lastOffset() + 1;
       }
       if (good < segment.size() || good == 0) {
-        throw new DamagedLogException(
+        throw new CorruptLogException(
             segment.path(SWAP), good, end, Long.MAX_VALUE, "was compacted, and is damaged");
       }
       return end;

@@ -2,7 +2,7 @@ package io.barnabas.log.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.log.disk.Checkpoints;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ class BrokerEpochsTest {
     disk.createDirectories(DIRECTORY);
     for (String epoch : new String[] {"120", "۱۲۰", "١٢٠", "१२०", "၁၂၀"}) {
       for (String name : new String[] {".kafka_cleanshutdown", "broker.epoch"}) {
-        Checkpoints.replace(
+        AtomicFiles.replace(
             disk, DIRECTORY.resolve(name), "{\"version\":0,\"brokerEpoch\":" + epoch + "}");
       }
       BrokerEpochs epochs = new BrokerEpochs(disk, DIRECTORY);

@@ -63,7 +63,7 @@ class JournalMemoryTest {
               new WatchedDisk(world.disk(), world.clock()),
               directory,
               new JournalOptions(FILE_BYTES, 2, FILE_BYTES, 0),
-              JournalMark.NONE,
+              JournalMarker.NONE,
               Throwable::printStackTrace);
       log = journal.open(new Uuid(1, 2), "topic-0", this);
     }

@@ -2,8 +2,8 @@ package io.barnabas.chaos.secured;
 
 import io.barnabas.chaos.check.AnomalyKind;
 import io.barnabas.chaos.check.Findings;
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

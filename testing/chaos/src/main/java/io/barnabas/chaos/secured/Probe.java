@@ -1,6 +1,6 @@
 package io.barnabas.chaos.secured;
 
-import io.barnabas.conformance.load.RawLogin;
+import io.barnabas.harness.RawLogin;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;

@@ -2,8 +2,8 @@ package io.barnabas.chaos.secured;
 
 import io.barnabas.chaos.check.CertificateWatch;
 import io.barnabas.chaos.check.Findings;
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.barnabas.chaos.secured;
 
-import io.barnabas.conformance.BrokerProcess;
+import io.barnabas.harness.BrokerProcess;
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.barnabas.chaos.secured;
 
-import io.barnabas.conformance.RawClient;
-import io.barnabas.conformance.load.RawLogin;
+import io.barnabas.harness.RawClient;
+import io.barnabas.harness.RawLogin;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.barnabas.chaos.site;
 
-import io.barnabas.conformance.faults.Ioctl;
+import io.barnabas.harness.faults.Ioctl;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;

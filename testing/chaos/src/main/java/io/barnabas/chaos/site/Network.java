@@ -1,6 +1,6 @@
 package io.barnabas.chaos.site;
 
-import io.barnabas.conformance.NodeHost;
+import io.barnabas.harness.NodeHost;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;

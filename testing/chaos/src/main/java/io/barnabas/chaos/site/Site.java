@@ -1,7 +1,7 @@
 package io.barnabas.chaos.site;
 
 import io.barnabas.chaos.plan.Fault;
-import io.barnabas.conformance.NodeHost;
+import io.barnabas.harness.NodeHost;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

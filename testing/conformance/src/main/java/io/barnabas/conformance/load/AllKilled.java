@@ -1,7 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 
 /** All nodes are killed at once under load, and started again. */

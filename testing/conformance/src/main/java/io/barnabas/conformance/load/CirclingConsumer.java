@@ -1,5 +1,6 @@
 package io.barnabas.conformance.load;
 
+import io.barnabas.harness.ClientAccess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

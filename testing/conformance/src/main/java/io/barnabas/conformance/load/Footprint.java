@@ -1,7 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.JavaProcess;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

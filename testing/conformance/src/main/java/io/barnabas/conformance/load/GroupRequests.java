@@ -1,9 +1,9 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.ClusterProcess;
-import io.barnabas.conformance.RawClient;
 import io.barnabas.conformance.load.SmallGroup.Offsets;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

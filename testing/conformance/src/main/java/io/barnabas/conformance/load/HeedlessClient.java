@@ -1,6 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.RawClient;
+import io.barnabas.harness.RawClient;
+import io.barnabas.harness.RawLogin;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClassPaths;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.ClusterProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

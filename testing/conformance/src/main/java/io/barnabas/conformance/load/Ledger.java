@@ -2,6 +2,7 @@ package io.barnabas.conformance.load;
 
 import io.barnabas.conformance.load.NumberedProducer.Acknowledged;
 import io.barnabas.conformance.load.NumberedProducer.Origin;
+import io.barnabas.harness.ClientAccess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

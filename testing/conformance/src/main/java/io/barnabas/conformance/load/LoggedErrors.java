@@ -1,6 +1,6 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.BrokerProcess;
+import io.barnabas.harness.BrokerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

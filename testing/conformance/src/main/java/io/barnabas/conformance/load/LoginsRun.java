@@ -1,7 +1,9 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.RawClient;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.RawClient;
+import io.barnabas.harness.RawLogin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

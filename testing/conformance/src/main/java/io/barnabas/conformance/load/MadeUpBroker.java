@@ -1,7 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClusterProcess;
-import io.barnabas.conformance.RawClient;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.RawClient;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;

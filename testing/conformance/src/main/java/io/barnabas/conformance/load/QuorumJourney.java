@@ -1,6 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClassPaths;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.TlsStores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClassPaths;
+import io.barnabas.harness.ClassPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

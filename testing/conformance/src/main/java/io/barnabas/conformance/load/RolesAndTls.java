@@ -1,8 +1,10 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.ClusterProcess;
-import io.barnabas.conformance.RawClient;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.RawClient;
+import io.barnabas.harness.TlsStores;
+import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

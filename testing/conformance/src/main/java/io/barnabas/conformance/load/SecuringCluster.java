@@ -1,7 +1,10 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.BrokerProcess;
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.TlsStores;
+import io.barnabas.harness.Until;
 import io.barnabas.world.simulated.FreePorts;
 import java.io.IOException;
 import java.io.Reader;

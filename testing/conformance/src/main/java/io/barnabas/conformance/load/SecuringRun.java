@@ -1,5 +1,7 @@
 package io.barnabas.conformance.load;
 
+import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

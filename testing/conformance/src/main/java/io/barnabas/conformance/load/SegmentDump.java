@@ -1,7 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClassPaths;
-import io.barnabas.conformance.JavaProcess;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.JavaProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

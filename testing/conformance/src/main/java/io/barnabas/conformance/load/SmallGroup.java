@@ -1,7 +1,8 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClusterProcess;
-import io.barnabas.conformance.RawClient;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.RawClient;
+import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClusterProcess;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

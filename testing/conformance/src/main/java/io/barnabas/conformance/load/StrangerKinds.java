@@ -1,6 +1,8 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.RawClient;
+import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.RawClient;
+import io.barnabas.harness.RawLogin;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;

@@ -1,6 +1,6 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.JavaProcess;
+import io.barnabas.harness.JavaProcess;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

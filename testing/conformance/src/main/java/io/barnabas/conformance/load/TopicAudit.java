@@ -1,7 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.ClusterProcess;
 import io.barnabas.conformance.load.ClusterView.Partition;
+import io.barnabas.harness.ClusterProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

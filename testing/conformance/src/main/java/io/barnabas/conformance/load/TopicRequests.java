@@ -1,6 +1,6 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.RawClient;
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.clients.admin.AlterConfigOp;

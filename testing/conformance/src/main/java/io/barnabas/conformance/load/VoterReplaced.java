@@ -1,6 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.BrokerProcess;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

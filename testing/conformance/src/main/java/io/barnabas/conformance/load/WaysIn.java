@@ -1,6 +1,7 @@
 package io.barnabas.conformance.load;
 
-import io.barnabas.conformance.RawClient;
+import io.barnabas.harness.ClientAccess;
+import io.barnabas.harness.RawClient;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -1,0 +1,128 @@
+package io.barnabas.log.compaction;
+
+import io.barnabas.log.batch.BatchCursor;
+import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.partition.CleaningAbortedException;
+import io.barnabas.log.segment.Segment;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of the transactions of a log, read from its batches. The transactions with batches in
+ * a segment are numbered in the order of their first batches there, so each takes one bit.
+ */
+final class TransactionOutcomes {
+  /** A pass takes no further segment once the bits of its dirty segments take so many bytes. */
+  private static final int ENOUGH_BYTES = 2 << 20;
+
+  /**
+   * A transaction's batches in one segment.
+   *
+   * @param firstOffset of the whole transaction
+   * @param before its batches in earlier segments
+   */
+  private record Part(long firstOffset, long baseOffset, int number, @Nullable Part before) {}
+
+  /** The numbers of the aborted transactions, by the base offsets of their segments. */
+  private final Map<Long, BitSet> aborted = new HashMap<>();
+
+  private final Map<Long, Part> open = new HashMap<>();
+  private final long firstDirty;
+  private long dirtyBits;
+  private int nextNumber;
+
+  /** The transactions from this offset on are not noted. */
+  private long endOffset = Long.MAX_VALUE;
+
+  private TransactionOutcomes(long firstDirty) {
+    this.firstDirty = firstDirty;
+  }
+
+  /**
+   * Reads the headers of all batches.
+   *
+   * @param below markers from this offset on do not count, because they may be truncated
+   */
+  static TransactionOutcomes read(
+      SegmentReader reader, List<Segment> segments, long firstDirty, long below)
+      throws IOException, CleaningAbortedException, UncleanableException {
+    TransactionOutcomes all = new TransactionOutcomes(firstDirty);
+    for (Segment segment : segments) {
+      if (all.dirtyBits / Byte.SIZE >= ENOUGH_BYTES) {
+        all.endOffset = Math.min(all.endOffset, segment.baseOffset);
+      }
+      if (segment.baseOffset < below
+          && (segment.baseOffset < all.endOffset || !all.open.isEmpty())) {
+        all.nextNumber = 0;
+        reader.headers(
+            segment,
+            batch -> {
+              if (batch.lastOffset() < below) {
+                all.note(segment.baseOffset, batch);
+              }
+            });
+      }
+    }
+    return all;
+  }
+
+  /** The offset below which the outcome of each transaction is known. */
+  long firstUndecided() {
+    return open.values().stream().mapToLong(Part::firstOffset).reduce(endOffset, Math::min);
+  }
+
+  /** Whether the transaction with this number in a segment was aborted. */
+  boolean isAborted(long baseOffset, int number) {
+    BitSet numbers = aborted.get(baseOffset);
+    return numbers != null && numbers.get(number);
+  }
+
+  private void note(long baseOffset, BatchCursor batch) throws IOException, UncleanableException {
+    int attributes = BatchFormat.attributes(batch.header(), batch.at());
+    long producerId = batch.header().getLong(batch.at() + BatchFormat.PRODUCER_ID);
+    if ((attributes & BatchFormat.TRANSACTIONAL) == 0) {
+      return;
+    }
+    Part last = open.get(producerId);
+    if ((attributes & BatchFormat.CONTROL) != 0) {
+      open.remove(producerId);
+      if (last != null && isAbort(batch)) {
+        abort(last);
+      }
+    } else if (baseOffset < endOffset && (last == null || last.baseOffset != baseOffset)) {
+      long first = last == null ? batch.baseOffset() : last.firstOffset;
+      open.put(producerId, new Part(first, baseOffset, nextNumber++, last));
+    }
+  }
+
+  private void abort(Part last) {
+    for (Part part = last; part != null; part = part.before) {
+      BitSet numbers = aborted.computeIfAbsent(part.baseOffset, base -> new BitSet());
+      int bits = numbers.size();
+      numbers.set(part.number);
+      dirtyBits += part.baseOffset >= firstDirty ? numbers.size() - bits : 0;
+    }
+  }
+
+  private static boolean isAbort(BatchCursor batch) throws IOException, UncleanableException {
+    ByteBuffer whole = batch.whole();
+    if (whole == null || !BatchFormat.crcHolds(whole, batch.at())) {
+      throw new UncleanableException(
+          "The marker at offset %s does not match its checksum".formatted(batch.baseOffset()),
+          null);
+    }
+    Iterator<Record> records =
+        MemoryRecords.readableRecords(whole.slice(batch.at(), batch.size())).records().iterator();
+    return records.hasNext()
+        && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;
+  }
+}

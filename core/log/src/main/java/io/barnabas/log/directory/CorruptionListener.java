@@ -1,0 +1,11 @@
+package io.barnabas.log.directory;
+
+import io.barnabas.log.segment.CorruptLogException;
+import org.apache.kafka.common.TopicIdPartition;
+
+/** Called when an open log is found damaged. Must not block. */
+@FunctionalInterface
+public interface CorruptionListener {
+  /** The log is out of use. */
+  void damaged(TopicIdPartition id, CorruptLogException damage);
+}

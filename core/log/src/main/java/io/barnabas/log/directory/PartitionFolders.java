@@ -1,0 +1,260 @@
+package io.barnabas.log.directory;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.barnabas.log.disk.AtomicFiles;
+import io.barnabas.log.disk.MalformedFileException;
+import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.world.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The folders of a directory's partitions: their names, and the files that name their topics. */
+public final class PartitionFolders {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionFolders.class);
+  private static final String METADATA = "partition.metadata";
+  private static final String DAMAGED = "-damaged";
+  private static final String FUTURE = "-future";
+  private static final String STRAY = "-stray";
+
+  /** The limit of file systems. The names here are ASCII. */
+  private static final int MAX_NAME_BYTES = 255;
+
+  private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,10})");
+  private static final Pattern COPY =
+      Pattern.compile("(.+)-(\\d{1,10})\\.[A-Za-z0-9_-]{22}" + FUTURE);
+  private static final Pattern SET_ASIDE =
+      Pattern.compile("(.+)-(\\d{1,10})\\.[A-Za-z0-9_-]{22}" + STRAY);
+
+  private final Disk disk;
+  private final Path directory;
+
+  public PartitionFolders(Disk disk, Path directory) {
+    this.disk = disk;
+    this.directory = directory;
+  }
+
+  /** As {@code LogDirectory.stored}. */
+  public List<StoredPartition> stored() throws IOException {
+    return stored(PARTITION);
+  }
+
+  /** How many folders have the name of a partition. */
+  public int count() throws IOException {
+    return (int)
+        disk.list(directory).stream()
+            .filter(name -> PARTITION.matcher(name.toString()).matches())
+            .count();
+  }
+
+  /** As {@code LogDirectory.futures}. */
+  public List<StoredPartition> futures() throws IOException {
+    return stored(COPY);
+  }
+
+  /**
+   * As {@code StrayFolders.setAside}, with the topics' names as far as a folder's name has room for
+   * them.
+   */
+  public List<StoredPartition> setAside() throws IOException {
+    return stored(SET_ASIDE);
+  }
+
+  /** Copies that name no partition, because they were hardly begun or are damaged. */
+  public List<Path> unusableFutures() throws IOException {
+    Set<Path> usable = futures().stream().map(StoredPartition::folder).collect(toSet());
+    return disk.list(directory).stream()
+        .filter(name -> name.toString().endsWith(FUTURE))
+        .map(directory::resolve)
+        .filter(folder -> !usable.contains(folder))
+        .toList();
+  }
+
+  private List<StoredPartition> stored(Pattern pattern) throws IOException {
+    List<StoredPartition> stored = new ArrayList<>();
+    for (Path name : disk.list(directory)) {
+      Path folder = directory.resolve(name);
+      Matcher matcher = pattern.matcher(name.toString());
+      if (matcher.matches() && isMarked(folder)) {
+        try {
+          int partition = Integer.parseInt(matcher.group(2));
+          Uuid topicId = topicId(folder);
+          stored.add(
+              new StoredPartition(
+                  new TopicIdPartition(topicId, partition, matcher.group(1)), folder));
+        } catch (MalformedFileException | NumberFormatException e) {
+          LOG.error("{} is left alone: {}", folder, e.getMessage());
+        }
+      }
+    }
+    return stored;
+  }
+
+  /** The folder of a partition. */
+  public Path of(TopicIdPartition id) {
+    return directory.resolve(id.topic() + "-" + id.partition());
+  }
+
+  /** The folder that keeps the damaged files of a partition. */
+  public Path damaged(TopicIdPartition id) {
+    return renamed(of(id), "." + id.topicId() + DAMAGED);
+  }
+
+  /** The folder of the copy that is to take a partition's place. */
+  public Path future(TopicIdPartition id) {
+    return renamed(of(id), "." + id.topicId() + FUTURE);
+  }
+
+  /** Whether a folder is that one. */
+  boolean isFuture(TopicIdPartition id, Path folder) {
+    return folder.toString().endsWith(FUTURE) && folder.equals(future(id));
+  }
+
+  /** The new name of a partition's folder that is in the way. */
+  public Path aside(Path folder, Uuid unique) {
+    return renamed(folder, "." + unique + STRAY);
+  }
+
+  /**
+   * Whether a folder belongs to a partition. A folder with a damaged file counts as the
+   * partition's.
+   */
+  public boolean isOf(Path folder, TopicIdPartition id) throws IOException {
+    return isOf(folder, id.topicId());
+  }
+
+  private boolean isOf(Path folder, Uuid topicId) throws IOException {
+    try {
+      if (!isMarked(folder)) {
+        return false;
+      }
+      if (isMarkedAs(folder, topicId)) {
+        return true;
+      }
+      Uuid owner = topicId(folder);
+      return owner.equals(topicId) || isMisspelt(owner, topicId);
+    } catch (MalformedFileException e) {
+      LOG.warn("{} is taken for a folder of topic {}: {}", folder, topicId, e.getMessage());
+      return true;
+    }
+  }
+
+  /**
+   * Whether a replay writes a topic's records into a folder. It also does if the folder has records
+   * but has lost the file that names its topic: the journal is gone when that is put back.
+   */
+  public boolean takesReplay(Path folder, Uuid topicId) throws IOException {
+    return isOf(folder, topicId) || (!isMarked(folder) && hasSegments(folder));
+  }
+
+  /** Whether there is a folder with files of records. */
+  public boolean hasSegments(Path folder) throws IOException {
+    return disk.isDirectory(folder)
+        && disk.list(folder).stream().anyMatch(name -> name.toString().endsWith(".log"));
+  }
+
+  /** Removes a folder with its files, if it exists. */
+  public void remove(Path folder) throws IOException {
+    if (disk.exists(folder)) {
+      for (Path name : disk.list(folder)) {
+        disk.delete(folder.resolve(name));
+      }
+      disk.delete(folder);
+    }
+  }
+
+  /**
+   * Makes a folder.
+   *
+   * @throws NotWrittenException if the disk is full
+   */
+  public void make(Path folder) throws IOException {
+    try {
+      disk.createDirectories(folder);
+    } catch (IOException e) {
+      throw new NotWrittenException(folder, e);
+    }
+  }
+
+  /** Whether a folder has the file that names its topic. */
+  public boolean isMarked(Path folder) throws IOException {
+    return disk.exists(mark(folder));
+  }
+
+  /** The file that names a folder's topic. */
+  public Path mark(Path folder) {
+    return folder.resolve(METADATA);
+  }
+
+  /** Writes that file, durably. */
+  public void mark(Path folder, TopicIdPartition id) throws IOException {
+    AtomicFiles.replace(disk, mark(folder), marking(id.topicId()));
+  }
+
+  private static String marking(Uuid topicId) {
+    return "version: 0\ntopic_id: " + topicId;
+  }
+
+  /** Whether a folder's file is just as {@link #mark} writes it for this topic. */
+  public boolean isMarkedAs(Path folder, Uuid topicId) throws IOException {
+    return AtomicFiles.readText(disk, mark(folder)).equals(marking(topicId));
+  }
+
+  /** Whether a folder's file names this partition with one wrong letter. */
+  public boolean isMisspelt(Path folder, TopicIdPartition id) throws IOException {
+    return isMisspelt(
+        String.join("\n", AtomicFiles.readLines(disk, mark(folder))), marking(id.topicId()));
+  }
+
+  /**
+   * Whether two ids differ in one letter, as after a flipped bit. Ids are random, so those of two
+   * topics differ in more.
+   */
+  static boolean isMisspelt(Uuid one, Uuid other) {
+    return isMisspelt(one.toString(), other.toString());
+  }
+
+  private static boolean isMisspelt(String text, String right) {
+    return text.length() == right.length()
+        && IntStream.range(0, text.length()).filter(i -> text.charAt(i) != right.charAt(i)).count()
+            == 1;
+  }
+
+  /** The topic that a folder's file names. */
+  public Uuid topicId(Path folder) throws IOException {
+    for (String line : AtomicFiles.readLines(disk, mark(folder))) {
+      if (line.startsWith("topic_id: ")) {
+        try {
+          return Uuid.fromString(line.substring("topic_id: ".length()));
+        } catch (IllegalArgumentException e) {
+          throw new MalformedFileException(mark(folder) + " has no topic id");
+        }
+      }
+    }
+    throw new MalformedFileException(mark(folder) + " has no topic id");
+  }
+
+  /** Whether the new name of a folder may lack the end of the topic's name. */
+  public static boolean isCut(Path folder) {
+    return folder.getFileName().toString().length() == MAX_NAME_BYTES;
+  }
+
+  /** A partition's folder under a new name, without the end of a long topic's name. */
+  public Path renamed(Path folder, String suffix) {
+    String name = folder.getFileName().toString();
+    int dash = name.lastIndexOf('-');
+    String end = name.substring(dash) + suffix;
+    return directory.resolve(
+        name.substring(0, Math.min(dash, MAX_NAME_BYTES - end.length())) + end);
+  }
+}

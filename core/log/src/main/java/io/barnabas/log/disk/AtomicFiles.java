@@ -1,0 +1,199 @@
+package io.barnabas.log.disk;
+
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import io.barnabas.world.TooManyFilesException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.apache.kafka.common.TopicPartition;
+
+/** Small files that are replaced as a whole: after a crash they are the old or the new one. */
+public final class AtomicFiles {
+  private static final char IN_NO_TOPIC = '#';
+
+  /**
+   * Has two characters that no topic's name has, so one flipped bit does not make it a topic's
+   * name.
+   */
+  private static final String CHECKSUM = "#crc32c# 0 ";
+
+  private AtomicFiles() {}
+
+  /**
+   * Replaces a file; when this returns, the new content survives a power loss.
+   *
+   * @throws NotWrittenException if there is no room for it, or too many files are open: a power
+   *     loss leaves the old or the new one
+   */
+  public static void replace(Disk disk, Path target, ByteBuffer content) throws IOException {
+    replace(disk, Map.of(target, content));
+  }
+
+  /** Replaces some files of one directory; cheaper than one after the other. */
+  public static void replace(Disk disk, Map<Path, ByteBuffer> contents) throws IOException {
+    Path folder = null;
+    for (Map.Entry<Path, ByteBuffer> entry : contents.entrySet()) {
+      Path target = entry.getKey();
+      Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
+      disk.delete(temporary);
+      try (DiskFile file = open(disk, temporary)) {
+        append(disk, temporary, file, entry.getValue());
+        file.force();
+      }
+      disk.rename(temporary, target);
+      folder = target.getParent();
+    }
+    forceDirectory(disk, Objects.requireNonNull(folder, "a file in a directory"));
+  }
+
+  private static DiskFile open(Disk disk, Path temporary) throws IOException {
+    try {
+      return disk.openForAppend(temporary);
+    } catch (TooManyFilesException e) {
+      throw new NotWrittenException(temporary, e);
+    }
+  }
+
+  private static void forceDirectory(Disk disk, Path folder) throws IOException {
+    try {
+      disk.forceDirectory(folder);
+    } catch (TooManyFilesException e) {
+      throw new NotWrittenException(folder, e);
+    }
+  }
+
+  private static void append(Disk disk, Path temporary, DiskFile file, ByteBuffer content)
+      throws IOException {
+    try {
+      file.append(content);
+    } catch (IOException e) {
+      disk.delete(temporary);
+      throw new NotWrittenException(temporary, e);
+    }
+  }
+
+  public static void replace(Disk disk, Path target, String content) throws IOException {
+    replace(disk, target, ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  public static ByteBuffer read(Disk disk, Path path) throws IOException {
+    try (DiskFile file = disk.openForRead(path)) {
+      ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
+      file.read(content, 0);
+      return content.flip();
+    }
+  }
+
+  public static List<String> readLines(Disk disk, Path path) throws IOException {
+    return readText(disk, path).lines().toList();
+  }
+
+  public static String readText(Disk disk, Path path) throws IOException {
+    return StandardCharsets.UTF_8.decode(read(disk, path)).toString();
+  }
+
+  public static void writeOffsets(Disk disk, Path path, Map<TopicPartition, Long> offsets)
+      throws IOException {
+    replace(disk, path, offsets(offsets));
+  }
+
+  /**
+   * Kafka's offset checkpoint: version 0, number of entries, "topic partition offset". The last
+   * entry has the checksum of the text before it, under a name that no topic can have. So Kafka
+   * reads it and never asks for it.
+   */
+  public static ByteBuffer offsets(Map<TopicPartition, Long> offsets) {
+    StringBuilder text = new StringBuilder("0\n").append(offsets.size() + 1).append('\n');
+    named(offsets).forEach((n, o) -> text.append(n).append(o).append('\n'));
+    long checksum = crc(text.toString());
+    text.append(CHECKSUM).append(checksum).append('\n');
+    return ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static long crc(String text) {
+    CRC32C crc = new CRC32C();
+    crc.update(text.getBytes(StandardCharsets.UTF_8));
+    return crc.getValue();
+  }
+
+  /** A checkpoint without a checksum was written by Kafka, or by hand. */
+  private static void check(Path path, String text) throws MalformedFileException {
+    int at = text.lastIndexOf(CHECKSUM);
+    if (at >= 0 && !text.substring(at).equals(CHECKSUM + crc(text.substring(0, at)) + "\n")) {
+      throw new MalformedFileException(path + " does not match its checksum");
+    }
+  }
+
+  private static Map<String, Long> named(Map<TopicPartition, Long> offsets) {
+    Map<String, Long> named = new TreeMap<>();
+    offsets.forEach((p, o) -> named.put(p.topic() + " " + p.partition() + " ", o));
+    return named;
+  }
+
+  /**
+   * The entries of an offset checkpoint; none if the file is missing.
+   *
+   * @throws MalformedFileException if the file is no such checkpoint
+   */
+  public static Map<TopicPartition, Long> readOffsets(Disk disk, Path path) throws IOException {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    if (!disk.exists(path)) {
+      return offsets;
+    }
+    try {
+      String text = readText(disk, path);
+      check(path, text);
+      for (String[] entry : entries(path, text, 3)) {
+        if (entry[0].indexOf(IN_NO_TOPIC) >= 0) {
+          continue;
+        }
+        long offset = Long.parseLong(entry[2]);
+        if (offset < 0) {
+          throw new MalformedFileException(path + " has a negative offset");
+        }
+        offsets.put(new TopicPartition(entry[0], Integer.parseInt(entry[1])), offset);
+      }
+    } catch (NumberFormatException e) {
+      throw new MalformedFileException(path + " has an entry that is no number");
+    }
+    return offsets;
+  }
+
+  /**
+   * The entries of a checkpoint of version 0, each split at its blanks.
+   *
+   * @throws MalformedFileException if the file is not one
+   */
+  public static List<String[]> readEntries(Disk disk, Path path, int fields) throws IOException {
+    return entries(path, readText(disk, path), fields);
+  }
+
+  private static List<String[]> entries(Path path, String text, int fields)
+      throws MalformedFileException {
+    List<String> lines = text.lines().toList();
+    if (lines.size() < 2 || !lines.get(0).equals("0")) {
+      throw new MalformedFileException(path + " is not a checkpoint of version 0");
+    }
+    if (!lines.get(1).equals(Integer.toString(lines.size() - 2))) {
+      throw new MalformedFileException(path + " has not as many entries as it says");
+    }
+    List<String[]> entries = new ArrayList<>(lines.size());
+    for (String line : lines.subList(2, lines.size())) {
+      String[] entry = line.split(" ", -1);
+      if (entry.length != fields) {
+        throw new MalformedFileException(path + " has a malformed line");
+      }
+      entries.add(entry);
+    }
+    return entries;
+  }
+}

@@ -1,0 +1,20 @@
+package io.barnabas.log.inspect;
+
+import java.io.IOException;
+
+/** Damage that ends the reading of a file. */
+public final class CorruptFileException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  private final transient Corruption damage;
+
+  CorruptFileException(Corruption damage) {
+    super(damage.file() + " " + damage.sentence());
+    this.damage = damage;
+  }
+
+  /** The damage and its place. */
+  public Corruption damage() {
+    return damage;
+  }
+}

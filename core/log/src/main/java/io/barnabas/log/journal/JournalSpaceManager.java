@@ -1,0 +1,232 @@
+package io.barnabas.log.journal;
+
+import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.settings.JournalOptions;
+import io.barnabas.world.RareLog;
+import io.barnabas.world.Signal;
+import io.barnabas.world.TooManyFilesException;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sees to it that a journal has room: makes its files, and has logs forced whose entries take room.
+ * One thread does so, from when the first log needs the journal. Thread-safe.
+ */
+final class JournalSpaceManager {
+  private static final Logger LOG = LoggerFactory.getLogger(JournalSpaceManager.class);
+
+  /** After this time without a new entry a log's files are forced, so that they can be closed. */
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** After this time it is tried again to make a file for which the disk had no room. */
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final World world;
+  private final int delayMs;
+  private final JournalFiles files;
+  private final JournalMarker mark;
+  private final JournalRing ring;
+  private final Supplier<List<JournalledLog>> logs;
+  private final Consumer<IOException> onFailure;
+  private final Signal work;
+  private final Signal room;
+  private final RareLog complaints;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  private Optional<WorldThread> thread = Optional.empty();
+  private boolean ended;
+
+  private volatile boolean begun;
+  private volatile boolean ready;
+
+  /**
+   * Without a thread at first.
+   *
+   * @param delayMs as in {@link JournalOptions}
+   * @param logs the logs that have entries, or may get some
+   * @param onFailure hears of an error of the disk, and ends the journal
+   */
+  JournalSpaceManager(
+      World world,
+      int delayMs,
+      JournalFiles files,
+      JournalMarker mark,
+      JournalRing ring,
+      Supplier<List<JournalledLog>> logs,
+      Consumer<IOException> onFailure) {
+    this.onFailure = onFailure;
+    this.world = world;
+    this.delayMs = delayMs;
+    this.files = files;
+    this.mark = mark;
+    this.ring = ring;
+    this.logs = logs;
+    work = new Signal(world);
+    room = new Signal(world);
+    complaints = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(10), 1);
+  }
+
+  /** Whether the journal has its first files. If not, they are made from now on. */
+  boolean isReady() {
+    if (!begun) {
+      begin();
+    }
+    return ready;
+  }
+
+  private void begin() {
+    lock.lock();
+    try {
+      if (!begun && !ended) {
+        thread = Optional.of(world.threads().startPlatform("barnabas-journal-keeper", this::run));
+      }
+      begun = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void run() {
+    work.goesOnAfter(TimeUnit.MILLISECONDS.toNanos(delayMs));
+    while (!ready && !work.isClosed()) {
+      if (!makeFile()) {
+        work.goesOnAfter(RETRY_NANOS);
+      }
+    }
+    long idleNanos = world.clock().nanoTime() + IDLE_NANOS;
+    while (!work.isClosed()) {
+      work.pause(Math.max(0, idleNanos - world.clock().nanoTime()));
+      if (idleNanos - world.clock().nanoTime() <= 0) {
+        logs.get().stream().filter(JournalledLog::isIdle).forEach(this::force);
+        checkpoint();
+        idleNanos = world.clock().nanoTime() + IDLE_NANOS;
+      }
+      grow();
+      ring.toForce().forEach(this::force);
+    }
+  }
+
+  private void grow() {
+    while (!work.isClosed() && ring.wantsMore()) {
+      if (!makeFile()) {
+        LOG.debug("The journal stays as small as it is for now");
+        return;
+      }
+    }
+  }
+
+  private void force(JournalledLog log) {
+    if (work.isClosed()) {
+      return;
+    }
+    JournalledLog.Owner owner = log.owner();
+    if (owner != null) {
+      owner.forceSoon();
+      return;
+    }
+    try {
+      files.forceInBackground(log);
+      room.wake();
+    } catch (NoSuchFileException | TooManyFilesException e) {
+      // The log's folder may be renamed meanwhile. The journal keeps the log's entries.
+      LOG.info("{} is forced later: {}", log.folder, e.getMessage());
+    } catch (IOException e) {
+      // A second fsync would succeed without writing, and free the log's entries.
+      onFailure.accept(e);
+    }
+  }
+
+  private void checkpoint() {
+    try {
+      if (!work.isClosed()) {
+        files.checkpoint(ring.size(), ring.newestRound());
+      }
+    } catch (NotWrittenException e) {
+      LOG.debug("The journal's checkpoint is written later: {}", e.getMessage());
+    } catch (IOException e) {
+      onFailure.accept(e);
+    }
+  }
+
+  private boolean makeFile() {
+    try {
+      if (!ready) {
+        mark.set();
+      }
+      ring.add(files.make());
+      room.wake();
+      // With only one file, no file would ever be free.
+      if (ring.size() > 1) {
+        checkpoint();
+        ready = true;
+      }
+      return true;
+    } catch (IOException e) {
+      if (complaints.isDue("")) {
+        LOG.warn(
+            "The journal cannot have another file ({}). Until it can, more is forced in the"
+                + " partitions' own files, which is slower",
+            e.getMessage());
+      }
+      return false;
+    }
+  }
+
+  /** A file of the journal is used up. */
+  void look() {
+    work.wake();
+  }
+
+  /** Waits until there may be room again; false if the journal has ended. */
+  boolean awaitRoom() {
+    work.wake();
+    room.pause(IDLE_NANOS);
+    return !room.isClosed();
+  }
+
+  /** A log was forced, so there may be room. That counts for a wait that is about to begin, too. */
+  void hasForced() {
+    room.wake();
+  }
+
+  void end() {
+    lock.lock();
+    try {
+      ended = true;
+    } finally {
+      lock.unlock();
+    }
+    work.close();
+    room.close();
+  }
+
+  /** Waits for the thread, after {@link #end}. */
+  void join() {
+    Optional<WorldThread> last;
+    lock.lock();
+    try {
+      last = thread;
+    } finally {
+      lock.unlock();
+    }
+    last.ifPresent(WorldThread::join);
+  }
+
+  /** Removes the files, after {@link #join}. */
+  void removeFiles() throws IOException {
+    files.remove();
+    // Also where the journal was an earlier start's.
+    mark.clear();
+  }
+}

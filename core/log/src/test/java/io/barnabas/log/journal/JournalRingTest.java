@@ -1,0 +1,99 @@
+package io.barnabas.log.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.log.settings.JournalOptions;
+import io.barnabas.world.WriteThroughFile;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+/** When the files of a journal are used again. */
+class JournalRingTest {
+  private static final int BLOCK = WriteThroughFile.BLOCK_BYTES;
+
+  /** Each file has room for one round, and for one without entries. */
+  private final JournalOptions options = new JournalOptions(2 * BLOCK, 3, BLOCK, 0);
+
+  private final JournalRing ring = new JournalRing(options);
+  private final JournalledLog log = new JournalledLog(new Uuid(1, 2), "topic-0");
+  private long rounds;
+
+  private static RingFile file() {
+    return new RingFile(
+        new WriteThroughFile() {
+          @Override
+          public void write(ByteBuffer source, long position) {}
+
+          @Override
+          public void close() {}
+        },
+        2 * BLOCK);
+  }
+
+  private boolean write() {
+    JournalRound round = new JournalRound(BLOCK);
+    round.clear(rounds);
+    log.added(round, new JournalledLog.End(rounds, 0, 0));
+    Optional<JournalRing.Place> place = ring.place(BLOCK, rounds + 1);
+    place.ifPresent(_ -> ring.written(round, ++rounds));
+    return place.isPresent();
+  }
+
+  @Test
+  void aFileIsFreeOnceItsLogsAreForcedAndALaterRoundSaysSo() {
+    ring.add(file());
+    ring.add(file());
+    assertThat(write()).isTrue();
+    assertThat(write()).isTrue();
+    assertThat(write()).isFalse();
+    assertThat(ring.placeForAnnouncement()).isEmpty();
+    log.forced(1);
+    assertThat(write()).isFalse();
+    assertThat(ring.placeForAnnouncement()).isPresent();
+    ring.written(new JournalRound(BLOCK), ++rounds);
+    assertThat(write()).isTrue();
+  }
+
+  @Test
+  void itGrowsBeforeItHasManyLogsForced() {
+    assertThat(wantsMoreWithAFreeFile(1)).isFalse();
+    assertThat(wantsMoreWithAFreeFile(40)).isTrue();
+  }
+
+  private static boolean wantsMoreWithAFreeFile(int logs) {
+    JournalRing three = new JournalRing(new JournalOptions(2 * BLOCK, 8, BLOCK, 0));
+    for (int i = 0; i < 3; i++) {
+      three.add(file());
+    }
+    for (int sequence = 1; sequence <= 2; sequence++) {
+      JournalRound round = new JournalRound(BLOCK);
+      for (int i = 0; i < logs; i++) {
+        new JournalledLog(new Uuid(1, 2), "topic-" + i)
+            .added(round, new JournalledLog.End(1, 0, 0));
+      }
+      assertThat(three.place(BLOCK, sequence)).isPresent();
+      three.written(round, sequence);
+    }
+    return three.wantsMore();
+  }
+
+  /** A replay would still read it, so a log whose files change must not rely on its being free. */
+  @Test
+  void theOldestRoundIsThatOfTheDisk() {
+    ring.add(file());
+    ring.add(file());
+    ring.add(file());
+    assertThat(write()).isTrue();
+    assertThat(write()).isTrue();
+    log.forced(2);
+    assertThat(ring.toForce()).isEmpty();
+    assertThat(ring.oldestRound()).isEqualTo(1);
+    assertThat(log.isInJournalSince(ring.oldestRound())).isTrue();
+    assertThat(write()).isTrue();
+    assertThat(ring.oldestRound()).as("while damage to one round would bring it back").isEqualTo(1);
+    ring.written(new JournalRound(BLOCK), ++rounds);
+    assertThat(ring.oldestRound()).isEqualTo(2);
+  }
+}

@@ -1,0 +1,25 @@
+package io.barnabas.replica;
+
+import java.io.IOException;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.errors.OffsetNotAvailableException;
+
+/** The errors that a replica answers with, in Kafka's codes. */
+final class ReplicaErrors {
+  private ReplicaErrors() {}
+
+  static NotLeaderOrFollowerException notLeader(TopicIdPartition id) {
+    return new NotLeaderOrFollowerException("This node does not lead " + id.topicPartition());
+  }
+
+  static OffsetNotAvailableException unsettled(TopicIdPartition id) {
+    return new OffsetNotAvailableException(
+        "The new leader of %s does not know the high watermark yet".formatted(id.topicPartition()));
+  }
+
+  static KafkaStorageException storage(TopicIdPartition id, IOException cause) {
+    return new KafkaStorageException("The log of " + id.topicPartition() + " failed", cause);
+  }
+}

@@ -1,0 +1,501 @@
+package io.barnabas.replica;
+
+import io.barnabas.log.LogView;
+import io.barnabas.log.PartitionLog;
+import io.barnabas.log.partition.OffsetWaiters;
+import io.barnabas.replica.isr.LeaderState;
+import io.barnabas.replica.isr.LogBounds;
+import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.link.IsrProposals.IsrAnswer;
+import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state of one replica's replication: its role, its high watermark, and the callbacks that wait
+ * for progress. Callbacks run without a lock held. Thread-safe.
+ */
+public final class ReplicationState {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicationState.class);
+
+  private final PartitionLog log;
+  private final ReplicaContext context;
+  private final ReplicaListeners listeners = new ReplicaListeners();
+  private final LastLed lastLed;
+
+  /** The leader epoch in which an earlier proposal may still take effect; -1 if there is none. */
+  private volatile int epochInDoubt;
+
+  /** Must be taken before the log's own locks, never within them. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  private final OffsetWaiters<AppendListener> forReplication =
+      new OffsetWaiters<>(AppendListener::hasGivenUp);
+  private final OffsetWaiters<AppendListener> forFlush =
+      new OffsetWaiters<>(AppendListener::hasGivenUp);
+  private final OffsetWaiters<AppendListener> forDeletion =
+      new OffsetWaiters<>(AppendListener::hasGivenUp);
+  private @Nullable LeaderState leading;
+
+  /** The epoch since which this node has led without interruption. */
+  private int ledSince;
+
+  private long leaderWatermark = -1;
+
+  // Written under the lock.
+  private volatile boolean closed;
+  private volatile Role role = Role.Follower.ofNobody(-1, -1);
+  private volatile int minInsyncReplicas = 1;
+  private volatile long highWatermark;
+
+  /** Whether a follower had all records at its last fetch, and none was appended since. */
+  private volatile boolean someHadAll;
+
+  /**
+   * Has no role yet.
+   *
+   * @param epochInDoubt the {@link #epochInDoubt()} of the previous object if the replica is
+   *     reopened; otherwise -1
+   */
+  ReplicationState(PartitionLog log, ReplicaContext context, int epochInDoubt) {
+    this.log = log;
+    this.context = context;
+    this.epochInDoubt = epochInDoubt;
+    highWatermark = log.recoveredHighWatermark();
+    lastLed = new LastLed(context.clock());
+  }
+
+  public Role role() {
+    return role;
+  }
+
+  /** Whether this node leads but refuses clients: its disk is hung, and others in sync can lead. */
+  boolean standsAside() {
+    return context.aside().isAsked()
+        && role instanceof Role.Leader leader
+        && leader.isr().size() > 1;
+  }
+
+  /** As {@link Replica#mayLeadSoon}. */
+  boolean mayLeadSoon() {
+    return role instanceof Role.Follower follower
+        && follower.inSync()
+        && !closed
+        && lastLed.isLongAgo();
+  }
+
+  /** As {@link Replica#doesNotLeadSoon}. */
+  void doesNotLeadSoon() {
+    lastLed.note();
+  }
+
+  public int minInsyncReplicas() {
+    return minInsyncReplicas;
+  }
+
+  long highWatermark() {
+    return highWatermark;
+  }
+
+  Registration addListener(Runnable listener, boolean ofAppends) {
+    return listeners.add(listener, ofAppends);
+  }
+
+  /** Called after an append as the leader. */
+  void appended() {
+    if (someHadAll) {
+      noteAppend();
+    }
+    listeners.ofAppends().forEach(each -> Callbacks.run(log.id(), each));
+  }
+
+  private void noteAppend() {
+    change(
+        callbacks -> {
+          someHadAll = false;
+          LeaderState leads = leading;
+          if (leads != null) {
+            leads.appended(context.clock().nanoTime());
+          }
+        });
+  }
+
+  /** Has the leader's last appends brought to the disk; they have not asked for that themselves. */
+  void makeSafe() {
+    log.makeSafeSoon();
+    appended();
+  }
+
+  void whenFlushed(long offset, int epoch, AppendListener callback) {
+    whenReached(offset, epoch, callback, forFlush, log::acknowledgedEnd);
+  }
+
+  void whenReplicated(long offset, int epoch, AppendListener callback) {
+    whenReached(offset, epoch, callback, forReplication, () -> highWatermark);
+  }
+
+  private void whenReached(
+      long offset,
+      int epoch,
+      AppendListener callback,
+      OffsetWaiters<AppendListener> waiters,
+      LongSupplier reached) {
+    Errors outcome;
+    lock.lock();
+    try {
+      if (epoch < ledSince || epoch > role.leaderEpoch() || !(role instanceof Role.Leader leader)) {
+        // Another node may have led in between, and this node may then have cut off the append.
+        outcome = Errors.NOT_LEADER_OR_FOLLOWER;
+      } else if (reached.getAsLong() >= offset) {
+        outcome = Errors.NONE;
+      } else if (!mayAdvance()) {
+        outcome = whyNever();
+      } else if (standsAside()) {
+        outcome = Errors.NOT_LEADER_OR_FOLLOWER;
+      } else if (waiters == forReplication && !leader.suffices(minInsyncReplicas)) {
+        outcome = Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+      } else {
+        waiters.add(offset, callback);
+        return;
+      }
+    } finally {
+      lock.unlock();
+    }
+    Callbacks.run(log.id(), () -> callback.accept(outcome));
+  }
+
+  private boolean mayAdvance() {
+    return !closed && log.isUsable();
+  }
+
+  private Errors whyNever() {
+    return (role instanceof Role.Leader)
+        ? Errors.KAFKA_STORAGE_ERROR
+        : Errors.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  /** Changes the state under the lock, and runs the collected callbacks after its release. */
+  private void change(Consumer<Callbacks> change) {
+    Callbacks callbacks = new Callbacks(log.id());
+    lock.lock();
+    try {
+      change.accept(callbacks);
+    } finally {
+      lock.unlock();
+    }
+    callbacks.runAll();
+  }
+
+  /** Takes the log's new durable end, or its failure. */
+  public void advance() {
+    change(this::advance);
+  }
+
+  private void advance(Callbacks callbacks) {
+    long acknowledgedEnd = log.acknowledgedEnd();
+    long before = highWatermark;
+    boolean may = mayAdvance();
+    if (may) {
+      highWatermark = Math.max(before, replicatedEnd(acknowledgedEnd));
+    }
+    callbacks.collect(forReplication.takeUpTo(highWatermark), Errors.NONE);
+    callbacks.collect(forFlush.takeUpTo(acknowledgedEnd), Errors.NONE);
+    if (leading != null && !forDeletion.isEmpty()) {
+      long deleted = leading.deletedTo(log.view().logStartOffset());
+      callbacks.collect(forDeletion.takeUpTo(deleted), Errors.NONE);
+    }
+    if (!may) {
+      refuse(whyNever(), callbacks);
+    }
+    if (highWatermark != before || !may) {
+      callbacks.collect(listeners.all());
+    }
+  }
+
+  private long replicatedEnd(long acknowledgedEnd) {
+    LeaderState leads = leading;
+    if (leads == null) {
+      return Math.min(leaderWatermark, acknowledgedEnd);
+    }
+    // Nothing is acknowledged then, so all that were in sync have every acknowledged record.
+    return leads.role().suffices(minInsyncReplicas) ? leads.replicatedEnd(acknowledgedEnd) : -1;
+  }
+
+  /**
+   * Calls back when all in-sync replicas begin at this offset or later, so that no election can
+   * bring back the deleted records. Calls back with an error if this node stops leading, or if too
+   * few replicas are in sync to acknowledge records, because others may lead then. Also wakes the
+   * followers' fetches, which bring them the new start.
+   */
+  void whenDeletedEverywhere(long logStart, AppendListener callback) {
+    change(
+        callbacks -> {
+          forDeletion.add(logStart, callback);
+          if (leading == null) {
+            refuse(whyNever(), callbacks);
+          }
+          inSyncChanged(callbacks);
+          callbacks.collect(listeners.all());
+        });
+  }
+
+  private void refuse(Errors reason, Callbacks callbacks) {
+    callbacks.collect(forDeletion.takeUpTo(Long.MAX_VALUE), reason);
+    callbacks.collect(forReplication.takeUpTo(Long.MAX_VALUE), reason);
+    callbacks.collect(forFlush.takeUpTo(Long.MAX_VALUE), reason);
+  }
+
+  /** Waits for a change that is under way, because it changes the log before the role. */
+  Role roleAfterChange() {
+    lock.lock();
+    try {
+      return role;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether this node still leads, and no other can have shown a higher high watermark. */
+  boolean isSettled() {
+    lock.lock();
+    try {
+      LeaderState leads = leading;
+      return leads != null && highWatermark >= leads.epochStart();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** As {@link Replica#nearerReplica}. */
+  OptionalInt furthestFollower(Set<Integer> among, long offset) {
+    lock.lock();
+    try {
+      LeaderState leads = leading;
+      return leads == null ? OptionalInt.empty() : leads.furthestFollower(among, offset);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Takes a follower's statement about its durable records, made in a leader epoch.
+   *
+   * @param answered whether the follower gets records now
+   * @return whether it repeats a request whose answer had records
+   */
+  boolean fetched(FollowerFetch follower, LogBounds bounds, int epoch, boolean answered) {
+    Callbacks callbacks = new Callbacks(log.id());
+    boolean again;
+    lock.lock();
+    try {
+      LeaderState leads = leading;
+      if (leads == null || leads.role().leaderEpoch() != epoch || closed) {
+        return false;
+      }
+      long now = context.clock().nanoTime();
+      again = leads.asksAgain(follower.broker(), bounds.end(), answered, now);
+      long logEnd = log.view().logEndOffset();
+      if (leads.fetched(follower.broker(), bounds, follower.brokerEpoch(), logEnd, now)) {
+        someHadAll |= bounds.end() >= logEnd;
+        advance(callbacks);
+        LogBounds own = new LogBounds(log.view().logStartOffset(), highWatermark);
+        int broker = follower.broker();
+        propose(
+            leads.canSpare(broker, minInsyncReplicas, now)
+                ? leads.reduction(broker, now, context::brokerEpoch)
+                : leads.expansion(broker, own, now, context::isEligible, context::brokerEpoch),
+            callbacks);
+      }
+    } finally {
+      lock.unlock();
+    }
+    callbacks.runAll();
+    return again;
+  }
+
+  /**
+   * Proposes to remove followers that have lagged for too long. Without any, proposes to keep all
+   * if that would end a doubt.
+   *
+   * @return whether there is a doubt, so that this should be called again soon
+   */
+  boolean proposeShrinking(long lagNanos) {
+    AtomicBoolean inDoubt = new AtomicBoolean();
+    change(
+        callbacks -> {
+          LeaderState leads = leading;
+          if (leads != null && !closed) {
+            long now = context.clock().nanoTime();
+            long logEnd = log.view().logEndOffset();
+            propose(leads.shrinking(logEnd, now, lagNanos, context::brokerEpoch), callbacks);
+            inDoubt.set(leads.isInDoubt());
+          }
+        });
+    return inDoubt.get();
+  }
+
+  private void propose(Optional<IsrProposal> wanted, Callbacks callbacks) {
+    wanted.ifPresent(each -> callbacks.collect(() -> context.isrChanges().submit(this, each)));
+  }
+
+  /** Takes the answer to a proposal; null if the outcome is unknown. */
+  void answered(IsrProposal proposal, @Nullable IsrAnswer answer) {
+    change(
+        callbacks -> {
+          LeaderState leads = leading;
+          if (leads != null) {
+            leads.answered(proposal, answer, context.clock().nanoTime());
+            role = leads.role();
+            inSyncChanged(callbacks);
+          }
+        });
+  }
+
+  private void inSyncChanged(Callbacks callbacks) {
+    if (role instanceof Role.Leader leader && !leader.suffices(minInsyncReplicas)) {
+      Errors tooFew = Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
+      callbacks.collect(forReplication.takeUpTo(Long.MAX_VALUE), tooFew);
+      callbacks.collect(forDeletion.takeUpTo(Long.MAX_VALUE), tooFew);
+    }
+    advance(callbacks);
+  }
+
+  /** Refuses waiting clients, unless the lock is held: its holder may wait for the disk. */
+  void standAside() {
+    if (!standsAside() || !lock.tryLock()) {
+      return;
+    }
+    Callbacks callbacks = new Callbacks(log.id());
+    try {
+      if (standsAside()) {
+        refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
+        callbacks.collect(listeners.all());
+      }
+    } finally {
+      lock.unlock();
+    }
+    callbacks.runAll();
+  }
+
+  /** Takes a new role. Ignores an older one. */
+  void update(Role changed, int newMinInsyncReplicas) {
+    change(
+        callbacks -> {
+          minInsyncReplicas = newMinInsyncReplicas;
+          if (!closed && role.isBefore(changed)) {
+            take(changed, callbacks);
+          }
+          inSyncChanged(callbacks);
+        });
+  }
+
+  private void take(Role changed, Callbacks callbacks) {
+    LeaderState leads = leading;
+    boolean same = changed.leaderEpoch() == role.leaderEpoch();
+    long now = context.clock().nanoTime();
+    boolean changes = !same || role.isReadable() != changed.isReadable();
+    switch (changed) {
+      case Role.Leader leader when same && leads != null -> {
+        leads.changed(leader, now);
+        // A follower that is out of sync must be watched from now on.
+        changes = true;
+      }
+      case Role.Leader leader -> {
+        if (leads == null || leader.leaderEpoch() != leads.role().leaderEpoch() + 1) {
+          refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
+          ledSince = leader.leaderEpoch();
+        }
+        long start = log.assignEpochStart(leader.leaderEpoch());
+        LeaderState begun = new LeaderState(log.id(), context.nodeId(), leader, start, now);
+        if (leader.leaderEpoch() == epochInDoubt) {
+          begun.doubtOthers();
+          propose(begun.barrier(now, context::brokerEpoch), callbacks);
+        }
+        leading = begun;
+      }
+      case Role.Follower follower -> {
+        if (!same || leads != null) {
+          // The log comes first, so that no append of the old role can follow the change.
+          log.beginToFollow(follower.leaderEpoch());
+          if (leads != null) {
+            lastLed.note();
+          }
+          leading = null;
+          leaderWatermark = -1;
+          refuse(Errors.NOT_LEADER_OR_FOLLOWER, callbacks);
+        }
+      }
+    }
+    role = changed;
+    if (changes) {
+      // Collected last: a listener that was added before has seen the old role.
+      callbacks.collect(listeners.all());
+    }
+    LOG.atDebug()
+        .addArgument(() -> log.id().topicPartition())
+        .addArgument(changed::inWords)
+        .log("{} {}");
+    if (leading != null && leading.hasFollowers()) {
+      context.isrChanges().watch(this);
+    } else {
+      context.isrChanges().unwatch(this);
+    }
+  }
+
+  // --- as a follower
+
+  /** Takes the high watermark of the leader of this epoch. */
+  public void followed(int epoch, long highWatermarkOfLeader) {
+    change(
+        callbacks -> {
+          if (leading == null && role.leaderEpoch() == epoch) {
+            leaderWatermark = highWatermarkOfLeader;
+            advance(callbacks);
+          }
+        });
+  }
+
+  /** Lowers the high watermark after a follower's log was cut. */
+  public void cutBack() {
+    change(
+        callbacks -> {
+          LogView view = log.view();
+          long end = view.logEndOffset();
+          if (end < highWatermark) {
+            LOG.warn("{} was cut to {}, below its high watermark {}", log.id(), end, highWatermark);
+          }
+          highWatermark = Math.clamp(highWatermark, view.logStartOffset(), end);
+          leaderWatermark = -1;
+        });
+  }
+
+  /** After {@link #close}: the epoch in which more may be in sync than the image has, or -1. */
+  public int epochInDoubt() {
+    return epochInDoubt;
+  }
+
+  /** Refuses all requests from now on, also those that wait. */
+  void close() {
+    change(
+        callbacks -> {
+          closed = true;
+          if (leading != null) {
+            epochInDoubt = leading.hasFollowers() ? role.leaderEpoch() : -1;
+          }
+          role = Role.Follower.ofNobody(role.leaderEpoch(), role.partitionEpoch());
+          leading = null;
+          context.isrChanges().unwatch(this);
+          advance(callbacks);
+        });
+  }
+}

@@ -1,0 +1,56 @@
+package io.barnabas.replica.fetcher;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Collects partitions that cannot be followed, and tells the operator of all of them in one line.
+ * Waits first, because a new partition often fails until its leader has opened it. Only the
+ * fetcher's thread uses this.
+ */
+final class FetchFailureLog {
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final int leader;
+  private final Set<FollowedPartition> untold = new LinkedHashSet<>();
+
+  FetchFailureLog(int leader) {
+    this.leader = leader;
+  }
+
+  /** Notes whether the last fetch of a partition succeeded. */
+  void note(FollowedPartition partition) {
+    if (partition.isGood()) {
+      untold.remove(partition);
+    } else if (!partition.isTold()) {
+      untold.add(partition);
+    }
+  }
+
+  /** The line for the operator, once one of the failures has lasted. */
+  Optional<String> lasting(Predicate<FollowedPartition> isFollowed, long nowNanos) {
+    if (untold.isEmpty()) {
+      return Optional.empty();
+    }
+    untold.removeIf(isFollowed.negate());
+    if (untold.stream().noneMatch(each -> each.badNanos(nowNanos) >= PATIENCE_NANOS)) {
+      return Optional.empty();
+    }
+    List<FollowedPartition> all = new ArrayList<>(untold);
+    untold.clear();
+    all.forEach(FollowedPartition::told);
+    FollowedPartition first = all.getFirst();
+    return Optional.of(
+        "%s of node %s cannot be followed, such as %s: %s. Trying again"
+            .formatted(
+                all.size() == 1 ? "One partition" : all.size() + " partitions",
+                leader,
+                first.id().topicPartition(),
+                first.trouble()));
+  }
+}

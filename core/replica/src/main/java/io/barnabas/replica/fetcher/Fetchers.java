@@ -1,0 +1,191 @@
+package io.barnabas.replica.fetcher;
+
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.isr.Role;
+import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/** The fetchers of this node, one for each leader that it follows or expects. Thread-safe. */
+public final class Fetchers {
+  private final World world;
+  private final ReplicaLinks links;
+  private final LongSupplier brokerEpoch;
+  private final LogStartCheckpointer starts;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Map<Integer, LeaderFetcher> byLeader = new HashMap<>();
+  private final Map<TopicIdPartition, Integer> leaders = new HashMap<>();
+  private final Map<TopicIdPartition, Integer> nextLeaders = new HashMap<>();
+
+  /** How often each broker is in {@link #nextLeaders}. */
+  private final Map<Integer, Integer> expectations = new HashMap<>();
+
+  private final List<CompletableFuture<Void>> ending = new ArrayList<>();
+  private boolean stopped;
+
+  public Fetchers(World world, ReplicaLinks links, LongSupplier brokerEpoch) {
+    this.world = world;
+    this.links = links;
+    this.brokerEpoch = brokerEpoch;
+    starts = new LogStartCheckpointer(world);
+  }
+
+  /** Follows or stops following a partition, by its replica's role. */
+  public void follow(Replica replica) {
+    lock.lock();
+    try {
+      Role role = replica.replication().role();
+      int leader =
+          role instanceof Role.Follower follower ? follower.leader() : PartitionImage.NO_LEADER;
+      Integer before = leaders.get(replica.id());
+      if (before != null && before != leader) {
+        unfollow(replica.id());
+      }
+      if (leader == PartitionImage.NO_LEADER || stopped) {
+        return;
+      }
+      leaders.put(replica.id(), leader);
+      byLeader.computeIfAbsent(leader, this::start).follow(replica, role.leaderEpoch());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Keeps a connection to the broker that is about to lead a partition. A TLS handshake and a login
+   * after the election would delay the new leader's acknowledgements.
+   *
+   * @param next {@link PartitionImage#NO_LEADER} if no other leader is expected
+   */
+  public void expect(Replica replica, int next) {
+    lock.lock();
+    try {
+      boolean isServed =
+          !(replica.replication().role() instanceof Role.Follower follower)
+              || follower.leader() != PartitionImage.NO_LEADER;
+      if (next == PartitionImage.NO_LEADER || !isServed || stopped) {
+        release(nextLeaders.remove(replica.id()));
+        return;
+      }
+      expectations.merge(next, 1, Integer::sum);
+      byLeader.computeIfAbsent(next, this::start).expect();
+      release(nextLeaders.put(replica.id(), next));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void release(@Nullable Integer expected) {
+    if (expected != null) {
+      expectations.computeIfPresent(expected, (_, count) -> count == 1 ? null : count - 1);
+      endIfUnused(expected);
+    }
+  }
+
+  /** Starts fetching newly followed partitions without waiting for the present fetches to end. */
+  public void hurry() {
+    running().forEach(LeaderFetcher::hurry);
+  }
+
+  public FetcherStats following() {
+    return running().stream()
+        .filter(fetcher -> !fetcher.isIdle())
+        .map(LeaderFetcher::following)
+        .reduce(FetcherStats::worst)
+        .orElse(FetcherStats.NOTHING);
+  }
+
+  private List<LeaderFetcher> running() {
+    lock.lock();
+    try {
+      return List.copyOf(byLeader.values());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private LeaderFetcher start(int leader) {
+    return new LeaderFetcher(world, leader, links, brokerEpoch, starts);
+  }
+
+  /** Stops following a partition. */
+  public void forget(TopicIdPartition id) {
+    lock.lock();
+    try {
+      unfollow(id);
+      release(nextLeaders.remove(id));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void unfollow(TopicIdPartition id) {
+    Integer leader = leaders.remove(id);
+    if (leader != null) {
+      Objects.requireNonNull(byLeader.get(leader)).forget(id);
+      endIfUnused(leader);
+    }
+  }
+
+  private void endIfUnused(int leader) {
+    LeaderFetcher fetcher = byLeader.get(leader);
+    if (fetcher != null && fetcher.isIdle() && !expectations.containsKey(leader)) {
+      byLeader.remove(leader);
+      end(fetcher);
+    }
+  }
+
+  /**
+   * Ends a fetcher on another thread, because that may wait for a connection attempt, and role
+   * changes must not.
+   */
+  private void end(LeaderFetcher fetcher) {
+    ending.removeIf(CompletableFuture::isDone);
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    ending.add(ended);
+    world
+        .threads()
+        .startVirtual(
+            "barnabas-unfollow",
+            () -> {
+              try {
+                fetcher.stop();
+                fetcher.join();
+              } finally {
+                ended.complete(null);
+              }
+            });
+  }
+
+  /** Stops all fetchers. Returns when their threads have ended. */
+  public void stop() {
+    List<LeaderFetcher> all;
+    List<CompletableFuture<Void>> others;
+    lock.lock();
+    try {
+      stopped = true;
+      all = new ArrayList<>(byLeader.values());
+      others = List.copyOf(ending);
+      byLeader.clear();
+      leaders.clear();
+      nextLeaders.clear();
+      expectations.clear();
+    } finally {
+      lock.unlock();
+    }
+    all.forEach(LeaderFetcher::stop);
+    all.forEach(LeaderFetcher::join);
+    others.forEach(CompletableFuture::join);
+    starts.stop();
+  }
+}

@@ -1,0 +1,316 @@
+package io.barnabas.replica.fetcher;
+
+import io.barnabas.log.LogView;
+import io.barnabas.log.PartitionLog;
+import io.barnabas.log.batch.Origin;
+import io.barnabas.log.partition.AppendContext;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.replica.CompactedEnds;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.Wanted;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.record.internal.Records;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A partition that this node follows in one leader epoch. Only its fetcher's thread uses it. */
+final class FollowedPartition {
+  private static final Logger LOG = LoggerFactory.getLogger(FollowedPartition.class);
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final int MOST_DOUBLINGS = 6;
+  private static final int LAST_OFFSET_DELTA = 23;
+  private static final int HEADER_BYTES = 61;
+
+  private final Replica replica;
+  private final PartitionLog log;
+  private final int leaderEpoch;
+  private long leaderStart;
+  private boolean caughtUp;
+  private volatile long lagRecords;
+  private int failures;
+  private long notBeforeNanos;
+
+  // The failure of the last fetches, if they failed.
+  private String trouble = "";
+  private long badSinceNanos;
+  private boolean told;
+
+  FollowedPartition(Replica replica, int leaderEpoch, long nowNanos) {
+    this.replica = replica;
+    this.log = replica.log();
+    this.leaderEpoch = leaderEpoch;
+    notBeforeNanos = nowNanos;
+  }
+
+  TopicIdPartition id() {
+    return log.id();
+  }
+
+  PartitionLog log() {
+    return log;
+  }
+
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  /** The earliest time of the next fetch. */
+  long notBeforeNanos() {
+    return notBeforeNanos;
+  }
+
+  /**
+   * Whether its fetches must pause because of the copy quota. A replica that has caught up is never
+   * held back.
+   */
+  boolean isHeldBack() {
+    return !caughtUp && replica.fetching().isExceeded();
+  }
+
+  /** Whether the copy quota applies to it. */
+  boolean isThrottled() {
+    return replica.fetching().applies();
+  }
+
+  /** Whether the last fetch succeeded. */
+  boolean isGood() {
+    return failures == 0;
+  }
+
+  /** The reason of the last failure. */
+  String trouble() {
+    return trouble;
+  }
+
+  /** The time since the first of the present failures. */
+  long badNanos(long nowNanos) {
+    return nowNanos - badSinceNanos;
+  }
+
+  /** Whether the operator has been told of the failure. */
+  boolean isTold() {
+    return told;
+  }
+
+  /** Notes that the operator has been told. */
+  void told() {
+    told = true;
+  }
+
+  /** The next request for this partition. All records in the log are on disk then. */
+  Wanted wanted() {
+    // The thread that forced the log may not have informed the replica yet.
+    replica.replication().advance();
+    LogView view = log.view();
+    return new Wanted(
+        id(),
+        leaderEpoch,
+        view.logEndOffset(),
+        log.latestEpoch().value(),
+        log.startOnDisk(),
+        replica.highWatermark(),
+        log.compactedEnd().orElse(CompactedEnds.NONE));
+  }
+
+  /** Whether the leader does not know this log's start yet, because that is not on disk. */
+  boolean hasStartToTell() {
+    return log.startOnDisk() < log.view().logStartOffset();
+  }
+
+  /**
+   * Raises the log's start to the leader's, as far as the records before it are on disk. The new
+   * start is not durable yet. Returns whether it has changed.
+   */
+  boolean raiseStart() {
+    LogView view = log.view();
+    if (leaderStart <= view.logStartOffset() || leaderStart > view.acknowledgedEnd()) {
+      return false;
+    }
+    try {
+      log.raiseStart(leaderStart);
+      return true;
+    } catch (ApiException e) {
+      LOG.warn(
+          "The deleted records of {} before offset {} cannot be removed here: {}",
+          id(),
+          leaderStart,
+          e.getMessage());
+      return false;
+    }
+  }
+
+  /** The records up to the leader's high watermark that the last fetch left. For any thread. */
+  long lagRecords() {
+    return lagRecords;
+  }
+
+  /** Takes the leader's answer. */
+  void take(Fetched fetched, long nowNanos) {
+    try {
+      switch (fetched.error()) {
+        case NONE -> takeGood(fetched);
+        case OFFSET_OUT_OF_RANGE -> startAnew(fetched.logStartOffset());
+        default -> throw fetched.error().exception();
+      }
+      failures = 0;
+      told = false;
+    } catch (ApiException e) {
+      // One of the two nodes may not know the newest leadership yet. The next image ends that.
+      pause(e, nowNanos);
+    } catch (IOException e) {
+      LOG.error("Records of {} cannot be written: its data directory has failed", id(), e);
+      pause(e, nowNanos);
+    }
+  }
+
+  private void pause(Exception reason, long nowNanos) {
+    trouble = String.valueOf(reason.getMessage());
+    if (failures == 0) {
+      badSinceNanos = nowNanos;
+    }
+    notBeforeNanos = nowNanos + (FIRST_PAUSE_NANOS << Math.min(failures++, MOST_DOUBLINGS));
+  }
+
+  private void takeGood(Fetched fetched) throws IOException {
+    long leadersStart = fetched.logStartOffset();
+    if (fetched.divergingEpoch().isPresent()) {
+      leaderStart = Math.max(leaderStart, leadersStart);
+      cutTo(fetched.divergingEpoch().get(), leadersStart);
+      return;
+    }
+    replica.fetching().record(fetched.records().remaining());
+    ByteBuffer batches = wholeBatches(fetched.records());
+    if (replica.catchUp().mustBeginAgain(log, batches, fetched.highWatermark())) {
+      LOG.info(
+          "{} has an open transaction, and its leader has compacted the following records."
+              + " That may have removed the marker, so the log is copied anew from offset {}",
+          id(),
+          leadersStart);
+      restartAt(leadersStart);
+      replica.catchUp().begunAgain();
+      return;
+    }
+    append(batches, leadersStart);
+    replica.compactedEnds().takeFromLeader(leaderEpoch, fetched.compactedByOthers());
+    if (fetched.highWatermark() >= 0) {
+      lagRecords = Math.max(0, fetched.highWatermark() - log.view().logEndOffset());
+      caughtUp = lagRecords == 0;
+      if (caughtUp) {
+        replica.catchUp().done();
+      }
+      replica.replication().followed(leaderEpoch, fetched.highWatermark());
+    }
+    leaderStart = Math.max(leaderStart, leadersStart);
+  }
+
+  /**
+   * Cuts the log where it parts from the leader's: at the end of the last epoch that both have. The
+   * leader only knows epochs from its log start on. If the result is that start, the logs may part
+   * anywhere before it.
+   */
+  private void cutTo(EpochEnd leaders, long leadersStart) throws IOException {
+    long before = log.view().logEndOffset();
+    EpochEnd own = log.endOffsetForEpoch(leaders.epoch());
+    long end = own.endOffset() < 0 ? before : own.endOffset();
+    long common = Math.min(leaders.endOffset(), end);
+    if (common <= leadersStart) {
+      LOG.info(
+          "{} has no records in common with its leader, and begins again at offset {}",
+          id(),
+          leadersStart);
+      restartAt(leadersStart);
+      return;
+    }
+    long replicated = replica.highWatermark();
+    log.truncateTo(common, leaderEpoch);
+    replica.replication().cutBack();
+    long after = log.view().logEndOffset();
+    tellOfRemoved(before, after, replicated);
+    if (after >= before) {
+      throw new KafkaStorageException(
+          "The logs of %s part at %s, and nothing can be cut of one that ends at %s in epoch %s"
+              .formatted(id(), leaders, before, log.latestEpoch().value()));
+    }
+  }
+
+  /** Acknowledged records are only removed after an unclean election or a restore. */
+  private void tellOfRemoved(long before, long after, long replicated) {
+    long count = before - after;
+    if (after >= replicated) {
+      LOG.info(
+          "{} removed {} from offset {} on, never replicated to its leader",
+          id(),
+          count == 1 ? "1 record" : count + " records",
+          after);
+    } else {
+      LOG.warn(
+          "{} removed the records from offset {} to {}: its leader does not have them, although"
+              + " those below {} were acknowledged",
+          id(),
+          after,
+          before - 1,
+          replicated);
+    }
+  }
+
+  /** Restarts the log at the leader's start, because the leader has deleted the next records. */
+  private void startAnew(long start) throws IOException {
+    LogView view = log.view();
+    boolean empty = view.logEndOffset() == view.logStartOffset();
+    if (start < 0 || (start <= view.logEndOffset() && !empty)) {
+      throw new OffsetOutOfRangeException(
+          "The leader does not have %s at %s, and begins at %s"
+              .formatted(id(), view.logEndOffset(), start));
+    }
+    LOG.info(
+        "{} ends at offset {}, but its leader has deleted the following records. It begins again at"
+            + " offset {}",
+        id(),
+        view.logEndOffset(),
+        start);
+    restartAt(start);
+  }
+
+  private void restartAt(long offset) throws IOException {
+    log.truncateFullyAndStartAt(offset, leaderEpoch);
+    replica.replication().cutBack();
+  }
+
+  private static ByteBuffer wholeBatches(ByteBuffer records) {
+    int at = records.position();
+    while (records.limit() - at >= HEADER_BYTES) {
+      long size = (long) records.getInt(at + Records.SIZE_OFFSET) + Records.LOG_OVERHEAD;
+      if (size > records.limit() - at) {
+        break;
+      }
+      // A size below that of a header is invalid, and the log refuses such a batch.
+      at += (int) Math.max(size, HEADER_BYTES);
+    }
+    return records.slice(records.position(), Math.min(at, records.limit()) - records.position());
+  }
+
+  private void append(ByteBuffer batches, long leadersStart) throws IOException {
+    if (!batches.hasRemaining()) {
+      return;
+    }
+    LogView view = log.view();
+    long first = batches.getLong(0);
+    long last = first + batches.getInt(LAST_OFFSET_DELTA);
+    if (first < view.logEndOffset()
+        && last >= view.logEndOffset()
+        && view.logEndOffset() <= Math.max(view.logStartOffset(), leadersStart)) {
+      // The leader's log starts within a batch. This log has no records before that batch that the
+      // leader still has.
+      leaderStart = Math.max(leaderStart, view.logStartOffset());
+      restartAt(first);
+    }
+    log.append(batches, AppendContext.unforced(leaderEpoch, Origin.FOLLOWER));
+  }
+}

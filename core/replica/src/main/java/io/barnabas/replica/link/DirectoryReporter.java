@@ -1,0 +1,28 @@
+package io.barnabas.replica.link;
+
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Reports the data directories of a broker's replicas, and damage in them, to the cluster. The
+ * newest report about a replica counts. It is sent unless the cluster metadata already agrees.
+ * Thread-safe; must not block.
+ */
+public interface DirectoryReporter {
+  /** Reports a damaged replica, on which the cluster must not rely. */
+  void damaged(TopicIdPartition id);
+
+  /** Reports that a replica is intact in this directory. It may still be empty. */
+  void isIn(TopicIdPartition id, Uuid directory);
+
+  /** For a lone node, which reports to no other one. */
+  static DirectoryReporter none() {
+    return new DirectoryReporter() {
+      @Override
+      public void damaged(TopicIdPartition id) {}
+
+      @Override
+      public void isIn(TopicIdPartition id, Uuid directory) {}
+    };
+  }
+}

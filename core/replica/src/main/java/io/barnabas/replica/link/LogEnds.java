@@ -1,0 +1,69 @@
+package io.barnabas.replica.link;
+
+import io.barnabas.log.segment.EpochEnd;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+
+/** Asks other brokers how much of a partition they can read. Thread-safe; must not block. */
+public interface LogEnds {
+  /** Fails while the broker cannot be reached or has not opened the partition. */
+  CompletableFuture<Answer> ask(int broker, TopicIdPartition id);
+
+  /**
+   * The epoch of a broker's newest registration; -1 if there is none. Answers from before it are
+   * outdated.
+   */
+  long brokerEpoch(int broker);
+
+  /**
+   * The high watermarks of partitions that another broker leads, without those that it does not
+   * lead. Fails while the broker cannot be reached.
+   */
+  default CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(
+      int leader, Collection<TopicIdPartition> ids) {
+    return CompletableFuture.completedFuture(Map.of());
+  }
+
+  /**
+   * The partitions of which a broker has a replica, and knows no leader epoch after the given one.
+   * Fails while the broker cannot be reached.
+   */
+  default CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
+      int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
+    return CompletableFuture.completedFuture(Set.of());
+  }
+
+  /** For a node without connections to others. */
+  static LogEnds none() {
+    return new LogEnds() {
+      @Override
+      public CompletableFuture<Answer> ask(int broker, TopicIdPartition id) {
+        return CompletableFuture.failedFuture(
+            new IOException("this node has no connections to others"));
+      }
+
+      @Override
+      public long brokerEpoch(int broker) {
+        return -1;
+      }
+    };
+  }
+
+  /** A broker's answer. */
+  sealed interface Answer {}
+
+  /** The broker serves the partition, so it has all records that it ever had. */
+  record Whole() implements Answer {}
+
+  /**
+   * The broker can read up to this end. The records behind it may have been torn by a power loss.
+   */
+  record Torn(EpochEnd end) implements Answer {}
+
+  /** The cluster has no such broker any more, so there is no reason to wait for it. */
+  record Gone() implements Answer {}
+}

@@ -1,0 +1,158 @@
+package io.barnabas.replica.manager;
+
+import io.barnabas.log.LogDirectory;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.TopicConfig;
+import io.barnabas.replica.Worker;
+import io.barnabas.replica.fetcher.Fetchers;
+import io.barnabas.replica.isr.Role;
+import io.barnabas.world.World;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the roles in new images to the replicas of one data directory. It has a thread of its own,
+ * because a role change waits for writes to the log, which may take long on a hung disk.
+ * Thread-safe.
+ */
+final class DirectoryRoles {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryRoles.class);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final LogDirectory directory;
+  private final OpenReplicas roles;
+  private final NodeInImage self;
+  private final Fetchers fetchers;
+  private final Worker worker;
+  private final Queue<Replica> newcomers = new ConcurrentLinkedQueue<>();
+  private final ImageApplier passes;
+
+  /** Only the worker uses it. */
+  private final ImageDiff diff;
+
+  /** Starts the worker. */
+  DirectoryRoles(
+      World world,
+      LogDirectory directory,
+      OpenReplicas roles,
+      NodeInImage self,
+      Fetchers fetchers) {
+    this.directory = directory;
+    this.roles = roles;
+    this.self = self;
+    diff = new ImageDiff(self);
+    this.fetchers = fetchers;
+    worker = new Worker(world, "barnabas-roles");
+    passes =
+        new ImageApplier(
+            worker, "Replicas cannot take their new leaders", RETRY_NANOS, this::tellAll);
+  }
+
+  /** Takes a newer image. Completes when the open replicas have their roles in it. */
+  CompletableFuture<Void> accept(ClusterImage image) {
+    return passes.accept(image);
+  }
+
+  /** Adds a newly opened replica, whose role may have changed meanwhile. */
+  void add(Replica replica) {
+    newcomers.add(replica);
+    passes.repeat();
+  }
+
+  private boolean tellAll(ClusterImage wanted, boolean wasCutShort) {
+    for (ImageDiff.Changed topic : diff.begin(wanted, wasCutShort)) {
+      tell(topic.now(), topic.before(), wanted);
+    }
+    Map<Uuid, OptionalInt> enough = new HashMap<>();
+    for (Replica each = newcomers.poll(); each != null; each = newcomers.poll()) {
+      TopicImage topic = wanted.topics().get(each.id().topicId());
+      if (topic != null) {
+        tell(
+            topic,
+            each.id().partition(),
+            enough.computeIfAbsent(topic.id(), _ -> minInsyncReplicas(topic, wanted)));
+      }
+    }
+    fetchers.hurry();
+    diff.end(wanted);
+    return diff.isUnfinished();
+  }
+
+  /**
+   * The topic's min.insync.replicas. Empty if its settings are invalid: the replicas then keep
+   * their values.
+   */
+  private OptionalInt minInsyncReplicas(TopicImage topic, ClusterImage wanted) {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+    try {
+      TopicConfig config =
+          TopicConfig.of(topic.name(), diff.defaults(), wanted.configsOf(resource));
+      return OptionalInt.of(config.minInsyncReplicas());
+    } catch (RuntimeException e) {
+      LOG.error(
+          "The topic {} has invalid settings, so its previous ones stay in force", topic.name(), e);
+      return OptionalInt.empty();
+    }
+  }
+
+  /**
+   * Updates the partitions that differ from an earlier state of the topic; all if there is none.
+   */
+  private void tell(TopicImage topic, @Nullable TopicImage before, ClusterImage wanted) {
+    OptionalInt minInsyncReplicas = minInsyncReplicas(topic, wanted);
+    TopicChanges.partitions(before, topic)
+        .forEach(number -> tell(topic, number, minInsyncReplicas));
+  }
+
+  private void tell(TopicImage topic, int number, OptionalInt minInsyncReplicas) {
+    Optional<Replica> found =
+        roles
+            .replica(new TopicIdPartition(topic.id(), number, topic.name()))
+            .filter(replica -> replica.log().directory() == directory);
+    PartitionImage partition = topic.partitions().get(number);
+    if (found.isEmpty() || partition == null || !partition.replicas().contains(self.nodeId())) {
+      return;
+    }
+    Replica replica = found.get();
+    try {
+      // The leader must be known even if the settings are invalid.
+      int enough = minInsyncReplicas.orElseGet(replica.replication()::minInsyncReplicas);
+      replica.changeRole(Role.of(partition, self.nodeId(), diff.isMember()), enough);
+      fetchers.follow(replica);
+      fetchers.expect(replica, nextLeader(partition));
+    } catch (RuntimeException e) {
+      LOG.error("The role of {} cannot be changed; trying again", replica.id(), e);
+      diff.lookAgainAt(topic.id());
+    }
+  }
+
+  /** The preferred leader, if that is another broker that could take over now. */
+  private int nextLeader(PartitionImage partition) {
+    int preferred = partition.replicas().getFirst();
+    return preferred != self.nodeId()
+            && preferred != partition.leader()
+            && partition.isr().contains(preferred)
+        ? preferred
+        : PartitionImage.NO_LEADER;
+  }
+
+  /** Stops passing roles on. */
+  void stop() {
+    worker.stop();
+  }
+}

@@ -1,0 +1,28 @@
+package io.barnabas.replica.manager;
+
+import io.barnabas.replica.ReplicaContext;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * What the data directories of a node share about its replicas.
+ *
+ * @param homes the directory of each replica
+ * @param strays compares the directories with the first image
+ */
+record ReconcilerContext(
+    ReplicaContext context,
+    NodeInImage self,
+    OpenReplicas roles,
+    ReplicaLocations homes,
+    StrayReplicas strays,
+    CorruptReplicas repairs,
+    MissingReplicas gone,
+    ReplicaMover moves) {
+  /** Forgets a replica that has left this node. */
+  void left(TopicIdPartition id) {
+    roles.left(id);
+    repairs.left(id);
+    gone.remove(id);
+    homes.left(id);
+  }
+}

@@ -1,0 +1,200 @@
+package io.barnabas.replica.manager;
+
+import io.barnabas.log.LogDirectories;
+import io.barnabas.log.LogDirectory;
+import io.barnabas.log.LogMove;
+import io.barnabas.log.PartitionLog;
+import io.barnabas.log.directory.DataDirectory;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.ReplicaContext;
+import io.barnabas.replica.Worker;
+import io.barnabas.replica.link.DirectoryReporter;
+import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the replicas on this node match each image. Each data directory has a thread of its own, so
+ * that a hung disk delays only the replicas on it. The exception is the first image after a start:
+ * a partition may be in any directory, so all of them are searched first. Thread-safe.
+ */
+final class ReplicaReconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaReconciler.class);
+
+  private final LogDirectories directories;
+  private final ReconcilerContext node;
+  private final DirectoryReporter directoryReporter;
+  private final Map<DataDirectory, DirectoryReconciler> byDirectory = new LinkedHashMap<>();
+
+  /**
+   * Has no open replica yet.
+   *
+   * @param workers a worker for each data directory
+   */
+  ReplicaReconciler(
+      World world,
+      LogDirectories directories,
+      Map<DataDirectory, Worker> workers,
+      ReplicaContext context,
+      NodeInImage self,
+      ReplicaLinks links,
+      OpenReplicas roles) {
+    this.directories = directories;
+    directoryReporter = links.directoryReporter();
+    ReplicaLocations homes = new ReplicaLocations(self.nodeId(), directories);
+    node =
+        new ReconcilerContext(
+            context,
+            self,
+            roles,
+            homes,
+            new StrayReplicas(self.nodeId(), directories, homes),
+            new CorruptReplicas(self.nodeId(), directories, directoryReporter, links.logEnds()),
+            new MissingReplicas(),
+            new ReplicaMover(world, roles, context.throttles().moving(), this::takeOver));
+    for (LogDirectory each : directories.all()) {
+      Worker worker = Objects.requireNonNull(workers.get(each), "one for each directory");
+      byDirectory.put(
+          each,
+          new DirectoryReconciler(
+              each, worker, new ReplicaOpener(world, worker), node, this::lookAgainAt));
+    }
+  }
+
+  private DirectoryReconciler of(DataDirectory directory) {
+    return Objects.requireNonNull(byDirectory.get(directory), "one of this node's");
+  }
+
+  private void lookAgainAt(Uuid topicId) {
+    byDirectory.values().forEach(each -> each.lookAgainAt(topicId));
+  }
+
+  /** Takes a newer image. Completes when the replicas of a directory match it. */
+  CompletableFuture<Void> accept(ClusterImage image, LogDirectory directory) {
+    return of(directory).accept(image);
+  }
+
+  /** Opens a partition before others, because a client waits for it. */
+  void ask(TopicPartition partition) {
+    byDirectory.values().forEach(each -> each.ask(partition));
+  }
+
+  /** The reason why a replica is offline; empty if it is not. */
+  Optional<String> whyOffline(TopicIdPartition id) {
+    return byDirectory.values().stream()
+        .flatMap(each -> Optional.ofNullable(each.offline().get(id)).stream())
+        .findFirst();
+  }
+
+  /** The readable end of a log that may be torn or damaged. */
+  Optional<EpochEnd> tornEnd(TopicIdPartition id) {
+    return node.repairs().tornEnd(id);
+  }
+
+  /** The offline partitions, with the reasons. */
+  Map<TopicPartition, String> offline() {
+    Map<TopicPartition, String> reasons = new HashMap<>();
+    for (DirectoryReconciler each : byDirectory.values()) {
+      each.offline()
+          .forEach(
+              (id, reason) -> {
+                if (node.roles().replica(id).isEmpty()) {
+                  reasons.put(id.topicPartition(), reason);
+                }
+              });
+    }
+    return reasons;
+  }
+
+  /**
+   * Begins to move replicas to other directories. Completes with the result for each, when the
+   * moves have begun.
+   */
+  CompletableFuture<Map<TopicIdPartition, Errors>> move(Map<Replica, LogDirectory> targets) {
+    Map<PartitionLog, LogDirectory> logs = new HashMap<>();
+    targets.forEach((replica, target) -> logs.put(replica.log(), target));
+    return node.moves().begin(logs);
+  }
+
+  /** The present moves between directories. */
+  Collection<LogMove> moves() {
+    return node.moves().all();
+  }
+
+  /** Replaces a replica by its copy. Runs on a thread of the two directories' moves. */
+  private void takeOver(LogMove move) {
+    Optional<Replica> replica = node.roles().replica(move.id());
+    if (replica.isEmpty()) {
+      return;
+    }
+    LogDirectory source = directories.of(replica.get().log());
+    // Otherwise the replica would be closed while the target still opens others.
+    of(move.target()).whenFree().join();
+    Optional<PartitionLog> released = of(source).release(move).join();
+    if (released.isPresent()) {
+      try {
+        replace(released.get(), source, move);
+      } finally {
+        node.moves().ended(move);
+        of(source).moveEnded(move.id());
+        of(move.target()).moveEnded(move.id());
+      }
+    }
+  }
+
+  private void replace(PartitionLog log, LogDirectory source, LogMove move) {
+    // The old directory may fail at the end of the move: see failedDirectories.
+    node.homes().moved(move.id(), move.target());
+    try {
+      move.finish(log, source);
+      directoryReporter.isIn(move.id(), directories.idOf(move.target()));
+      LOG.info("{} was moved to {}", move.id().topicPartition(), move.target().path());
+    } catch (IOException | RuntimeException e) {
+      node.homes().moved(move.id(), source);
+      LOG.error("{} cannot be moved to {}", move.id(), move.target().path(), e);
+      node.moves().remove(move);
+    }
+  }
+
+  /** As {@link Replicas#failedDirectories}. */
+  Set<Uuid> failedDirectories(ClusterImage known) {
+    Set<Uuid> failed = new HashSet<>(directories.failed());
+    if (!failed.isEmpty()) {
+      directories
+          .moved()
+          .forEach(
+              (id, directory) -> {
+                if (directory.failure().isEmpty()) {
+                  known
+                      .partition(id.topicId(), id.partition())
+                      .ifPresent(
+                          partition -> failed.remove(partition.directoryOf(node.self().nodeId())));
+                }
+              });
+    }
+    return failed;
+  }
+
+  /** Finishes the present step of each directory, and begins no others. */
+  void stop() {
+    byDirectory.values().forEach(DirectoryReconciler::stop);
+    node.moves().stop();
+  }
+}

@@ -1,0 +1,190 @@
+package io.barnabas.replica.manager;
+
+import io.barnabas.log.LogDirectories;
+import io.barnabas.log.LogDirectory;
+import io.barnabas.log.directory.StoredPartition;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the data directories with the first image, before any replica is opened. Notes the
+ * directory of each replica. Sets aside partition folders that are in no image, or that are in
+ * another data directory too. The latter come from an interrupted move, or from a directory that
+ * was missing for a while. Thread-safe.
+ */
+final class StrayReplicas {
+  private static final Logger LOG = LoggerFactory.getLogger(StrayReplicas.class);
+
+  private static final String MOVED_DURING_BACKUP =
+      " since this copy was made. If all nodes were restored, the copies of those brokers may lack"
+          + " its records: see docs/recovery.md";
+
+  private final int nodeId;
+  private final LogDirectories directories;
+  private final ReplicaLocations homes;
+
+  /** The targets of moves that an earlier start has begun, until the moves are resumed. */
+  private final Map<TopicIdPartition, LogDirectory> unfinishedMoves = new ConcurrentHashMap<>();
+
+  /** Held during the comparison, so that all data directories wait for it. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private volatile boolean done;
+
+  StrayReplicas(int nodeId, LogDirectories directories, ReplicaLocations homes) {
+    this.nodeId = nodeId;
+    this.directories = directories;
+    this.homes = homes;
+  }
+
+  /**
+   * Sets the strays aside, if that was not done before. Returns when it is done. Strays may occupy
+   * the names of new partitions.
+   *
+   * @param isMember whether the image has the registration of this start of the node
+   */
+  void setAside(ClusterImage first, boolean isMember) {
+    if (done) {
+      return;
+    }
+    lock.lock();
+    try {
+      if (!done) {
+        for (LogDirectory directory : directories.all()) {
+          setAside(directory, first);
+          findCopies(directory, first);
+        }
+        homes.search(first, isMember);
+        done = true;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The target of a replica's unfinished move, if there is one. Answers only once for each. */
+  Optional<LogDirectory> takeUnfinishedMove(TopicIdPartition id) {
+    return Optional.ofNullable(unfinishedMoves.remove(id));
+  }
+
+  /** The replicas with unfinished moves. */
+  Set<TopicIdPartition> unfinishedMoves() {
+    return Set.copyOf(unfinishedMoves.keySet());
+  }
+
+  private void findCopies(LogDirectory directory, ClusterImage wanted) {
+    try {
+      directory.dropUnusableFutures();
+      for (StoredPartition stored : directory.futures()) {
+        TopicImage topic = wanted.topics().get(stored.id().topicId());
+        int number = stored.id().partition();
+        if (topic != null && TopicChanges.isOn(nodeId, topic, number)) {
+          unfinishedMoves.put(new TopicIdPartition(topic.id(), number, topic.name()), directory);
+        } else {
+          directory.dropFuture(stored.id());
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.error("The unfinished moves to {} cannot be found", directory.path(), e);
+    }
+  }
+
+  private void setAside(LogDirectory directory, ClusterImage wanted) {
+    List<StoredPartition> found;
+    try {
+      found = directory.stored();
+    } catch (IOException | RuntimeException e) {
+      LOG.error(
+          "{} cannot be searched for partitions that do not belong there", directory.path(), e);
+      return;
+    }
+    for (StoredPartition stored : found) {
+      try {
+        look(directory, stored, wanted);
+      } catch (KafkaStorageException e) {
+        LOG.error("It is unknown whether {} belongs to this node, so it stays", stored.folder(), e);
+      }
+    }
+  }
+
+  private void look(LogDirectory directory, StoredPartition stored, ClusterImage wanted) {
+    TopicImage topic = wanted.topics().get(stored.id().topicId());
+    if (topic != null && isKnown(stored.id(), topic)) {
+      Uuid known =
+          wanted.partition(topic.id(), stored.id().partition()).orElseThrow().directoryOf(nodeId);
+      if (isHome(directory, stored.id(), known, wanted)) {
+        homes.found(
+            new TopicIdPartition(topic.id(), stored.id().partition(), topic.name()),
+            directory,
+            known);
+      } else {
+        setAside(directory, stored, "is in another data directory, too");
+      }
+      return;
+    }
+    Optional<PartitionImage> moved =
+        topic != null && topic.name().equals(stored.id().topic())
+            ? wanted.partition(topic.id(), stored.id().partition())
+            : Optional.empty();
+    if (moved.isPresent()) {
+      String why = "has moved to the brokers " + moved.get().replicas();
+      setAside(directory, stored, directory.isRestoredCopy() ? why + MOVED_DURING_BACKUP : why);
+      return;
+    }
+    // A misspelt folder is corrected when its partition is opened.
+    boolean isMisspelt =
+        wanted
+            .topicByName(stored.id().topic())
+            .filter(named -> stored.misspells(named.id()))
+            .isPresent();
+    if (!isMisspelt) {
+      setAside(directory, stored, "is not known to the cluster");
+    }
+  }
+
+  private boolean isKnown(TopicIdPartition id, TopicImage topic) {
+    return topic.name().equals(id.topic()) && TopicChanges.isOn(nodeId, topic, id.partition());
+  }
+
+  private boolean isHome(
+      LogDirectory directory, TopicIdPartition id, Uuid known, ClusterImage wanted) {
+    return directories.all().size() == 1
+        || directories
+            .holder(id, known, each -> wasAway(each, wanted))
+            .filter(directory::equals)
+            .isPresent();
+  }
+
+  /** Whether the broker was without this directory for a while, by the cluster metadata. */
+  private boolean wasAway(Uuid directory, ClusterImage wanted) {
+    return wanted
+        .broker(nodeId)
+        .filter(
+            broker ->
+                !broker.directories().contains(directory)
+                    || broker.former().stream().anyMatch(each -> each.id().equals(directory)))
+        .isPresent();
+  }
+
+  private static void setAside(LogDirectory directory, StoredPartition stored, String why) {
+    LOG.warn("{} {}; the files in {} are set aside", stored.id(), why, directory.path());
+    try {
+      directory.setAside(stored);
+    } catch (IOException | RuntimeException e) {
+      LOG.error("{} cannot be set aside; a topic of its name cannot be opened", stored.folder(), e);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.barnabas.replica.manager;
+
+import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.replica.link.LogEnds;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs on this node with readable batches behind an unreadable one, above the recovery point. One
+ * such log alone does not show the cause: it may be damaged, or the power failed before those
+ * batches were forced.
+ *
+ * <p>The other in-sync replicas decide, because all of them have all acknowledged records. If one
+ * of them has its whole log, it must lead, and this replica counts as damaged. If all are in doubt,
+ * as after a power loss of all nodes, the one with the longest readable log has all acknowledged
+ * records, and its log is cut there.
+ *
+ * <p>A replica that asks after the winner has opened its log is treated as damaged, even if its own
+ * log is as long. It then only has to follow before it is in sync again. Thread-safe, except for
+ * two calls about one replica at a time.
+ */
+final class TornTails {
+  private static final Logger LOG = LoggerFactory.getLogger(TornTails.class);
+  private static final Comparator<EpochEnd> BY_LENGTH =
+      Comparator.comparingInt(EpochEnd::epoch).thenComparingLong(EpochEnd::endOffset);
+
+  /** The decision about a log. */
+  enum Verdict {
+    /** A broker has not answered yet. */
+    OPEN,
+    /**
+     * No other replica has more records. The unreadable batch and those behind it were never
+     * acknowledged.
+     */
+    TORN,
+    /** Another replica has more records. */
+    DAMAGED
+  }
+
+  /** One start of a broker. Before the next start, the operator may have put files back. */
+  private record Asked(int broker, long brokerEpoch) {}
+
+  private record Doubt(
+      CorruptLogException damage,
+      EpochEnd end,
+      Map<Asked, CompletableFuture<LogEnds.Answer>> answers) {}
+
+  private final LogEnds others;
+  private final Map<TopicIdPartition, Doubt> doubts = new ConcurrentHashMap<>();
+
+  TornTails(LogEnds others) {
+    this.others = others;
+  }
+
+  /** Notes a log with a doubtful end. The log itself is unchanged. */
+  void found(TopicIdPartition id, CorruptLogException damage, EpochEnd end) {
+    LOG.warn(
+        "{} is not served until the other in-sync replicas have reported how much they have: {}",
+        id.topicPartition(),
+        damage.getMessage());
+    doubts.put(id, new Doubt(damage, end, new HashMap<>()));
+  }
+
+  /** The damage in a log without a decision. */
+  Optional<CorruptLogException> damageOf(TopicIdPartition id) {
+    return Optional.ofNullable(doubts.get(id)).map(Doubt::damage);
+  }
+
+  /** The readable end of a log without a decision. */
+  Optional<EpochEnd> endOf(TopicIdPartition id) {
+    return Optional.ofNullable(doubts.get(id)).map(Doubt::end);
+  }
+
+  /**
+   * Decides about a log by the answers of these brokers, which have all acknowledged records. Asks
+   * those that have not answered, repeatedly if necessary.
+   */
+  Verdict judge(TopicIdPartition id, Collection<Integer> brokers) {
+    Doubt doubt = Objects.requireNonNull(doubts.get(id), "a log in doubt");
+    Verdict verdict = Verdict.TORN;
+    for (int broker : brokers) {
+      CompletableFuture<LogEnds.Answer> answer =
+          doubt
+              .answers()
+              .compute(
+                  new Asked(broker, others.brokerEpoch(broker)),
+                  (_, before) ->
+                      before == null || before.isCompletedExceptionally()
+                          ? others.ask(broker, id)
+                          : before);
+      if (!answer.isDone() || answer.isCompletedExceptionally()) {
+        verdict = Verdict.OPEN;
+      } else if (hasMore(answer.join(), doubt.end())) {
+        return Verdict.DAMAGED;
+      }
+    }
+    return verdict;
+  }
+
+  private static boolean hasMore(LogEnds.Answer answer, EpochEnd own) {
+    return switch (answer) {
+      case LogEnds.Whole _ -> true;
+      case LogEnds.Torn(EpochEnd end) -> BY_LENGTH.compare(end, own) > 0;
+      case LogEnds.Gone _ -> false;
+    };
+  }
+
+  /** Forgets a log after its decision was carried out. */
+  void settled(TopicIdPartition id) {
+    doubts.remove(id);
+  }
+}

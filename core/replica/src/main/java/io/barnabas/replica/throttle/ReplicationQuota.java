@@ -1,0 +1,90 @@
+package io.barnabas.replica.throttle;
+
+import io.barnabas.world.Clock;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Limits the rate at which records are copied. Counts bytes in windows of time, after they were
+ * copied. So the rate holds on average, and a single answer may exceed it. Thread-safe.
+ */
+public final class ReplicationQuota {
+  private final Clock clock;
+  private final long windowNanos;
+  private final long originNanos;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile long bytesPerSecond = Long.MAX_VALUE;
+
+  // Under the lock. A window's bytes are at its number modulo the length.
+  private final long[] bytes;
+  private long newest;
+  private long total;
+
+  ReplicationQuota(Clock clock, int windows, int windowSeconds) {
+    this.clock = clock;
+    windowNanos = TimeUnit.SECONDS.toNanos(windowSeconds);
+    originNanos = clock.nanoTime();
+    bytes = new long[windows];
+  }
+
+  /** Changes the rate. */
+  void limit(long newBytesPerSecond) {
+    bytesPerSecond = newBytesPerSecond;
+  }
+
+  /** Counts copied bytes. */
+  public void record(long count) {
+    lock.lock();
+    try {
+      forgetOld(clock.nanoTime());
+      bytes[(int) (newest % bytes.length)] += count;
+      total += count;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether copying should pause now. */
+  public boolean isExceeded() {
+    long rate = bytesPerSecond;
+    if (rate == Long.MAX_VALUE) {
+      return false;
+    }
+    lock.lock();
+    try {
+      long now = clock.nanoTime();
+      forgetOld(now);
+      double seconds = countedNanos(now) / (double) TimeUnit.SECONDS.toNanos(1);
+      return total > rate * seconds;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void forgetOld(long now) {
+    long current = (now - originNanos) / windowNanos;
+    if (current - newest >= bytes.length) {
+      Arrays.fill(bytes, 0);
+      total = 0;
+      newest = current;
+    }
+    while (newest < current) {
+      newest++;
+      int place = (int) (newest % bytes.length);
+      total -= bytes[place];
+      bytes[place] = 0;
+    }
+  }
+
+  /**
+   * The time since the first counted window with copied bytes, at least the length of one window.
+   */
+  private long countedNanos(long now) {
+    long first = Math.max(0, newest - bytes.length + 1);
+    while (first < newest && bytes[(int) (first % bytes.length)] == 0) {
+      first++;
+    }
+    return Math.max(windowNanos, now - originNanos - first * windowNanos);
+  }
+}

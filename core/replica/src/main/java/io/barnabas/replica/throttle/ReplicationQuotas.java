@@ -1,0 +1,42 @@
+package io.barnabas.replica.throttle;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.world.Clock;
+
+/** The copy quotas of this node. Thread-safe. */
+public final class ReplicationQuotas {
+  private final ThrottleSettings settings;
+  private final ReplicationQuota sending;
+  private final ReplicationQuota fetching;
+  private final ReplicationQuota moving;
+
+  public ReplicationQuotas(Clock clock, ThrottleSettings settings) {
+    this.settings = settings;
+    sending = new ReplicationQuota(clock, settings.windows(), settings.windowSeconds());
+    fetching = new ReplicationQuota(clock, settings.windows(), settings.windowSeconds());
+    moving = new ReplicationQuota(clock, settings.windows(), settings.windowSeconds());
+  }
+
+  /** Takes the rates in an image. */
+  public void update(ClusterImage image) {
+    ThrottleSettings.Rates rates = settings.rates().apply(image);
+    sending.limit(rates.sending());
+    fetching.limit(rates.fetching());
+    moving.limit(rates.moving());
+  }
+
+  /** For records sent to followers. */
+  public ReplicationQuota sending() {
+    return sending;
+  }
+
+  /** For records fetched from leaders. */
+  public ReplicationQuota fetching() {
+    return fetching;
+  }
+
+  /** For moves between this node's directories. */
+  public ReplicationQuota moving() {
+    return moving;
+  }
+}

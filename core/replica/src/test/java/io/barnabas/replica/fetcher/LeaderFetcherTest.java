@@ -1,0 +1,428 @@
+package io.barnabas.replica.fetcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.log.LogDirectories;
+import io.barnabas.log.LogDirectory;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.link.DirectoryReporter;
+import io.barnabas.replica.link.LeaderConnector;
+import io.barnabas.replica.link.LeaderConnector.FetchOrder;
+import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.replica.link.LeaderConnector.Wanted;
+import io.barnabas.replica.link.LogEnds;
+import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.replica.throttle.ThrottleSettings;
+import io.barnabas.world.simulated.DelayRange;
+import io.barnabas.world.simulated.DiskOperation;
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+
+/** A follower's requests to its leader, round by round, and its log lines about failures. */
+public class LeaderFetcherTest {
+  private static final Uuid TOPIC = new Uuid(1, 1);
+  private static final int PARTITIONS = 20;
+  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+  private static final long SECOND_NANOS = 1_000_000_000;
+
+  private final SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+  private final ScriptedLine line = new ScriptedLine();
+
+  private interface Body {
+    void run(Replicas replicas, ClusterImage image) throws Exception;
+  }
+
+  /** The leader, whose answers a test gives one by one. */
+  private static final class ScriptedLine implements LeaderConnector.Line {
+    private final List<FetchOrder> orders = new ArrayList<>();
+    private CompletableFuture<List<Fetched>> asked = new CompletableFuture<>();
+
+    @Override
+    public List<Fetched> fetch(FetchOrder order) throws IOException {
+      orders.add(order);
+      asked = new CompletableFuture<>();
+      try {
+        return asked.join();
+      } catch (CompletionException e) {
+        throw new IOException(e);
+      }
+    }
+
+    @Override
+    public void keepOpen() {}
+
+    @Override
+    public void reset() {
+      asked.completeExceptionally(new IOException("reset"));
+    }
+
+    @Override
+    public void close() {
+      asked.completeExceptionally(new IOException("closed"));
+    }
+  }
+
+  /** Runs a test in which node 1 follows node 2 in all partitions and has asked for all of them. */
+  private void run(Body body) {
+    RunEnd end =
+        world.run(
+            () -> {
+              ReplicaLinks links =
+                  new ReplicaLinks(
+                      Optional.empty(),
+                      leader -> line,
+                      (epoch, proposals) -> new CompletableFuture<>(),
+                      DirectoryReporter.none(),
+                      LogEnds.none(),
+                      30_000,
+                      500,
+                      ThrottleSettings.none());
+              try (LogDirectory directory =
+                      LogDirectory.open(world, Path.of("/data"), LogDirectoryOptions.defaults());
+                  Replicas replicas =
+                      new Replicas(
+                          world, LogDirectories.of(directory), 1, image -> Map.of(), links)) {
+                ClusterImage image = image();
+                replicas.reconcile(image).join();
+                while (wanted().size() < PARTITIONS) {
+                  line.asked.complete(List.of());
+                  world.threads().sleep(SECOND_NANOS / 100);
+                }
+                body.run(replicas, image);
+              }
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  private static ClusterImage image() {
+    List<MetadataRecord> facts = new ArrayList<>();
+    facts.add(new MetadataRecord.TopicCreated("t", TOPIC));
+    for (int i = 0; i < PARTITIONS; i++) {
+      facts.add(new MetadataRecord.PartitionAdded(TOPIC, i, ledBy(2, 0)));
+    }
+    return ClusterImage.empty("c").apply(facts);
+  }
+
+  private static PartitionImage ledBy(int leader, int epoch) {
+    return new PartitionImage(List.of(2, 1), List.of(2, 1), leader, epoch, epoch);
+  }
+
+  private static TopicIdPartition id(int partition) {
+    return new TopicIdPartition(TOPIC, partition, "t");
+  }
+
+  /** The partitions that the follower has asked for and still wants. */
+  private List<TopicIdPartition> wanted() {
+    List<TopicIdPartition> all = new ArrayList<>();
+    for (FetchOrder order : line.orders) {
+      all.removeAll(order.unwanted());
+      order.changed().stream().map(Wanted::id).filter(id -> !all.contains(id)).forEach(all::add);
+    }
+    return all;
+  }
+
+  /** Answers, and returns the follower's next request. */
+  private FetchOrder afterAnswer(Fetched... answer) {
+    int before = line.orders.size();
+    line.asked.complete(List.of(answer));
+    for (int i = 0; i < 1_000 && line.orders.size() == before; i++) {
+      world.threads().sleep(SECOND_NANOS / 1_000);
+    }
+    assertThat(line.orders).hasSize(before + 1);
+    return line.orders.getLast();
+  }
+
+  /**
+   * As {@link #afterAnswer}, after the follower had time to write the start offsets of its logs.
+   */
+  private FetchOrder afterCheckpoint(Fetched... answer) {
+    afterAnswer(answer);
+    world.threads().sleep(SECOND_NANOS);
+    return afterAnswer();
+  }
+
+  private static Fetched record(int partition, long offset) {
+    return record(partition, offset, 0);
+  }
+
+  private static Fetched record(int partition, long offset, int epoch) {
+    ByteBuffer batch =
+        MemoryRecords.withRecords(offset, Compression.NONE, epoch, new SimpleRecord(new byte[1]))
+            .buffer();
+    return new Fetched(id(partition), Errors.NONE, batch, offset + 1, 0, Optional.empty(), -1);
+  }
+
+  private static Fetched failure(int partition) {
+    return new Fetched(
+        id(partition), Errors.UNKNOWN_TOPIC_ID, NOTHING, -1, -1, Optional.empty(), -1);
+  }
+
+  @Test
+  void aRoundSaysOnlyWhatChanged() {
+    run(
+        (replicas, image) -> {
+          assertThat(afterAnswer().changed()).isEmpty();
+          FetchOrder one = afterAnswer(record(7, 0));
+          assertThat(one.changed()).containsExactly(new Wanted(id(7), 0, 1, 0, 0, 1, -1));
+          assertThat(one.unwanted()).isEmpty();
+          FetchOrder two = afterAnswer(record(7, 1), record(3, 0));
+          assertThat(two.changed()).extracting(Wanted::id).containsExactly(id(7), id(3));
+          assertThat(afterAnswer().changed()).isEmpty();
+        });
+  }
+
+  /** The leader knows no epochs before its log start, so the logs may part anywhere below it. */
+  @Test
+  void nothingIsKeptThatTheLeaderMayNotHave() {
+    run(
+        (replicas, image) -> {
+          for (int offset = 0; offset < 6; offset++) {
+            afterAnswer(record(7, offset));
+          }
+          Fetched parting =
+              new Fetched(id(7), Errors.NONE, NOTHING, 9, 4, Optional.of(new EpochEnd(0, 4)), -1);
+          assertThat(afterAnswer(parting).changed())
+              .containsExactly(new Wanted(id(7), 0, 4, -1, 4, 4, -1));
+          // The leader's log starts within this batch.
+          SimpleRecord record = new SimpleRecord(new byte[1]);
+          ByteBuffer batch =
+              MemoryRecords.withRecords(3, Compression.NONE, 0, record, record, record).buffer();
+          assertThat(
+                  afterCheckpoint(
+                          new Fetched(id(7), Errors.NONE, batch, 6, 4, Optional.empty(), -1))
+                      .changed())
+              .containsExactly(new Wanted(id(7), 0, 6, 0, 4, 6, -1));
+        });
+  }
+
+  /** An older leader's records may end where this one's log begins. No epoch shows them then. */
+  @Test
+  void aLeaderMayStartWithinABatchThatReplacesWhatTheFollowerHas() {
+    run(
+        (replicas, image) -> {
+          for (int offset = 0; offset < 3; offset++) {
+            afterAnswer(record(7, offset));
+          }
+          SimpleRecord record = new SimpleRecord(new byte[1]);
+          ByteBuffer batch =
+              MemoryRecords.withRecords(1, Compression.NONE, 0, record, record, record, record)
+                  .buffer();
+          Fetched within = new Fetched(id(7), Errors.NONE, batch, 5, 3, Optional.empty(), -1);
+          assertThat(afterCheckpoint(within).changed())
+              .containsExactly(new Wanted(id(7), 0, 5, 0, 3, 5, -1));
+        });
+  }
+
+  @Test
+  void whoIsCutHearsWithThatWhereTheLogBegins() {
+    run(
+        (replicas, image) -> {
+          for (int offset = 0; offset < 6; offset++) {
+            afterAnswer(record(7, offset));
+          }
+          Fetched parting =
+              new Fetched(id(7), Errors.NONE, NOTHING, 9, 2, Optional.of(new EpochEnd(0, 4)), -1);
+          assertThat(afterCheckpoint(parting).changed())
+              .containsExactly(new Wanted(id(7), 0, 4, 0, 2, 4, -1));
+        });
+  }
+
+  /**
+   * The leader has more records of epoch 0 than the follower, which has records of epoch 1 there.
+   */
+  @Test
+  void aLogIsCutWhereItsOwnRecordsOfTheCommonEpochEnd() {
+    run(
+        (replicas, image) -> {
+          for (int offset = 0; offset < 3; offset++) {
+            afterAnswer(record(7, offset));
+          }
+          replicas.reconcile(inNextEpoch(image, List.of(7))).join();
+          world.threads().sleep(SECOND_NANOS);
+          afterAnswer(record(7, 3, 1));
+          afterAnswer(record(7, 4, 1));
+          Fetched parting =
+              new Fetched(id(7), Errors.NONE, NOTHING, 9, 0, Optional.of(new EpochEnd(0, 4)), -1);
+          assertThat(afterAnswer(parting).changed())
+              .containsExactly(new Wanted(id(7), 1, 3, 0, 0, 3, -1));
+        });
+  }
+
+  private static Fetched startsAt(long offset) {
+    return new Fetched(id(7), Errors.NONE, NOTHING, 3, offset, Optional.empty(), -1);
+  }
+
+  /**
+   * A leader that knows the follower's start reports the records as deleted, and the follower may
+   * lead next.
+   */
+  @Test
+  void theLeaderHearsWhereALogBeginsOnceThatIsOnDisk() {
+    run(
+        (replicas, image) -> {
+          for (int offset = 0; offset < 3; offset++) {
+            afterAnswer(record(7, offset));
+          }
+          world
+              .disk()
+              .failAlways(
+                  DiskOperation.APPEND, path -> path.toString().contains("log-start-offset"));
+          assertThat(afterAnswer(startsAt(2)).changed()).isEmpty();
+          assertThat(afterCheckpoint().changed()).isEmpty();
+          assertThat(replicas.require(new TopicPartition("t", 7)).log().view().logStartOffset())
+              .isEqualTo(2);
+          world.disk().heal();
+          world
+              .threads()
+              .sleep(2 * LogDirectoryOptions.defaults().checkpointIntervalMs() * 1_000_000);
+          assertThat(afterAnswer().changed()).containsExactly(new Wanted(id(7), 0, 3, 0, 2, 3, -1));
+        });
+  }
+
+  /** Retention raises starts all the time, and must not delay consumers that wait for records. */
+  @Test
+  void noFetchWaitsUntilItIsWrittenWhereALogBegins() {
+    run(
+        (replicas, image) -> {
+          for (int offset = 0; offset < 3; offset++) {
+            afterAnswer(record(7, offset));
+          }
+          world.disk().slowDown(new DelayRange(SECOND_NANOS / 20, SECOND_NANOS / 20));
+          long began = world.clock().nanoTime();
+          afterAnswer(startsAt(2));
+          long tookNanos = world.clock().nanoTime() - began;
+          world.disk().heal();
+          assertThat(tookNanos).isLessThan(SECOND_NANOS / 20);
+        });
+  }
+
+  @Test
+  void whatIsNoLongerFollowedIsNoLongerAskedFor() {
+    run(
+        (replicas, image) -> {
+          ClusterImage next =
+              image.apply(
+                  List.of(
+                      new MetadataRecord.PartitionChanged(TOPIC, 4, ledBy(1, 1)),
+                      new MetadataRecord.PartitionChanged(TOPIC, 5, ledBy(2, 1))));
+          replicas.reconcile(next).join();
+          FetchOrder order = afterAnswer();
+          assertThat(order.unwanted()).containsExactly(id(4));
+          assertThat(order.changed()).containsExactly(new Wanted(id(5), 1, 0, -1, 0, 0, -1));
+        });
+  }
+
+  private static ClusterImage inNextEpoch(ClusterImage image, List<Integer> partitions) {
+    return image.apply(
+        partitions.stream()
+            .<MetadataRecord>map(
+                each -> new MetadataRecord.PartitionChanged(TOPIC, each, ledBy(2, 1)))
+            .toList());
+  }
+
+  @Test
+  void newcomersBreakIntoAFetchTogether() {
+    run(
+        (replicas, image) -> {
+          world.threads().sleep(SECOND_NANOS);
+          int before = line.orders.size();
+          List<Integer> all = IntStream.range(0, PARTITIONS).boxed().toList();
+          replicas.reconcile(inNextEpoch(image, all)).join();
+          world.threads().sleep(SECOND_NANOS / 20);
+          assertThat(line.orders).hasSize(before + 1);
+          assertThat(line.orders.getLast().changed())
+              .hasSize(PARTITIONS)
+              .allMatch(wanted -> wanted.leaderEpoch() == 1);
+        });
+  }
+
+  @Test
+  void oneThatComesJustAfterOthersBreaksInALittleLater() {
+    run(
+        (replicas, image) -> {
+          world.threads().sleep(SECOND_NANOS);
+          int before = line.orders.size();
+          ClusterImage first = inNextEpoch(image, List.of(3));
+          replicas.reconcile(first).join();
+          world.threads().sleep(SECOND_NANOS / 20);
+          replicas.reconcile(inNextEpoch(first, List.of(4))).join();
+          world.threads().sleep(SECOND_NANOS / 20);
+          assertThat(line.orders).as("connections made").hasSize(before + 1);
+          world.threads().sleep(SECOND_NANOS / 5);
+          assertThat(line.orders).hasSize(before + 2);
+          assertThat(line.orders.getLast().changed()).extracting(Wanted::id).containsExactly(id(4));
+        });
+  }
+
+  @Test
+  void whatFailsIsLeftOutForAWhile() {
+    run(
+        (replicas, image) -> {
+          FetchOrder without = afterAnswer(failure(3), failure(8));
+          assertThat(without.unwanted()).containsExactly(id(3), id(8));
+          assertThat(without.changed()).isEmpty();
+          assertThat(without.maxWaitMs()).isLessThan(100);
+          world.threads().sleep(SECOND_NANOS / 10);
+          assertThat(afterAnswer().changed())
+              .extracting(Wanted::id)
+              .containsExactlyInAnyOrder(id(3), id(8));
+          assertThat(wanted()).hasSize(PARTITIONS);
+        });
+  }
+
+  @Test
+  void failuresAreToldWhenTheyLastAndAllAtOnce() {
+    run(
+        (replicas, image) -> {
+          FetchFailureLog troubles = new FetchFailureLog(2);
+          FollowedPartition first = followed(replicas, 1);
+          FollowedPartition second = followed(replicas, 2);
+          FollowedPartition gone = followed(replicas, 3);
+          FollowedPartition recovered = followed(replicas, 4);
+          for (FollowedPartition each : List.of(first, second, gone, recovered)) {
+            each.take(failure(each.id().partition()), 0);
+            troubles.note(each);
+          }
+          recovered.take(record(4, 0), SECOND_NANOS);
+          troubles.note(recovered);
+          assertThat(troubles.lasting(each -> true, SECOND_NANOS)).isEmpty();
+          assertThat(troubles.lasting(each -> !each.equals(gone), 6 * SECOND_NANOS))
+              .hasValueSatisfying(
+                  text ->
+                      assertThat(text)
+                          .startsWith("2 partitions of node 2 cannot be followed, such as ")
+                          .contains("t-1: "));
+          first.take(failure(1), 7 * SECOND_NANOS);
+          troubles.note(first);
+          assertThat(troubles.lasting(each -> true, 60 * SECOND_NANOS)).as("once").isEmpty();
+        });
+  }
+
+  private static FollowedPartition followed(Replicas replicas, int partition) {
+    return new FollowedPartition(replicas.require(new TopicPartition("t", partition)), 0, 0);
+  }
+}
