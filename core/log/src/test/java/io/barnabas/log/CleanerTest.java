@@ -78,6 +78,29 @@ class CleanerTest {
   }
 
   @Test
+  void aLogIsCompactedAfterAReadErrorThatDoesNotRecur() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    assertThat(
+            world.run(
+                () -> {
+                  try (LogDirectory logs = Compacted.open(world, ALWAYS)) {
+                    LogConfig config = config("cleanup.policy", "compact", "segment.bytes", "230");
+                    PartitionLog log = Compacted.log(logs, ID, config);
+                    for (int i = 0; i < 8; i++) {
+                      log.append(batch("a", "v" + i), CLIENT);
+                    }
+                    flushed(log);
+                    world
+                        .disk()
+                        .failNext(DiskOperation.READ, path -> path.toString().endsWith(".log"));
+                    world.threads().sleep(TimeUnit.MINUTES.toNanos(1));
+                    assertThat(contents(log)).contains("7 a=v7").hasSizeLessThan(8);
+                  }
+                }))
+        .isEqualTo(RunEnd.FINISHED);
+  }
+
+  @Test
   void aLogWhosePassFailedIsTriedAgainWhileAnotherLogKeepsTheCleanerBusy() {
     // The busy log fills a segment during each of its passes.
     DelayRange slowForces = DelayRange.ofMicros(10_000, 20_000);

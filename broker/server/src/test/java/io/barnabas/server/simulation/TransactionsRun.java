@@ -53,6 +53,7 @@ public final class TransactionsRun extends ClusterRun {
   /** The age at which a segment of a compacted topic is full. */
   static final int SEGMENT_MS = 200;
 
+  private static final int ENOUGH_SEGMENTS = 20;
   private static final int MOST_FAULTS = 5;
   private static final int PRODUCERS = 3;
   private static final int PARTITIONS = 2;
@@ -373,7 +374,16 @@ public final class TransactionsRun extends ClusterRun {
 
   /** Whether the end of the run needs no more transactions of a producer, as far as is known. */
   boolean hasEnoughOf(TransactionalProducer producer) {
-    return nodes().isHealed() && producer.hasCommittedSince(peaceNanos) && haveAllCompacted();
+    return nodes().isHealed()
+        && producer.hasCommittedSince(peaceNanos)
+        && state(COMPACTED).isPresent()
+        && replicas(COMPACTED).stream().allMatch(this::hasEnoughToCompact);
+  }
+
+  /** More segments would only keep a slow disk from the cleaner. */
+  private boolean hasEnoughToCompact(int node) {
+    return Wholeness.compactedEnd(nodes(), node, COMPACTED) > 0
+        || Wholeness.segments(nodes(), node, COMPACTED) >= ENOUGH_SEGMENTS;
   }
 
   /** Whether clients are to come to an end. */

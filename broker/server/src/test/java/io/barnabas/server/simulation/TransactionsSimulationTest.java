@@ -6,6 +6,8 @@ import io.barnabas.server.simulation.TransactionsRun.Result;
 import io.barnabas.world.simulated.seeds.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Transactional producers in a cluster whose nodes, disks, networks and clocks fail, and whose
@@ -33,6 +35,16 @@ class TransactionsSimulationTest {
           .as("tombstones removed")
           .isGreaterThanOrEqualTo(SEEDS.count() / 10);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      longs = {
+        3961, // The producers rolled segments faster than the slow disk could fsync them.
+        16492 // After one read error a replica never compacted the log again.
+      })
+  void keptSeedsPass(long seed) {
+    assertThat(TransactionsRun.run(seed).committed()).isPositive();
   }
 
   @Test

@@ -99,6 +99,18 @@ final class Wholeness {
     }
   }
 
+  /** How many segments of a partition a node has. */
+  static long segments(Nodes nodes, int node, TopicPartition partition) {
+    try {
+      return nodes.on(node).disk().list(Path.of(Nodes.DATA, partition.toString())).stream()
+          .filter(name -> name.toString().endsWith(".log"))
+          .count();
+    } catch (IOException e) {
+      // It is not there yet.
+      return 0;
+    }
+  }
+
   /** What all replicas of a partition have from where all have it; empty as long as they differ. */
   Optional<ByteBuffer> bytes(TopicImage topic, int number) {
     PartitionImage partition = topic.partitions().get(number);

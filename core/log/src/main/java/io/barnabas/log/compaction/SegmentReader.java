@@ -8,12 +8,16 @@ import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads a log's segments for the cleaner, at its pace. Takes no lock: the log checks for truncated
  * or removed segments before it takes the result.
  */
 final class SegmentReader {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentReader.class);
+
   private final LogParts log;
   private final CleanerThrottle pace;
 
@@ -109,11 +113,13 @@ final class SegmentReader {
   }
 
   private boolean advance(Segment segment, BatchCursor cursor, long next)
-      throws IOException, CleaningAbortedException, UncleanableException {
+      throws IOException, CleaningAbortedException {
     try {
       return cursor.advance();
     } catch (IOException e) {
-      throw damaged(segment, next);
+      verify(segment, next, Integer.MAX_VALUE);
+      LOG.warn("{} is compacted later, after a read error: {}", log.core().id(), e.getMessage());
+      throw new CleaningAbortedException("a read has failed");
     }
   }
 
@@ -132,12 +138,17 @@ final class SegmentReader {
    */
   private UncleanableException damaged(Segment segment, long offset)
       throws CorruptLogException, CleaningAbortedException {
+    verify(segment, offset, 1);
+    return new UncleanableException(
+        segment.path(".log") + " is not readable from offset " + offset + " on", null);
+  }
+
+  private void verify(Segment segment, long offset, int mostBytes)
+      throws CorruptLogException, CleaningAbortedException {
     if (!log.core().isUsable()
         || log.core().state().segments().stream().noneMatch(s -> s == segment)) {
       throw new CleaningAbortedException("a segment was cut or removed");
     }
-    var _ = log.verification().verify(offset, 1);
-    return new UncleanableException(
-        segment.path(".log") + " is not readable from offset " + offset + " on", null);
+    var _ = log.verification().verify(offset, mostBytes);
   }
 }
