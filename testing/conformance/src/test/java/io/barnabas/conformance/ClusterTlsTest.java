@@ -33,13 +33,11 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 
 /** Three brokers that reach each other, and are reached by clients, with certificates only. */
-@ExtendWith(NotesAgreement.class)
 class ClusterTlsTest {
   private static final String TOPIC = "protected";
   private static final int RECORDS = 300;

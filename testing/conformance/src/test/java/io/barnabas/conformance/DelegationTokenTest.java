@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 /** Delegation tokens with Kafka's admin client and with its tool. One broker serves all steps. */
 @ParameterizedClass(name = "{0}")
 @ArgumentsSource(WantedSubjects.Kinds.class)
-@ExtendWith({NotesAgreement.class, NodeLanguage.class})
+@ExtendWith(NodeLanguage.class)
 class DelegationTokenTest {
   private static final long LIMIT_MS = 60_000;
   private static final long HOUR_MS = 3_600_000;
@@ -83,7 +83,8 @@ class DelegationTokenTest {
     ClassPaths classPaths = ClassPaths.readFrom(Path.of("target"));
     Path own = directory.resolve("broker");
     return kind == Kind.BARNABAS
-        ? BrokerProcess.barnabas(classPaths, own, List.of("-Xmx256m"), SETTINGS)
+        ? BrokerProcess.barnabas(
+            classPaths, own, StartCache.options(classPaths.barnabas(), "-Xmx256m"), SETTINGS)
         : BrokerProcess.kafka(classPaths, own, SETTINGS);
   }
 

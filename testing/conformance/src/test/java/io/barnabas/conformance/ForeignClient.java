@@ -24,9 +24,6 @@ enum ForeignClient {
   /** Kafka's Java clients before 3.9.1 log in only with a JDK of their time. */
   OLD_JAVA("Debian's openjdk-17-jdk-headless");
 
-  /** How the reason begins for which a test is skipped. */
-  static final String MISSING = "This client is missing: install ";
-
   /** Debian's packages are for the system's own Python. */
   static final String PYTHON = "/usr/bin/python3";
 
@@ -74,7 +71,7 @@ enum ForeignClient {
 
   /** Skips the running test if the client is missing, or fails it if all clients are required. */
   void mustBeInstalled() throws InterruptedException {
-    String missing = MISSING + toInstall;
+    String missing = "This client is missing: install " + toInstall;
     if (System.getProperty("foreign.clients", "optional").equals("required")) {
       assertThat(isInstalled()).as(missing).isTrue();
     } else {

@@ -9,26 +9,14 @@ enum Kind {
   APACHE_KAFKA,
   BARNABAS;
 
-  private static final String PROPERTY = "conformance.subjects";
-
-  /**
-   * Those that a test class is to run on, the oracle first. Unless {@value #PROPERTY} names them,
-   * Apache Kafka is left out if the class has passed there as it is now.
-   */
-  static Stream<Kind> wanted(Class<?> test) {
-    String named = System.getProperty(PROPERTY);
-    if (named != null) {
-      return Arrays.stream(named.split(",", -1)).map(Kind::valueOf);
-    }
-    return KafkaAgreement.isNoted(test) ? Stream.of(BARNABAS) : Arrays.stream(values());
+  /** Those that {@code conformance.subjects} names, with commas; by default Barnabas alone. */
+  static Stream<Kind> wanted() {
+    String named = System.getProperty("conformance.subjects", BARNABAS.name());
+    return Arrays.stream(named.split(",", -1)).map(Kind::valueOf);
   }
 
   /** Both, for tests that compare one with the other. */
   static List<Kind> both() {
     return List.of(values());
-  }
-
-  static boolean isKafkaAlone() {
-    return APACHE_KAFKA.name().equals(System.getProperty(PROPERTY));
   }
 }

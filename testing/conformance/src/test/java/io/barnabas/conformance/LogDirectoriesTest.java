@@ -33,7 +33,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ArgumentsSource;
@@ -41,7 +40,6 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 /** A broker with two data directories, and Kafka's own clients and tools for them. */
 @ParameterizedClass(name = "{0}")
 @ArgumentsSource(WantedSubjects.Kinds.class)
-@ExtendWith(NotesAgreement.class)
 class LogDirectoriesTest {
   private static final long LIMIT_MS = 180_000;
   private static final int PARTITIONS = 6;

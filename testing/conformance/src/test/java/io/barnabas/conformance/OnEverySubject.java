@@ -4,17 +4,12 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ArgumentsSource;
 
-/**
- * A test class that runs on one broker, of Barnabas and, unless it has passed there as it is now,
- * of Apache Kafka.
- */
+/** A test class that runs on one broker of each {@link Kind#wanted() wanted kind}. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @ParameterizedClass(name = "{0}")
 @ArgumentsSource(WantedSubjects.class)
-@ExtendWith(NotesAgreement.class)
 @interface OnEverySubject {}

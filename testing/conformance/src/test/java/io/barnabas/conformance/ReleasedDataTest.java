@@ -65,8 +65,12 @@ class ReleasedDataTest {
     }
   }
 
-  private List<String> launcher() {
-    return JavaProcess.command(List.of(), classPaths.barnabas(), "io.barnabas.cli.Main", List.of());
+  private List<String> launcher() throws IOException {
+    return JavaProcess.command(
+        StartCache.options(classPaths.barnabas()),
+        classPaths.barnabas(),
+        "io.barnabas.cli.Main",
+        List.of());
   }
 
   @Test

@@ -69,8 +69,7 @@ final class SecuredNode implements AutoCloseable {
     settings.putAll(more);
     ClassPaths classPaths = ClassPaths.readFrom(TARGET);
     Path directory = TARGET.resolve("subjects").resolve("secured-" + System.nanoTime());
-    List<String> options =
-        StartCache.options(classPaths.barnabas(), "-Xmx512m", "-XX:TieredStopAtLevel=1");
+    List<String> options = StartCache.options(classPaths.barnabas(), "-Xmx512m");
     return new SecuredNode(
         BrokerProcess.barnabas(classPaths, directory, options, settings), directory);
   }

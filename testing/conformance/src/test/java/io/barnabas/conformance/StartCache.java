@@ -20,9 +20,9 @@ import java.util.Optional;
 final class StartCache {
   private static final Path DIRECTORY = Path.of("target", "start-cache");
 
-  /** What every JVM that uses the cache has in common. */
+  /** What every JVM that uses the cache has in common. None lives long enough for C2 to pay off. */
   private static final List<String> OPTIONS =
-      List.of("-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED");
+      List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED");
 
   private static final int LIMIT_SECONDS = 180;
 
