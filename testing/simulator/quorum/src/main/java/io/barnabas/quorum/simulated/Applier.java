@@ -127,13 +127,13 @@ final class Applier {
   }
 
   private boolean hasEntries() {
-    return member.committed > applied;
+    return member.committed() > applied;
   }
 
   private void applyNext(CommitListener to) {
     RaftLog log = member.log;
     if (applied < log.base().position()) {
-      Message.Snapshot snapshot = member.snapshot.orElseThrow();
+      Message.Snapshot snapshot = member.snapshot().orElseThrow();
       applied = snapshot.base().position();
       to.loadSnapshot(snapshot.base().index(), snapshot.state().bytes());
       finish(snapshot.base().index(), Optional.empty(), "A snapshot came in its place");
@@ -153,10 +153,7 @@ final class Applier {
   private void snapshotIfDue(CommitListener to) {
     RaftLog log = member.log;
     if (applied - log.base().position() >= node.options().entriesBeforeSnapshot()) {
-      Content state = new Content(to.snapshot());
-      log.forgetUpTo(applied);
-      member.snapshot = Optional.of(new Message.Snapshot(log.base(), state));
-      member.forced = Math.max(member.forced, applied);
+      member.takeSnapshot(applied, new Content(to.snapshot()));
     }
   }
 

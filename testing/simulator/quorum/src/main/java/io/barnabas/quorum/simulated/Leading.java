@@ -10,29 +10,13 @@ import java.util.function.ToLongFunction;
 
 /** A leader's state for the other members. */
 final class Leading {
-  /** A leader's state for one other member. */
-  static final class Follower {
-    /** The position that is sent to the follower next. */
-    long next;
-
-    /** The last position that the follower is known to have; -1 if nothing is known. */
-    long match = -1;
-
-    /** The last round that the follower answered. */
-    long round;
-
-    long contactNanos;
-    long contactMs = -1;
-    long caughtUpMs = -1;
-  }
-
   private record Read(long round, CompletableFuture<Long> answer) {}
 
   private final SimulatedQuorum quorum;
   private final Member self;
   private final long beginning;
   private final long sinceNanos;
-  private final Map<Member, Follower> followers = new HashMap<>();
+  private final Map<Member, FollowerProgress> followers = new HashMap<>();
   private final List<Read> reads = new ArrayList<>();
   private long round;
 
@@ -52,15 +36,9 @@ final class Leading {
     return beginning;
   }
 
-  Follower follower(Member member) {
+  FollowerProgress follower(Member member) {
     return followers.computeIfAbsent(
-        member,
-        key -> {
-          Follower follower = new Follower();
-          follower.next = self.log.lastPosition();
-          follower.contactNanos = sinceNanos;
-          return follower;
-        });
+        member, _ -> new FollowerProgress(self.log.lastPosition(), sinceNanos));
   }
 
   long nextRound() {
@@ -69,12 +47,13 @@ final class Leading {
 
   /** The newest position that a majority has on disk. */
   long onMajority() {
-    return ofMajority(voter -> voter == self ? self.forced : Math.max(0, follower(voter).match));
+    return ofMajority(
+        voter -> voter == self ? self.forced() : Math.max(0, follower(voter).match()));
   }
 
   /** When a majority was last heard of. */
   long heardNanos(long nowNanos) {
-    return ofMajority(voter -> voter == self ? nowNanos : follower(voter).contactNanos);
+    return ofMajority(voter -> voter == self ? nowNanos : follower(voter).contactNanos());
   }
 
   private long ofMajority(ToLongFunction<Member> value) {
@@ -93,11 +72,11 @@ final class Leading {
 
   /** Answers the reads that can be answered now. */
   void serveReads() {
-    if (self.committed < beginning) {
+    if (self.committed() < beginning) {
       return;
     }
-    long heard = ofMajority(voter -> voter == self ? round : follower(voter).round);
-    long index = self.log.indexAt(self.committed);
+    long heard = ofMajority(voter -> voter == self ? round : follower(voter).round());
+    long index = self.committedIndex();
     List<Read> ready = reads.stream().filter(read -> read.round() <= heard).toList();
     reads.removeAll(ready);
     ready.forEach(read -> read.answer().complete(index));

@@ -1,8 +1,11 @@
 package io.barnabas.quorum.simulated;
 
 import io.barnabas.quorum.QuorumMember;
+import io.barnabas.world.simulated.SimulatedMachine;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntSupplier;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A node's part in the quorum, and the state that its disk keeps from one life to the next. */
@@ -11,7 +14,7 @@ final class Member {
   final RaftLog log = new RaftLog();
 
   /** The newest term it has heard of; it votes in each once at most. */
-  int term;
+  private int term;
 
   /** The node that it voted for last, and the term of that vote. */
   private OptionalInt vote = OptionalInt.empty();
@@ -19,21 +22,21 @@ final class Member {
   private int votedTerm;
 
   /** The last position that its own disk has for sure. */
-  long forced;
+  private long forced;
 
   /** The last position that it knows to be committed, which a restart may forget. */
-  long committed;
+  private long committed;
 
   /** When it last led or heard a leader. The simulation takes that for having caught up. */
-  long caughtUpNanos;
+  private long caughtUpNanos;
 
   /** Whether its disk takes nothing in for now. */
-  boolean hangs;
+  private boolean hangs;
 
-  Optional<Message.Snapshot> snapshot = Optional.empty();
+  private Optional<Message.Snapshot> snapshot = Optional.empty();
 
   /** Its present life, or its last one. */
-  @Nullable NodeQuorum life;
+  private @Nullable NodeQuorum life;
 
   Member(QuorumMember identity) {
     this.identity = identity;
@@ -45,6 +48,98 @@ final class Member {
 
   int nodeId() {
     return identity.nodeId();
+  }
+
+  int term() {
+    return term;
+  }
+
+  long forced() {
+    return forced;
+  }
+
+  long committed() {
+    return committed;
+  }
+
+  long committedIndex() {
+    return log.indexAt(committed);
+  }
+
+  Optional<Message.Snapshot> snapshot() {
+    return snapshot;
+  }
+
+  boolean hangs() {
+    return hangs;
+  }
+
+  void hang() {
+    hangs = true;
+  }
+
+  /** Its disk responds again, and catches up with the log. */
+  void resume() {
+    hangs = false;
+    running().ifPresent(NodeQuorum::force);
+  }
+
+  void caughtUp(long nowNanos) {
+    caughtUpNanos = nowNanos;
+  }
+
+  long lagNanos(long nowNanos) {
+    return nowNanos - caughtUpNanos;
+  }
+
+  /** Begins its next life. Unless the last one was closed, that one ended in a crash. */
+  NodeQuorum open(SimulatedQuorum quorum, SimulatedMachine machine, IntSupplier lostEntries) {
+    NodeQuorum last = life;
+    if (last != null && !last.hasEnded()) {
+      throw new IllegalStateException("Node %s runs already".formatted(nodeId()));
+    }
+    if (last != null && !last.wasClosed()) {
+      crashed(lostEntries.getAsInt());
+    }
+    NodeQuorum next = new NodeQuorum(quorum, machine, this);
+    life = next;
+    return next;
+  }
+
+  /**
+   * Raft does not store the commit index, so a start knows an earlier one.
+   *
+   * @param pickUpTo chooses how many of the committed entries after the snapshot stay known
+   */
+  void forgetCommits(IntToLongFunction pickUpTo) {
+    long base = log.base().position();
+    committed = base + pickUpTo.applyAsLong(Math.toIntExact(committed - base));
+  }
+
+  /** The disk has the entries up to a position, as far as the log still has them. */
+  void forcedUpTo(long position) {
+    forced = Math.max(forced, Math.min(position, log.lastPosition()));
+  }
+
+  /** As leader, commits a position that a majority has, if it is new and of this term. */
+  boolean commit(long position) {
+    boolean advances = position > committed && log.termAt(position) == term && !hangs;
+    if (advances) {
+      committed = position;
+    }
+    return advances;
+  }
+
+  /** Replaces the entries up to a position by the state that they led to. */
+  void takeSnapshot(long position, Content state) {
+    log.forgetUpTo(position);
+    snapshot = Optional.of(new Message.Snapshot(log.base(), state));
+    forced = Math.max(forced, position);
+  }
+
+  /** Enters a term without voting in it. */
+  void enterTerm(int newTerm) {
+    term = newTerm;
   }
 
   /** Enters a term by voting in it. */
@@ -111,7 +206,7 @@ final class Member {
    *
    * @param lost how many of the entries that were not forced, at most
    */
-  void crashed(long lost) {
+  private void crashed(long lost) {
     long kept = Math.max(Math.max(forced, committed), log.lastPosition() - lost);
     log.truncateAfter(Math.max(kept, log.base().position()));
   }

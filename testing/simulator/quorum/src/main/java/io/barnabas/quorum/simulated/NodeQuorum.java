@@ -43,7 +43,7 @@ final class NodeQuorum implements Quorum {
     this.quorum = quorum;
     this.machine = machine;
     this.self = self;
-    self.caughtUpNanos = machine.clock().nanoTime();
+    self.caughtUp(machine.clock().nanoTime());
     applier = new Applier(this, self);
   }
 
@@ -83,7 +83,7 @@ final class NodeQuorum implements Quorum {
   Leadership view() {
     OptionalInt id = leader.map(Member::nodeId).map(OptionalInt::of).orElseGet(OptionalInt::empty);
     boolean active = leading != null && applier.applied() >= leading.beginning();
-    return new Leadership(id, self.term, active);
+    return new Leadership(id, self.term(), active);
   }
 
   @Override
@@ -91,9 +91,7 @@ final class NodeQuorum implements Quorum {
     if (started || closed) {
       throw new IllegalStateException("Closed, or started before");
     }
-    RaftLog log = self.log;
-    long base = log.base().position();
-    self.committed = base + quorum.pickUpTo(Math.toIntExact(self.committed - base));
+    self.forgetCommits(quorum::pickUpTo);
     applier.replay(listener);
     started = true;
     waitForLeader();
@@ -120,7 +118,7 @@ final class NodeQuorum implements Quorum {
         campaign(false);
       }
     } else if (nowNanos() - term.heardNanos(nowNanos()) > patienceNanos) {
-      follow(self.term, Optional.empty());
+      follow(self.term(), Optional.empty());
       applier.wake();
     } else {
       broadcast(term);
@@ -137,7 +135,7 @@ final class NodeQuorum implements Quorum {
    */
   boolean campaign(boolean forced) {
     waitForLeader();
-    if (self.hangs) {
+    if (self.hangs()) {
       return false;
     }
     List<Member> willing =
@@ -151,7 +149,7 @@ final class NodeQuorum implements Quorum {
         || !quorum.isMajority(willing.size())) {
       return false;
     }
-    int term = 1 + willing.stream().mapToInt(voter -> voter.term).max().orElse(0);
+    int term = 1 + willing.stream().mapToInt(Member::term).max().orElse(0);
     willing.forEach(voter -> voter.vote(self, term));
     List<NodeQuorum> lives = willing.stream().flatMap(voter -> voter.running().stream()).toList();
     lives.forEach(life -> life.follow(term, Optional.empty()));
@@ -170,7 +168,7 @@ final class NodeQuorum implements Quorum {
     return voter
         .running()
         .filter(life -> quorum.areConnected(this, life) && self.isAsNewAs(voter))
-        .filter(life -> !voter.hangs)
+        .filter(life -> !voter.hangs())
         .filter(life -> forced || !life.hearsOfLeader() || quorum.oneIn(4))
         .isPresent();
   }
@@ -186,9 +184,9 @@ final class NodeQuorum implements Quorum {
 
   private void follow(int term, Optional<Member> newLeader) {
     if (leads() || newLeader.isPresent()) {
-      self.caughtUpNanos = nowNanos();
+      self.caughtUp(nowNanos());
     }
-    self.term = term;
+    self.enterTerm(term);
     leader = newLeader;
     leading = null;
   }
@@ -213,19 +211,19 @@ final class NodeQuorum implements Quorum {
     }
     RaftLog log = self.log;
     long base = log.base().position();
-    long before = Math.clamp(term.follower(to).next - 1, base, log.lastPosition());
-    boolean forgotten = term.follower(to).next <= base;
+    long before = Math.clamp(term.follower(to).next() - 1, base, log.lastPosition());
+    boolean forgotten = term.follower(to).next() <= base;
     send(
         to,
         new Message.Append(
-            self.term,
+            self.term(),
             self,
             round,
             before,
             log.termAt(before),
             log.after(before, MOST_ENTRIES_AT_ONCE),
-            self.committed,
-            forgotten ? self.snapshot : Optional.empty()));
+            self.committed(),
+            forgotten ? self.snapshot() : Optional.empty()));
   }
 
   private void send(Member to, Message message) {
@@ -268,11 +266,11 @@ final class NodeQuorum implements Quorum {
 
   private void receive(Message.Append append) {
     boolean accepted = false;
-    if (append.term() >= self.term) {
+    if (append.term() >= self.term()) {
       follow(append.term(), Optional.of(append.leader()));
       heardNanos = nowNanos();
       waitForLeader();
-      if (self.hangs) {
+      if (self.hangs()) {
         // The entries are not on this member's disk, so it does not answer.
         applier.wake();
         return;
@@ -285,32 +283,20 @@ final class NodeQuorum implements Quorum {
             : Math.min(append.before() - 1, self.log.lastPosition());
     send(
         append.leader(),
-        new Message.Appended(self.term, append.term(), self, append.round(), accepted, position));
+        new Message.Appended(self.term(), append.term(), self, append.round(), accepted, position));
     applier.wake();
   }
 
   private void receive(Message.Appended answer) {
-    if (answer.term() > self.term) {
+    if (answer.term() > self.term()) {
       follow(answer.term(), Optional.empty());
       applier.wake();
     }
     Leading term = leading;
-    if (term == null || answer.termAsked() != self.term) {
+    if (term == null || answer.termAsked() != self.term()) {
       return;
     }
-    Leading.Follower follower = term.follower(answer.follower());
-    follower.contactNanos = nowNanos();
-    follower.contactMs = machine.clock().wallTimeMillis();
-    follower.round = Math.max(follower.round, answer.round());
-    if (answer.accepted()) {
-      follower.match = Math.max(follower.match, answer.position());
-      follower.next = Math.max(follower.next, follower.match + 1);
-    } else {
-      follower.next = Math.max(follower.match, answer.position()) + 1;
-    }
-    if (follower.match >= self.log.lastPosition()) {
-      follower.caughtUpMs = follower.contactMs;
-    } else if (!answer.accepted() || answer.position() + 1 == follower.next) {
+    if (term.follower(answer.follower()).update(answer, self.log, machine.clock())) {
       append(term, answer.follower(), answer.round());
     }
     if (leading == term) {
@@ -326,10 +312,10 @@ final class NodeQuorum implements Quorum {
         .schedule(
             quorum.pick(options().forceDelay()),
             () -> {
-              if (self.hangs) {
+              if (self.hangs()) {
                 return;
               }
-              self.forced = Math.max(self.forced, Math.min(position, self.log.lastPosition()));
+              self.forcedUpTo(position);
               if (leading != null) {
                 advance(leading);
               }
@@ -338,12 +324,7 @@ final class NodeQuorum implements Quorum {
 
   /** Commits the entries that a majority has, if it may. */
   private void advance(Leading term) {
-    long position = term.onMajority();
-    boolean more =
-        position > self.committed && self.log.termAt(position) == self.term && !self.hangs;
-    if (more) {
-      self.committed = position;
-    }
+    boolean more = self.commit(term.onMajority());
     term.serveReads();
     if (more) {
       applier.wake();
@@ -365,7 +346,7 @@ final class NodeQuorum implements Quorum {
     if (entry.length > SimulatedQuorum.MAX_ENTRY_BYTES) {
       return CompletableFuture.failedFuture(new NotAppendedException("The entry is too long"));
     }
-    if (term == null || !told.active() || told.epoch() != self.term) {
+    if (term == null || !told.active() || told.epoch() != self.term()) {
       return CompletableFuture.failedFuture(new NotLeadingException("This node does not lead"));
     }
     if (applier.isFull()) {
@@ -373,7 +354,7 @@ final class NodeQuorum implements Quorum {
     }
     Content data = new Content(entry);
     CompletableFuture<Boolean> outcome = applier.add(expectedIndex, data);
-    self.log.append(LogEntry.proposed(self.term, expectedIndex, data, self.log.lastIndex()));
+    self.log.append(LogEntry.proposed(self.term(), expectedIndex, data, self.log.lastIndex()));
     force();
     broadcast(term);
     return outcome;
@@ -464,22 +445,22 @@ final class NodeQuorum implements Quorum {
   private void change(List<Member> voters) {
     quorum.voters(voters);
     if (!voters.contains(self)) {
-      follow(self.term, Optional.empty());
+      follow(self.term(), Optional.empty());
     }
     applier.wake();
   }
 
   /** How many committed entries another member lacks; empty if that is not known. */
   OptionalInt missing(Member other) {
-    if (leading == null || leading.follower(other).match < 0) {
+    if (leading == null || leading.follower(other).match() < 0) {
       return OptionalInt.empty();
     }
-    long missing = self.committed - leading.follower(other).match;
+    long missing = self.committed() - leading.follower(other).match();
     return OptionalInt.of(Math.toIntExact(Math.max(0, missing)));
   }
 
   int term() {
-    return self.term;
+    return self.term();
   }
 
   @Override

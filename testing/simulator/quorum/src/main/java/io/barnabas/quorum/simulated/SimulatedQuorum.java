@@ -59,17 +59,7 @@ public final class SimulatedQuorum {
    * @throws IllegalStateException if its last life has neither been closed nor crashed
    */
   public Quorum open(SimulatedMachine machine, QuorumMember self) {
-    Member member = member(self);
-    NodeQuorum last = member.life;
-    if (last != null && !last.hasEnded()) {
-      throw new IllegalStateException("Node %s runs already".formatted(self.nodeId()));
-    }
-    if (last != null && !last.wasClosed()) {
-      member.crashed(random.nextInt(3));
-    }
-    NodeQuorum life = new NodeQuorum(this, machine, member);
-    member.life = life;
-    return life;
+    return member(self).open(this, machine, () -> random.nextInt(3));
   }
 
   /** The node that leads. If several believe that they lead, the real leader. */
@@ -99,7 +89,7 @@ public final class SimulatedQuorum {
   public long committed(int nodeId) {
     return members.values().stream()
         .filter(member -> member.nodeId() == nodeId)
-        .mapToLong(member -> member.log.indexAt(member.committed))
+        .mapToLong(Member::committedIndex)
         .max()
         .orElse(0);
   }
@@ -109,17 +99,12 @@ public final class SimulatedQuorum {
    * takes effect there, not even its own, and it votes for no node.
    */
   public void hang(int nodeId) {
-    of(nodeId).forEach(member -> member.hangs = true);
+    of(nodeId).forEach(Member::hang);
   }
 
   /** A node's disk answers again. */
   public void heal(int nodeId) {
-    of(nodeId)
-        .forEach(
-            member -> {
-              member.hangs = false;
-              member.running().ifPresent(NodeQuorum::force);
-            });
+    of(nodeId).forEach(Member::resume);
   }
 
   private Stream<Member> of(int nodeId) {
@@ -132,7 +117,7 @@ public final class SimulatedQuorum {
   }
 
   private Optional<Member> leading() {
-    return leaders().max(Comparator.comparingInt(member -> member.term));
+    return leaders().max(Comparator.comparingInt(Member::term));
   }
 
   // --- for the members

@@ -18,11 +18,11 @@ final class Statuses {
       @Nullable Leading leading,
       Clock clock) {
     long nowMs = clock.wallTimeMillis();
-    long lagNanos = leading == null ? clock.nanoTime() - self.caughtUpNanos : 0;
+    long lagNanos = leading == null ? self.lagNanos(clock.nanoTime()) : 0;
     List<Member> voters = quorum.voters();
     return new QuorumStatus(
         told,
-        self.log.indexAt(self.committed),
+        self.committedIndex(),
         voters.stream().map(member -> progress(self, member, leading, nowMs)).toList(),
         quorum.members().stream()
             .filter(member -> !voters.contains(member))
@@ -39,8 +39,6 @@ final class Statuses {
     if (leading == null) {
       return new QuorumStatus.Progress(member.identity(), -1, -1, -1);
     }
-    Leading.Follower known = leading.follower(member);
-    long index = self.log.has(known.match) ? self.log.indexAt(known.match) : -1;
-    return new QuorumStatus.Progress(member.identity(), index, known.contactMs, known.caughtUpMs);
+    return leading.follower(member).describe(member.identity(), self.log);
   }
 }
