@@ -423,7 +423,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
       PeriodicLogWork.retain(
           services,
           logs.all().stream()
-              .filter(log -> log.parts().core().state().hasDeletedRecords())
+              .filter(log -> log.parts().segments().state().hasDeletedRecords())
               .toList());
     }
   }

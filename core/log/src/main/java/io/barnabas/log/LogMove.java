@@ -45,7 +45,7 @@ public final class LogMove {
   private @Nullable PartitionLog followed;
 
   /** The number of that log's truncations at that time. */
-  private long cuts;
+  private long truncations;
 
   private LogMove(LogDirectory target, PartitionLog copy) {
     this.target = target;
@@ -99,12 +99,12 @@ public final class LogMove {
    */
   public int copy(PartitionLog log, int mostBytes) throws IOException {
     // Before the ends are compared, so that the next call notices a truncation from now on.
-    long cutsNow = log.compaction().cuts();
+    long truncationsNow = log.compaction().truncations();
     follow(log);
     log.highWatermark().ifPresent(known -> highWatermark = known);
     align(log);
     followed = log;
-    cuts = cutsNow;
+    truncations = truncationsNow;
     LogView from = log.view();
     long next = endOffset();
     if (next >= from.logEndOffset()) {
@@ -146,7 +146,7 @@ public final class LogMove {
    * {@link #copy}. Otherwise {@link #finish} may have to copy all of it.
    */
   public boolean isFollowing(PartitionLog log) {
-    return followed == log && cuts == log.compaction().cuts();
+    return followed == log && truncations == log.compaction().truncations();
   }
 
   private static ByteBuffer read(PartitionLog log, long from, long upTo, int mostBytes)

@@ -7,8 +7,8 @@ import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;
 import io.barnabas.log.partition.LogCompaction;
-import io.barnabas.log.partition.LogCore;
 import io.barnabas.log.partition.LogFlushes;
+import io.barnabas.log.partition.LogLifecycle;
 import io.barnabas.log.partition.LogLoader;
 import io.barnabas.log.partition.LogParts;
 import io.barnabas.log.partition.LogState;
@@ -51,12 +51,12 @@ public final class PartitionLog {
 
   /** The partition's topic id, topic and number. */
   public TopicIdPartition id() {
-    return parts.core().id();
+    return parts.context().id;
   }
 
   /** The data directory of the log. */
   public DataDirectory directory() {
-    return parts.core().directory().directory();
+    return parts.context().directory.directory();
   }
 
   /**
@@ -79,7 +79,7 @@ public final class PartitionLog {
    * @throws org.apache.kafka.common.errors.InvalidProducerEpochException if a later epoch is known
    */
   public VerificationGuard guard(TransactionStart start) {
-    return parts.appender().guard(start);
+    return parts.producers().guard(start);
   }
 
   /**
@@ -87,7 +87,7 @@ public final class PartitionLog {
    * clock.
    */
   public List<IdleTransaction> silentTransactions(long forMs) {
-    return parts.appender().silentTransactions(forMs);
+    return parts.producers().idleTransactions(forMs);
   }
 
   /**
@@ -107,9 +107,9 @@ public final class PartitionLog {
     parts.epochs().hold(held);
   }
 
-  /** As {@link LogCore#attempt}. */
+  /** As {@link LogLifecycle#attempt}. */
   void attempt(Housekeeper.Task work) throws NotWrittenException {
-    parts.core().attempt(work);
+    parts.lifecycle().attempt(work);
   }
 
   /** Forces all earlier appends on this thread, which must be a platform thread. */
@@ -176,7 +176,7 @@ public final class PartitionLog {
 
   /** Whether it still takes appends: it is open and sound, and its directory has not failed. */
   public boolean isUsable() {
-    return parts.core().isUsable();
+    return parts.lifecycle().isUsable();
   }
 
   /**
@@ -218,7 +218,7 @@ public final class PartitionLog {
   /** The bounds of the log now. */
   public LogView view() {
     long acknowledged = acknowledgedEnd();
-    LogState now = parts.core().state();
+    LogState now = parts.segments().state();
     return new LogView(now.startOffset(), now.endOffset(), Math.min(acknowledged, now.endOffset()));
   }
 
@@ -228,7 +228,7 @@ public final class PartitionLog {
    * @param replicatedEnd the offset below which all records are replicated
    */
   public long lastStableOffset(long replicatedEnd) {
-    return parts.reads().lastStableOffset(replicatedEnd);
+    return parts.producers().lastStableOffset(replicatedEnd);
   }
 
   /** The newest leader epoch that has a start in this log, or NONE. */
@@ -286,7 +286,7 @@ public final class PartitionLog {
    */
   public long deleteRecordsBefore(long offset) throws IOException {
     long start = raiseStart(offset);
-    parts.core().directory().persistStarts(List.of(parts.flushes()));
+    persistStarts(List.of(this));
     return start;
   }
 
@@ -297,35 +297,30 @@ public final class PartitionLog {
    *     its disk is full
    */
   public static void persistStarts(List<PartitionLog> raised) {
-    raised.stream()
-        .findFirst()
-        .ifPresent(
-            first ->
-                first
-                    .parts
-                    .core()
-                    .directory()
-                    .persistStarts(raised.stream().map(log -> log.parts.flushes()).toList()));
+    if (!raised.isEmpty()) {
+      DirectoryServices directory = raised.getFirst().parts.context().directory;
+      directory.persistStarts(raised.stream().map(log -> log.parts.flushes()).toList());
+    }
   }
 
   /** As {@link #deleteRecordsBefore}, but a crash may undo it until {@link #persistStarts}. */
   public long raiseStart(long offset) {
-    return parts.maintenance().raiseStartTo(offset);
+    return parts.retention().raiseStartTo(offset);
   }
 
   /** Raises the start as retention asks; whether {@link #removeBelowStart} may have work. */
   boolean raiseStartByRetention() throws IOException {
-    return parts.maintenance().raiseStartByRetention();
+    return parts.retention().raiseStartByRetention();
   }
 
   /** Removes whole segments below the start, which must be on disk. */
   void removeBelowStart() throws IOException {
-    parts.maintenance().removeBelowStart();
+    parts.retention().removeBelowStart();
   }
 
   /** Notes that the log is copied to another directory, as long as the copy is usable. */
   void copiedTo(PartitionLog copy) {
-    parts.compaction().copiedTo(copy.parts.core());
+    parts.compaction().copiedTo(copy.parts.lifecycle());
   }
 
   LogParts parts() {
@@ -388,7 +383,7 @@ public final class PartitionLog {
    * writes it to disk from time to time and when it closes.
    */
   public void watchHighWatermark(LongSupplier watermark) {
-    parts.core().watchHighWatermark(watermark);
+    parts.segments().watchHighWatermark(watermark);
   }
 
   /**
@@ -416,27 +411,27 @@ public final class PartitionLog {
 
   /** The high watermark, but at most the log end; empty while it has no source. */
   OptionalLong highWatermark() {
-    return parts.core().knownHighWatermark();
+    return parts.segments().highWatermark();
   }
 
   /** The bytes of all segments' batches. */
   public long sizeBytes() {
-    return parts.core().state().sizeBytes();
+    return parts.segments().state().sizeBytes();
   }
 
   /** How many segments there are, at least 1. */
   public int segmentCount() {
-    return parts.core().state().segments().size();
+    return parts.segments().state().segments().size();
   }
 
   /** Whether the log knows a producer, and so takes only the next sequence from it. */
   public boolean knowsProducer(long producerId) {
-    return parts.core().knowsProducer(producerId);
+    return parts.producers().knows(producerId);
   }
 
   /** The producers that the log knows. */
   public List<ActiveProducer> producers() {
-    return parts.core().activeProducers();
+    return parts.producers().active();
   }
 
   /**
@@ -447,11 +442,13 @@ public final class PartitionLog {
    *     settings that a start after a crash must know; nothing changed
    */
   public void updateConfig(LogConfig changed) {
-    parts.maintenance().updateConfig(changed);
+    if (parts.context().configure(changed)) {
+      flushSoon();
+    }
   }
 
   LogConfig config() {
-    return parts.core().config();
+    return parts.context().config();
   }
 
   /** Closes the files. A clean close first forces the log and spares the next start a scan. */

@@ -416,9 +416,9 @@ class CompactionTest {
             write(log, 4, "a", "b", "a", "c", "d", "c");
             Cleanable cleanable = log.compaction().cleanable();
             assertThat(cleanable.firstDirty()).isEqualTo(4);
-            long cuts = log.compaction().cuts();
+            long truncations = log.compaction().truncations();
             log.truncateTo(9, 0);
-            assertThatThrownBy(() -> log.compaction().compacted(9, cuts))
+            assertThatThrownBy(() -> log.compaction().compacted(9, truncations))
                 .isInstanceOf(CleaningAbortedException.class);
           }
         });

@@ -266,7 +266,7 @@ final class EngineRun {
       // As all regular work on logs does.
       assertThat(failing).as("whether the disk is to blame for " + e).isTrue();
       script.add("failed: %s", e);
-      partition.log().parts().core().fail(e);
+      partition.log().parts().lifecycle().fail(e);
     }
   }
 

@@ -31,7 +31,8 @@ final class Retained {
 
   static long bytes(PartitionLog log) {
     Retained walk = new Retained();
-    walk.add(log.parts().core());
+    walk.add(log.parts().producers());
+    walk.add(log.parts().transactions());
     long bytes = 0;
     while (!walk.waiting.isEmpty()) {
       bytes += HEADER_BYTES + walk.visit(walk.waiting.remove());

@@ -101,16 +101,16 @@ class ReplicaMutationsTest {
   }
 
   private static Mutation logThatTakesAnyEpoch() {
-    ClassDesc core = ClassDesc.of("io.barnabas.log.partition.LogCore");
+    ClassDesc epochs = ClassDesc.of("io.barnabas.log.partition.LogEpochs");
     return Mutation.call(
         "io.barnabas.log.partition.LogAppender",
         "append",
-        core,
+        epochs,
         "checkEpoch",
         code ->
             code.pop()
                 .loadConstant(Integer.MAX_VALUE)
-                .invokevirtual(core, "checkEpoch", MethodTypeDesc.ofDescriptor("(I)V")));
+                .invokevirtual(epochs, "checkEpoch", MethodTypeDesc.ofDescriptor("(I)V")));
   }
 
   static Stream<Arguments> rules() {

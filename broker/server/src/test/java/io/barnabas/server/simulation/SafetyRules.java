@@ -44,7 +44,7 @@ final class SafetyRules {
   private static final String REPLICA = "io.barnabas.replica.";
   private static final String API = "io.barnabas.server.api.";
   private static final String PRODUCERS = "io.barnabas.log.producer.ProducerStates";
-  private static final String APPENDER = "io.barnabas.log.partition.LogAppender";
+  private static final String LOG_PRODUCERS = "io.barnabas.log.partition.LogProducers";
 
   /** What was acknowledged is gone, or something else is in its place. */
   private static final String LOSS =
@@ -390,8 +390,8 @@ final class SafetyRules {
         MethodTypeDesc.of(
             ConstantDescs.CD_boolean, buffer, ConstantDescs.CD_int, ConstantDescs.CD_int);
     return Mutation.call(
-        APPENDER,
-        "checkProducers",
+        LOG_PRODUCERS,
+        "check",
         ClassDesc.of(PRODUCERS),
         "checkMarker",
         code ->

@@ -68,7 +68,7 @@ public final class Cleaner {
         clean(next.get().log);
         next = dirtiest();
       }
-      aside.keySet().removeIf(log -> !log.core().isUsable());
+      aside.keySet().removeIf(log -> !log.lifecycle().isUsable());
     }
   }
 
@@ -107,8 +107,8 @@ public final class Cleaner {
       Comparator.comparingDouble(candidate -> candidate.cleanable.dirtyRatio());
 
   private Optional<Candidate> candidate(LogParts log) {
-    if (!log.core().config().compacted()
-        || !log.core().isUsable()
+    if (!log.context().config().compacted()
+        || !log.lifecycle().isUsable()
         || log.compaction().isMoving()
         || isAside(log)
         || tried.contains(log)) {
@@ -116,11 +116,11 @@ public final class Cleaner {
     }
     try {
       Cleanable cleanable = log.compaction().cleanable();
-      return cleanable.isDue(log.core().config())
+      return cleanable.isDue(log.context().config())
           ? Optional.of(new Candidate(log, cleanable))
           : Optional.empty();
     } catch (TooManyFilesException e) {
-      LOG.warn("{} is compacted later: {}", log.core().id(), e.getMessage());
+      LOG.warn("{} is compacted later: {}", log.context().id, e.getMessage());
       return Optional.empty();
     } catch (IOException e) {
       failed(log, e);
@@ -149,20 +149,20 @@ public final class Cleaner {
         }
       }
     } catch (CleaningAbortedException e) {
-      LOG.debug("{} is not compacted now: {}", log.core().id(), e.getMessage());
+      LOG.debug("{} is not compacted now: {}", log.context().id, e.getMessage());
     } catch (NotWrittenException | TooManyFilesException e) {
-      LOG.warn("{} is compacted later: {}", log.core().id(), e.getMessage());
+      LOG.warn("{} is compacted later: {}", log.context().id, e.getMessage());
     } catch (UncleanableException e) {
       setAside(log, now, e);
     } catch (CorruptLogException e) {
-      LOG.error("{} is not compacted, as it is damaged: {}", log.core().id(), e.getMessage());
+      LOG.error("{} is not compacted, as it is damaged: {}", log.context().id, e.getMessage());
     } catch (KafkaStorageException e) {
-      LOG.warn("{} is not compacted: {}", log.core().id(), e.getMessage());
+      LOG.warn("{} is not compacted: {}", log.context().id, e.getMessage());
     } catch (IOException e) {
       failed(log, e);
     } catch (OutOfMemoryError e) {
       // This is memory outside the heap: the JVM ends if its heap is full.
-      LOG.warn("{} is compacted later: {}", log.core().id(), e.getMessage());
+      LOG.warn("{} is compacted later: {}", log.context().id, e.getMessage());
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       // The records of a log may provoke such an error on every replica.
       setAside(log, now, e);
@@ -172,15 +172,15 @@ public final class Cleaner {
   private void setAside(LogParts log, CleanerOptions now, Throwable reason) {
     LOG.error(
         "{} is not compacted until it is opened anew or log.cleaner.dedupe.buffer.size is changed",
-        log.core().id(),
+        log.context().id,
         reason);
     aside.put(log, now);
   }
 
   /** Reports an I/O error, unless the log was closed meanwhile and its files may be gone. */
   private void failed(LogParts log, IOException e) {
-    if (log.core().isUsable()) {
-      log.core().fail(e);
+    if (log.lifecycle().isUsable()) {
+      log.lifecycle().fail(e);
     }
   }
 

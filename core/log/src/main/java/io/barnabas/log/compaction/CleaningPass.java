@@ -39,7 +39,7 @@ public final class CleaningPass {
   private final CleanerOptions options;
   private final SegmentReader reader;
   private final BufferSupplier buffers = BufferSupplier.create();
-  private final long cuts;
+  private final long truncations;
   private final LogConfig config;
 
   private CleaningPass(LogParts log, CleanerOptions options, CleanerThrottle pace) {
@@ -47,8 +47,8 @@ public final class CleaningPass {
     compaction = log.compaction();
     this.options = options;
     reader = new SegmentReader(log, pace);
-    cuts = compaction.cuts();
-    config = log.core().config();
+    truncations = compaction.truncations();
+    config = log.context().config();
   }
 
   /**
@@ -64,9 +64,9 @@ public final class CleaningPass {
   private boolean run() throws IOException, CleaningAbortedException, UncleanableException {
     Cleanable cleanable = compaction.cleanable();
     long durable = compaction.makeDurable();
-    LogState state = log.core().state();
+    LogState state = log.segments().state();
     // A crash or a new leader can still remove later markers.
-    long kept = Math.min(durable, compaction.replicatedEnd());
+    long kept = Math.min(durable, log.segments().replicatedEnd());
     TransactionOutcomes transactions =
         TransactionOutcomes.read(reader, state.segments(), cleanable.firstDirty(), kept);
     long limit = Math.min(Math.min(cleanable.upTo(), kept), transactions.firstUndecided());
@@ -84,7 +84,7 @@ public final class CleaningPass {
           null);
     }
     rewrite(state, newest, end, transactions);
-    compaction.compacted(end, cuts);
+    compaction.compacted(end, truncations);
     return true;
   }
 
@@ -159,7 +159,7 @@ public final class CleaningPass {
             newest,
             new CleanedTransactions(transactions),
             new CleanedBatches.Expiry(
-                log.core().nowMs(),
+                log.context().nowMs(),
                 config.deleteRetentionMs(),
                 compaction.compactedByOthers(),
                 compaction.compactedEnd()),
@@ -170,10 +170,10 @@ public final class CleaningPass {
       Segment cleaned = SegmentRewriter.rewrite(log, reader, batches, group);
       boolean done = false;
       try {
-        compaction.exchange(group, cleaned, cuts);
+        compaction.exchange(group, cleaned, truncations);
         done = true;
       } finally {
-        if (!done && log.core().state().segments().stream().noneMatch(s -> s == cleaned)) {
+        if (!done && log.segments().state().segments().stream().noneMatch(s -> s == cleaned)) {
           compaction.discard(cleaned);
         }
       }
@@ -182,7 +182,7 @@ public final class CleaningPass {
     }
     LOG.info(
         "{} is compacted below offset {}, from {} to {} bytes",
-        log.core().id().topicPartition(),
+        log.context().id.topicPartition(),
         end,
         before,
         after);
@@ -201,8 +201,8 @@ public final class CleaningPass {
     for (int i = 0; state.segments().get(i).baseOffset < end; i++) {
       Segment segment = state.segments().get(i);
       bytes += segment.size();
-      offsetEntries += segment.offsetIndex.fileEntries();
-      timeEntries += segment.timeIndex.fileEntries();
+      offsetEntries += segment.offsetIndex().fileEntries();
+      timeEntries += segment.timeIndex().fileEntries();
       long lastOffset = state.segments().get(i + 1).baseOffset - 1;
       boolean fits =
           bytes <= config.segmentBytes()
@@ -213,8 +213,8 @@ public final class CleaningPass {
         groups.add(group);
         group = new ArrayList<>();
         bytes = segment.size();
-        offsetEntries = segment.offsetIndex.fileEntries();
-        timeEntries = segment.timeIndex.fileEntries();
+        offsetEntries = segment.offsetIndex().fileEntries();
+        timeEntries = segment.timeIndex().fileEntries();
       }
       group.add(segment);
     }

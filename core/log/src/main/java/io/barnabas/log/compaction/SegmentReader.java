@@ -118,7 +118,7 @@ final class SegmentReader {
       return cursor.advance();
     } catch (IOException e) {
       verify(segment, next, Integer.MAX_VALUE);
-      LOG.warn("{} is compacted later, after a read error: {}", log.core().id(), e.getMessage());
+      LOG.warn("{} is compacted later, after a read error: {}", log.context().id, e.getMessage());
       throw new CleaningAbortedException("a read has failed");
     }
   }
@@ -126,7 +126,7 @@ final class SegmentReader {
   /** Waits as long as the pace asks for these bytes. */
   void pay(long bytes) throws CleaningAbortedException {
     pace.took(bytes);
-    if (!log.core().isUsable()) {
+    if (!log.lifecycle().isUsable()) {
       throw new CleaningAbortedException("the log was closed");
     }
   }
@@ -145,8 +145,8 @@ final class SegmentReader {
 
   private void verify(Segment segment, long offset, int mostBytes)
       throws CorruptLogException, CleaningAbortedException {
-    if (!log.core().isUsable()
-        || log.core().state().segments().stream().noneMatch(s -> s == segment)) {
+    if (!log.lifecycle().isUsable()
+        || log.segments().state().segments().stream().noneMatch(s -> s == segment)) {
       throw new CleaningAbortedException("a segment was cut or removed");
     }
     var _ = log.verification().verify(offset, mostBytes);

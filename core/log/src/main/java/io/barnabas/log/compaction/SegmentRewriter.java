@@ -58,9 +58,8 @@ final class SegmentRewriter {
     try {
       new SegmentRewriter(log, reader, batches, target).all(group);
       target.completeTimeIndex();
-      target.transactions.prepareSave();
-      target.file.force();
-      target.dirty = false;
+      target.transactions().prepareSave();
+      target.fsync();
       written = true;
       return target;
     } finally {
@@ -74,7 +73,7 @@ final class SegmentRewriter {
       throws IOException, CleaningAbortedException, UncleanableException {
     Segment last = group.stream().filter(s -> s.size() > 0).toList().getLast();
     for (Segment segment : group) {
-      batches.begin(segment, log.compaction().lastOfProducers());
+      batches.begin(segment, log.producers().last());
       reader.batches(
           segment,
           (batch, lastOfSegment) -> {
@@ -112,11 +111,12 @@ final class SegmentRewriter {
     }
     try {
       if (ahead.isEmpty()) {
-        segment.transactions.read(
-            marker, Long.MAX_VALUE, next -> ahead.add(next) && ahead.size() < READ_ENTRIES);
+        segment
+            .transactions()
+            .read(marker, Long.MAX_VALUE, next -> ahead.add(next) && ahead.size() < READ_ENTRIES);
       }
     } catch (MalformedFileException | TooManyFilesException e) {
-      log.core().transactions().rebuildLost();
+      log.transactions().rebuildLost();
       throw new CleaningAbortedException(String.valueOf(e.getMessage()));
     }
     return ahead.isEmpty() || ahead.element().lastOffset() > marker ? null : ahead.remove();
@@ -130,8 +130,8 @@ final class SegmentRewriter {
     }
     if (bytes > 0) {
       reader.pay(bytes);
-      log.core().directory().room().takeForCopy(bytes);
-      target.append(collected, log.core().config().indexIntervalBytes());
+      log.context().directory.room().takeForCopy(bytes);
+      target.append(collected, log.context().config().indexIntervalBytes());
     }
     collected =
         collected.capacity() > 2 * WRITE_BYTES

@@ -234,9 +234,7 @@ public final class Journal {
       turns.end(written);
     }
     for (JournalRound.Part part : round.parts()) {
-      if (part.owner != null) {
-        part.owner.journalled(part.end);
-      }
+      part.acknowledge();
     }
     giveBack(round);
   }

@@ -138,8 +138,7 @@ final class JournalRing {
       free.addAll(announced);
       announced.clear();
       for (JournalRound.Part part : round.parts()) {
-        part.log.written(part.entry, sequence);
-        used.getLast().needs(part.log, part.entry);
+        part.writtenTo(used.getLast(), sequence);
       }
     } finally {
       lock.unlock();

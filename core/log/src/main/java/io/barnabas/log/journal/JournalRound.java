@@ -26,15 +26,34 @@ final class JournalRound {
 
   /** The entries of one log: its owner hears of them when they are on the disk. */
   static final class Part {
-    final JournalledLog log;
-    final JournalledLog.@Nullable Owner owner;
-    long entry;
-    JournalledLog.End end;
+    private final JournalledLog log;
+    private final JournalledLog.@Nullable Owner owner;
+    private long entry;
+    private JournalledLog.End end;
 
     Part(JournalledLog log, JournalledLog.@Nullable Owner owner, JournalledLog.End end) {
       this.end = end;
       this.log = log;
       this.owner = owner;
+    }
+
+    /** Takes the log's next entry. */
+    void extend(long newestEntry, JournalledLog.End newEnd) {
+      entry = newestEntry;
+      end = newEnd;
+    }
+
+    /** Notes where the round was written. */
+    void writtenTo(RingFile file, long sequence) {
+      log.written(entry, sequence);
+      file.needs(log, entry);
+    }
+
+    /** Tells the owner that the entries are on the disk. */
+    void acknowledge() {
+      if (owner != null) {
+        owner.journalled(end);
+      }
     }
   }
 

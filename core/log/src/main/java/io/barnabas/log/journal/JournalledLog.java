@@ -95,8 +95,7 @@ public final class JournalledLog {
     }
     long entry = newestEntry + 1;
     newestEntry = entry;
-    present.entry = entry;
-    present.end = end;
+    present.extend(entry, end);
   }
 
   void written(long entry, long round) {

@@ -22,7 +22,7 @@ final class AbortedSearch {
     this.enough = enough;
     boolean more = true;
     for (int i = log.indexOf(fromOffset); i < log.segments().size() && more; i++) {
-      more = log.segments().get(i).transactions.read(fromOffset, this.upToOffset, this::take);
+      more = log.segments().get(i).transactions().read(fromOffset, this.upToOffset, this::take);
     }
   }
 

@@ -5,10 +5,6 @@ import io.barnabas.log.batch.BatchValidator;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.batch.Recompression;
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.producer.IdleTransaction;
-import io.barnabas.log.producer.ProducerStates;
-import io.barnabas.log.producer.TransactionStart;
-import io.barnabas.log.producer.VerificationGuard;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.segment.OffsetIndex;
 import io.barnabas.log.segment.Segment;
@@ -17,7 +13,6 @@ import io.barnabas.log.settings.LogConfig;
 import io.barnabas.world.FileRegion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -25,17 +20,32 @@ import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.jspecify.annotations.Nullable;
 
 /** Checks batches and writes them to a log's end. */
 public final class LogAppender {
-  private final LogCore core;
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogLifecycle lifecycle;
+  private final LogEpochs epochs;
+  private final LogProducers producers;
   private final LogFlushes flushes;
   private final LogReads reads;
   private final LogMaintenance maintenance;
 
-  LogAppender(LogCore core, LogFlushes flushes, LogReads reads, LogMaintenance maintenance) {
-    this.core = core;
+  LogAppender(
+      LogContext log,
+      LogSegments segments,
+      LogLifecycle lifecycle,
+      LogEpochs epochs,
+      LogProducers producers,
+      LogFlushes flushes,
+      LogReads reads,
+      LogMaintenance maintenance) {
+    this.log = log;
+    this.segments = segments;
+    this.lifecycle = lifecycle;
+    this.epochs = epochs;
+    this.producers = producers;
     this.flushes = flushes;
     this.reads = reads;
     this.maintenance = maintenance;
@@ -43,40 +53,20 @@ public final class LogAppender {
 
   /** As {@code PartitionLog.append}. */
   public Appended append(ByteBuffer batches, AppendContext context) throws IOException {
-    LogConfig settings = core.config;
-    long nowMs = core.nowMs();
-    new BatchValidator(core.id.topicPartition(), settings, context.origin(), nowMs)
+    LogConfig settings = log.config();
+    long nowMs = log.nowMs();
+    new BatchValidator(log.id.topicPartition(), settings, context.origin(), nowMs)
         .validate(batches);
     if (context.origin() == Origin.FOLLOWER) {
       return append(batches, context, settings, nowMs);
     }
-    ByteBuffer packed = Recompression.apply(batches, settings, core.id.topicPartition());
+    ByteBuffer packed = Recompression.apply(batches, settings, log.id.topicPartition());
     if (packed.remaining() > settings.segmentBytes()) {
       throw new RecordBatchTooLargeException(
           "%s bytes for %s do not fit into a segment, which has at most %s"
-              .formatted(packed.remaining(), core.id.topicPartition(), settings.segmentBytes()));
+              .formatted(packed.remaining(), log.id.topicPartition(), settings.segmentBytes()));
     }
     return append(packed, context, settings, nowMs);
-  }
-
-  /** As {@code PartitionLog.guard}. */
-  public VerificationGuard guard(TransactionStart start) {
-    core.lock.lock();
-    try {
-      return core.producers.guard(start, core.leaderEpoch, core.state.endOffset(), core.nowMs());
-    } finally {
-      core.lock.unlock();
-    }
-  }
-
-  /** As {@code PartitionLog.silentTransactions}. */
-  public List<IdleTransaction> silentTransactions(long forMs) {
-    core.lock.lock();
-    try {
-      return core.producers.silent(core.nowMs() - forMs, core.leaderEpoch, core.state.endOffset());
-    } finally {
-      core.lock.unlock();
-    }
   }
 
   /** As {@code PartitionLog.endTransaction}. */
@@ -84,7 +74,7 @@ public final class LogAppender {
     ControlRecordType type = end.commits() ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
     MemoryRecords marker =
         MemoryRecords.withEndTransactionMarker(
-            core.nowMs(),
+            log.nowMs(),
             end.producerId(),
             end.producerEpoch(),
             new EndTransactionMarker(type, end.coordinatorEpoch()));
@@ -98,18 +88,18 @@ public final class LogAppender {
       throws IOException {
     Appended appended;
     LogFlushes.Way way = LogFlushes.Way.SOME_TIME;
-    core.lock.lock();
+    log.lock.lock();
     try {
-      core.checkUsable();
-      core.checkEpoch(context.leaderEpoch());
-      Appended duplicate = checkProducers(batches, context, nowMs);
+      lifecycle.checkUsable();
+      epochs.checkEpoch(context.leaderEpoch());
+      Appended duplicate = producers.check(batches, context, nowMs);
       appended = duplicate == null ? write(batches, context, settings, nowMs) : duplicate;
       if (duplicate == null) {
-        int position = core.state.activeBytes() - batches.remaining();
-        way = flushes.appended(batches, position, core.state.endOffset(), context.forced());
+        int position = segments.state().activeBytes() - batches.remaining();
+        way = flushes.appended(batches, position, segments.state().endOffset(), context.forced());
       }
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
     if (appended.duplicate()) {
       return settings.logAppendTime() ? withFirstTime(appended) : appended;
@@ -123,7 +113,7 @@ public final class LogAppender {
   /** Reads the time of the first of two equal batches from the log. */
   private Appended withFirstTime(Appended repeated) {
     long first = repeated.firstOffset();
-    if (first < core.state.startOffset()) {
+    if (first < segments.state().startOffset()) {
       return repeated;
     }
     try (LogSlice slice = reads.read(first, repeated.lastOffset() + 1, 1, true)) {
@@ -144,43 +134,9 @@ public final class LogAppender {
     }
   }
 
-  private @Nullable Appended checkProducers(ByteBuffer batches, AppendContext context, long nowMs) {
-    if (context.origin() == Origin.FOLLOWER) {
-      return null;
-    }
-    boolean client = context.origin() == Origin.CLIENT;
-    int end = batches.limit();
-    for (int at = batches.position(); at < end; at += BatchFormat.size(batches, at)) {
-      if (batches.getLong(at + BatchFormat.PRODUCER_ID) < 0) {
-        continue;
-      }
-      if ((BatchFormat.attributes(batches, at) & BatchFormat.CONTROL) != 0) {
-        context.guard().ifPresent(guard -> core.producers.checkSilent(guard, core.leaderEpoch));
-        if (core.producers.checkMarker(batches, at, context.transactionVersion())) {
-          // The coordinator did not hear that the marker was written. It waits for its replication.
-          long last = core.state.endOffset() - 1;
-          return new Appended(last, last, -1, core.state.startOffset(), true);
-        }
-        continue;
-      }
-      ProducerStates.Written old = client ? core.producers.duplicateOf(batches, at) : null;
-      if (old != null) {
-        long start = core.state.startOffset();
-        return new Appended(old.firstOffset(), old.lastOffset(), -1, start, true);
-      }
-      core.producers.checkEpoch(batches, at);
-      core.producers.checkTransaction(batches, at, context.guard(), core.leaderEpoch);
-      if (client) {
-        core.producers.checkSequence(batches, at, context.guard());
-        core.producers.checkRoom(batches, at, nowMs);
-      }
-    }
-    return null;
-  }
-
   private Appended write(ByteBuffer batches, AppendContext context, LogConfig settings, long nowMs)
       throws IOException {
-    LogState old = core.state;
+    LogState old = segments.state();
     boolean follower = context.origin() == Origin.FOLLOWER;
     boolean stamp = !follower && settings.logAppendTime();
     long first = follower ? batches.getLong(batches.position()) : old.endOffset();
@@ -189,41 +145,26 @@ public final class LogAppender {
             ? endOfFetched(batches, old.endOffset(), context.leaderEpoch())
             : assign(batches, old.endOffset(), context.leaderEpoch(), stamp, nowMs);
     try {
-      core.directory.room().take(batches.remaining());
+      log.directory.room().take(batches.remaining());
       if (mustRoll(old, batches, next, settings, nowMs)) {
-        core.roll(nowMs);
+        segments.roll(nowMs, producers);
         maintenance.sealSoon();
       }
-      LogState now = core.state;
-      // The process that made the file may have been killed before the file's name was on disk.
-      core.folderDirty |= now.active().size() == 0;
-      appendTo(now.active(), batches, settings);
+      LogState before = segments.write(batches, settings.indexIntervalBytes());
       int end = batches.limit();
       for (int at = batches.position(); at < end; at += BatchFormat.size(batches, at)) {
-        now.active().noteTransaction(core.producers.note(batches, at, nowMs));
-        core.epochs.assign(
-            batches.getInt(at + BatchFormat.LEADER_EPOCH), BatchFormat.baseOffset(batches, at));
+        before.active().noteTransaction(producers.note(batches, at, nowMs));
+        epochs.note(batches, at);
       }
-      core.publishTransactions();
-      core.state = new LogState(now.segments(), now.startOffset(), next, now.active().size());
-      core.limitHeap();
-      maintenance.grew(now.activeBytes(), now.active().size());
+      producers.publish();
+      segments.publish(before, next);
+      maintenance.grew(before.activeBytes(), before.active().size());
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(e.getMessage(), e);
     } catch (IOException e) {
-      throw core.directory.fail(e);
+      throw log.directory.fail(e);
     }
     return new Appended(first, next - 1, stamp ? nowMs : -1, old.startOffset(), false);
-  }
-
-  private void appendTo(Segment active, ByteBuffer batches, LogConfig settings) throws IOException {
-    try {
-      active.append(batches, settings.indexIntervalBytes());
-    } catch (NotWrittenException e) {
-      // The segment has cut off the part that it wrote.
-      core.hasUnforcedCut = true;
-      throw e;
-    }
   }
 
   /** Gives the batches their offsets; the result is the log's end then. */
@@ -247,19 +188,19 @@ public final class LogAppender {
 
   private long endOfFetched(ByteBuffer batches, long logEnd, int leaderEpoch) {
     long next = logEnd;
-    int newest = core.epochs.latest();
+    int newest = epochs.latestValue();
     int end = batches.limit();
     for (int at = batches.position(); at < end; at += BatchFormat.size(batches, at)) {
       if (BatchFormat.baseOffset(batches, at) < next) {
         throw new OffsetOutOfRangeException(
             "Offset %s of a fetched batch is below the log end %s of %s"
-                .formatted(BatchFormat.baseOffset(batches, at), next, core.id));
+                .formatted(BatchFormat.baseOffset(batches, at), next, log.id));
       }
       int epoch = batches.getInt(at + BatchFormat.LEADER_EPOCH);
       if (epoch < newest || epoch > leaderEpoch) {
         throw new CorruptRecordException(
             "A fetched batch of %s is of leader epoch %s, after %s and from a leader of %s"
-                .formatted(core.id, epoch, newest, leaderEpoch));
+                .formatted(log.id, epoch, newest, leaderEpoch));
       }
       newest = epoch;
       next = BatchFormat.lastOffset(batches, at) + 1;
@@ -282,11 +223,11 @@ public final class LogAppender {
     boolean isFull =
         active.size() > settings.segmentBytes() - batches.remaining()
             || age > mostAgeMs(active, settings)
-            || (active.offsetIndex.count() + 1L) * OffsetIndex.ENTRY_BYTES
+            || (active.offsetIndex().count() + 1L) * OffsetIndex.ENTRY_BYTES
                 >= settings.segmentIndexBytes()
-            || (active.timeIndex.count() + 1L) * TimeIndex.ENTRY_BYTES
+            || (active.timeIndex().count() + 1L) * TimeIndex.ENTRY_BYTES
                 >= settings.segmentIndexBytes();
-    return (isFull && core.heap.mayRoll(state, batches.remaining()))
+    return (isFull && segments.mayRoll(state, batches.remaining()))
         || nextOffset - 1 - active.baseOffset > Integer.MAX_VALUE;
   }
 
@@ -297,7 +238,7 @@ public final class LogAppender {
   private long mostAgeMs(Segment segment, LogConfig settings) {
     long most = settings.maxSegmentMs();
     long jitter = Math.min(settings.segmentJitterMs(), most);
-    long spread = (31L * core.id.hashCode() + segment.baseOffset) * 0x9E3779B97F4A7C15L;
+    long spread = (31L * log.id.hashCode() + segment.baseOffset) * 0x9E3779B97F4A7C15L;
     return jitter <= 0 ? most : most - (spread >>> 1) % jitter;
   }
 

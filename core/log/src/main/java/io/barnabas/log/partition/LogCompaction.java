@@ -2,7 +2,6 @@ package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.producer.ProducerStates;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import io.barnabas.log.segment.SegmentSwap;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -27,7 +25,10 @@ import org.slf4j.LoggerFactory;
 public final class LogCompaction {
   private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
 
-  private final LogCore core;
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogLifecycle lifecycle;
+  private final LogProducers producers;
   private final LogFlushes flushes;
   private final LogMaintenance maintenance;
 
@@ -35,27 +36,36 @@ public final class LogCompaction {
    * The copy that is to take the log's place in another directory; written under the maintenance
    * lock.
    */
-  private volatile Optional<LogCore> copy = Optional.empty();
+  private volatile Optional<LogLifecycle> copy = Optional.empty();
 
   private volatile LongSupplier compactedByOthers = () -> Long.MAX_VALUE;
 
-  LogCompaction(LogCore core, LogFlushes flushes, LogMaintenance maintenance) {
-    this.core = core;
+  LogCompaction(
+      LogContext log,
+      LogSegments segments,
+      LogLifecycle lifecycle,
+      LogProducers producers,
+      LogFlushes flushes,
+      LogMaintenance maintenance) {
+    this.log = log;
+    this.segments = segments;
+    this.lifecycle = lifecycle;
+    this.producers = producers;
     this.flushes = flushes;
     this.maintenance = maintenance;
   }
 
   /** Notes that the log is copied to another directory, as long as the copy is usable. */
-  public void copiedTo(LogCore other) {
+  public void copiedTo(LogLifecycle other) {
     if (copy.filter(known -> known == other).isPresent()) {
       return;
     }
     // So that no replacement of segments is under way.
-    core.maintenance.lock();
+    log.maintenance.lock();
     try {
       copy = Optional.of(other);
     } finally {
-      core.maintenance.unlock();
+      log.maintenance.unlock();
     }
   }
 
@@ -64,27 +74,26 @@ public final class LogCompaction {
    * tombstone could be removed before it is copied, and the deleted key would come back.
    */
   public boolean isMoving() {
-    return copy.filter(LogCore::isUsable).isPresent()
-        || core.directory.isFuture(core.id, core.folder);
+    return copy.filter(LogLifecycle::isUsable).isPresent() || log.isFuture();
   }
 
   /** The part that can be compacted now, as far as segments and checkpoints tell. */
   public Cleanable cleanable() throws IOException {
-    LogState now = core.state;
+    LogState now = segments.state();
     long firstDirty = firstDirty(now);
-    LogConfig config = core.config;
+    LogConfig config = log.config();
     long earliestMs =
         config.maxCompactionLagMs() == Long.MAX_VALUE ? Long.MAX_VALUE : earliest(now, firstDirty);
-    return Cleanable.of(now, firstDirty, decidedEnd(), config, core.nowMs(), earliestMs);
+    return Cleanable.of(now, firstDirty, decidedEnd(), config, log.nowMs(), earliestMs);
   }
 
   /** The offset below which the log is compacted. */
   public long compactedEnd() {
-    return firstDirty(core.state);
+    return firstDirty(segments.state());
   }
 
   private long firstDirty(LogState now) {
-    OptionalLong known = core.directory.files().cleaned().firstDirty(core.id.topicPartition());
+    OptionalLong known = log.directory.files().cleaned().firstDirty(log.id.topicPartition());
     return Cleanable.firstDirty(now, known);
   }
 
@@ -100,18 +109,7 @@ public final class LogCompaction {
 
   /** The offset below which all records are replicated and no transaction is open. */
   private long decidedEnd() {
-    long replicated = replicatedEnd();
-    core.lock.lock();
-    try {
-      return Math.min(replicated, core.producers.firstOpenTransaction());
-    } finally {
-      core.lock.unlock();
-    }
-  }
-
-  /** The offset below which all records are replicated; the log's start while that is unknown. */
-  public long replicatedEnd() {
-    return core.knownHighWatermark().orElse(core.state.startOffset());
+    return Math.min(segments.replicatedEnd(), producers.firstOpenTransaction());
   }
 
   /** The earliest time at which one of the full, dirty segments begins. */
@@ -144,28 +142,13 @@ public final class LogCompaction {
     flushes.flush();
     flushes.saveEpochsAlone();
     long durable = flushes.recoveryPoint();
-    core.directory.checkpoint();
+    log.directory.checkpoint();
     return durable;
   }
 
   /** How often the log was truncated. */
-  public long cuts() {
-    core.lock.lock();
-    try {
-      return core.cuts;
-    } finally {
-      core.lock.unlock();
-    }
-  }
-
-  /** The end of each known producer's records. */
-  public Map<Long, ProducerStates.Last> lastOfProducers() {
-    core.lock.lock();
-    try {
-      return core.producers.last();
-    } finally {
-      core.lock.unlock();
-    }
+  public long truncations() {
+    return log.locked(flushes::truncations);
   }
 
   /**
@@ -176,79 +159,79 @@ public final class LogCompaction {
    */
   public Segment begin(List<Segment> group) throws IOException, CleaningAbortedException {
     // The folder must not get another name meanwhile.
-    core.maintenance.lock();
+    log.maintenance.lock();
     try {
-      if (!core.isUsable()) {
+      if (!lifecycle.isUsable()) {
         throw new CleaningAbortedException("the log was closed");
       }
       long base = group.getFirst().baseOffset;
-      Path file = core.folder.resolve(Segment.name(base, SegmentSwap.CLEANED));
-      core.disk.delete(file);
+      Path file = log.folder.resolve(Segment.name(base, SegmentSwap.CLEANED));
+      log.disk.delete(file);
       try {
         return new Segment(
-            core.disk, core.folder, base, group.getLast().createdMs(), SegmentSwap.CLEANED);
+            log.disk, log.folder, base, group.getLast().createdMs(), SegmentSwap.CLEANED);
       } catch (IOException e) {
         throw new NotWrittenException(file, e);
       }
     } finally {
-      core.maintenance.unlock();
+      log.maintenance.unlock();
     }
   }
 
   /** Removes a segment from {@link #begin} that replaces none after all. */
   public void discard(Segment cleaned) throws IOException {
     cleaned.retire();
-    core.maintenance.lock();
+    log.maintenance.lock();
     try {
       // The folder of a closed log may belong to another by now. A start removes the file.
-      if (core.isUsable()) {
-        core.disk.delete(cleaned.path(SegmentSwap.CLEANED));
-        core.disk.delete(cleaned.path(SegmentSwap.CLEANED_TRANSACTIONS));
+      if (lifecycle.isUsable()) {
+        log.disk.delete(cleaned.path(SegmentSwap.CLEANED));
+        log.disk.delete(cleaned.path(SegmentSwap.CLEANED_TRANSACTIONS));
       }
     } finally {
-      core.maintenance.unlock();
+      log.maintenance.unlock();
     }
   }
 
   /**
    * Replaces segments by a new one.
    *
-   * @param cuts the number of truncations before the old segments were read
+   * @param truncationsBefore the number of truncations before the old segments were read
    * @throws CleaningAbortedException if the log has changed since so that the old segments must
    *     stay. The caller then discards the new one
    */
-  public void exchange(List<Segment> old, Segment cleaned, long cuts)
+  public void exchange(List<Segment> old, Segment cleaned, long truncationsBefore)
       throws IOException, CleaningAbortedException {
-    core.maintenance.lock();
+    log.maintenance.lock();
     try {
-      checkUnchanged(old, cuts);
+      checkUnchanged(old, truncationsBefore);
       List<Segment> held = hold(old);
       try {
         flushes.journal().forgetBefore(baseBehind(old));
         swap(old, cleaned);
-        core.lock.lock();
+        log.lock.lock();
         try {
-          replace(old, cleaned);
+          segments.replace(old, cleaned);
         } finally {
-          core.lock.unlock();
+          log.lock.unlock();
         }
-        cleaned.file.settle(core.directory.openFiles());
+        cleaned.file.settle(log.directory.openFiles());
         old.forEach(Segment::retire);
       } finally {
         held.forEach(Segment::release);
       }
       tidyUp(old, cleaned);
     } finally {
-      core.maintenance.unlock();
+      log.maintenance.unlock();
     }
   }
 
   /** Renames the files. If that fails half way, only a start can complete it. */
   private void swap(List<Segment> old, Segment cleaned) throws IOException {
     try {
-      SegmentSwap.run(core.disk, core.folder, cleaned, old);
+      SegmentSwap.run(log.disk, log.folder, cleaned, old);
     } catch (TooManyFilesException e) {
-      throw core.fail(e);
+      throw lifecycle.fail(e);
     }
   }
 
@@ -270,10 +253,13 @@ public final class LogCompaction {
     }
   }
 
-  private void checkUnchanged(List<Segment> old, long cuts) throws CleaningAbortedException {
-    core.lock.lock();
+  private void checkUnchanged(List<Segment> old, long truncationsBefore)
+      throws CleaningAbortedException {
+    log.lock.lock();
     try {
-      if (!core.isUsable() || core.cuts != cuts || placeOf(old) < 0) {
+      if (!lifecycle.isUsable()
+          || flushes.truncations() != truncationsBefore
+          || segments.state().indexOfFull(old) < 0) {
         throw new CleaningAbortedException(
             "the log was cut or closed, or the old segments are gone");
       }
@@ -281,47 +267,14 @@ public final class LogCompaction {
         throw new CleaningAbortedException("the log is copied to another directory");
       }
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
   }
 
   /** The first offset of the segment behind these segments. */
   private long baseBehind(List<Segment> old) {
-    core.lock.lock();
-    try {
-      return core.state.segments().get(placeOf(old) + old.size()).baseOffset;
-    } finally {
-      core.lock.unlock();
-    }
-  }
-
-  /**
-   * The index of the first of them among the log's segments; -1 if they are not all there in this
-   * order.
-   */
-  private int placeOf(List<Segment> old) {
-    List<Segment> now = core.state.segments();
-    for (int first = 0; first + old.size() < now.size(); first++) {
-      boolean same = true;
-      for (int i = 0; i < old.size() && same; i++) {
-        same = now.get(first + i) == old.get(i);
-      }
-      if (same) {
-        return first;
-      }
-    }
-    return -1;
-  }
-
-  private void replace(List<Segment> old, Segment cleaned) {
-    LogState now = core.state;
-    int first = placeOf(old);
-    List<Segment> segments = new ArrayList<>(now.segments().subList(0, first));
-    segments.add(cleaned);
-    segments.addAll(now.segments().subList(first + old.size(), now.segments().size()));
-    core.state = new LogState(segments, now.startOffset(), now.endOffset(), now.activeBytes());
-    core.sealed.removeIf(one -> old.stream().anyMatch(s -> s == one.segment()));
-    core.sealed.add(new LogCore.Sealed(cleaned, -1, null));
+    LogState now = log.locked(segments::state);
+    return now.segments().get(now.indexOfFull(old) + old.size()).baseOffset;
   }
 
   /**
@@ -334,32 +287,33 @@ public final class LogCompaction {
     old.forEach(segment -> merged.add(segment.baseOffset));
     merged.remove(cleaned.baseOffset);
     for (long base : merged) {
-      core.disk.delete(core.folder.resolve(Segment.name(base, ".snapshot")));
+      log.disk.delete(log.folder.resolve(Segment.name(base, ".snapshot")));
     }
-    core.directory.later(
-        core.config.fileDeleteDelayMs(),
+    log.directory.later(
+        log.config().fileDeleteDelayMs(),
         () -> {
           for (Segment segment : old) {
-            SegmentFiles.removeDeleted(core.disk, core.folder, segment.baseOffset);
+            SegmentFiles.removeDeleted(log.disk, log.folder, segment.baseOffset);
           }
         });
   }
 
   /** Notes that the log is compacted below an offset. */
-  public void compacted(long offset, long cuts) throws IOException, CleaningAbortedException {
-    core.maintenance.lock();
+  public void compacted(long offset, long truncationsBefore)
+      throws IOException, CleaningAbortedException {
+    log.maintenance.lock();
     try {
       // Records that were written after a truncation are not compacted.
-      if (!core.isUsable() || cuts() != cuts) {
+      if (!lifecycle.isUsable() || truncations() != truncationsBefore) {
         throw new CleaningAbortedException("the log was cut or closed");
       }
-      core.directory.files().cleaned().set(core.id.topicPartition(), offset);
+      log.directory.files().cleaned().set(log.id.topicPartition(), offset);
     } catch (NotWrittenException e) {
       LOG.warn(
           "The progress of compaction is not saved, so a crash would repeat some of it: {}",
           e.getMessage());
     } finally {
-      core.maintenance.unlock();
+      log.maintenance.unlock();
     }
   }
 }

@@ -1,93 +1,169 @@
 package io.barnabas.log.partition;
 
-import io.barnabas.log.disk.AtomicFiles;
-import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.segment.EpochCache;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LeaderEpoch;
-import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.NavigableMap;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.jspecify.annotations.Nullable;
 
-/** Under which leadership a log is written, and where the leader epochs of its records begin. */
+/**
+ * Owns a log's leader epochs: the one in which it may be written, and the offsets at which those of
+ * its records begin. The public methods take the lock; callers of the others hold it.
+ */
 public final class LogEpochs {
-  private final LogCore core;
+  private final LogContext log;
+  private final LogSegments segments;
+  private final EpochCache starts;
 
-  LogEpochs(LogCore core) {
-    this.core = core;
+  /** Appends and truncations in the name of an earlier leadership are refused. */
+  private int leaderEpoch = -1;
+
+  /** Whether appends and truncations are refused in every epoch, for the end of a move. */
+  private boolean held;
+
+  LogEpochs(LogContext log, LogSegments segments, EpochCache starts) {
+    this.log = log;
+    this.segments = segments;
+    this.starts = starts;
   }
 
   /** As {@code PartitionLog.latestEpoch}. */
   public LeaderEpoch latest() {
-    core.lock.lock();
+    log.lock.lock();
     try {
-      return new LeaderEpoch(core.epochs.latest());
+      return new LeaderEpoch(starts.latest());
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
   }
 
   /** As {@code PartitionLog.epochOf}. */
   public LeaderEpoch epochOf(long offset) {
-    core.lock.lock();
+    log.lock.lock();
     try {
-      return new LeaderEpoch(core.epochs.epochOf(offset));
+      return new LeaderEpoch(starts.epochOf(offset));
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
   }
 
   /** As {@code PartitionLog.endOffsetForEpoch}. */
   public EpochEnd endOf(int epoch) {
-    core.lock.lock();
+    log.lock.lock();
     try {
-      return core.epochs.endOf(epoch, core.state.endOffset());
+      return starts.endOf(epoch, segments.state().endOffset());
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
+    }
+  }
+
+  /** A copy of the epochs, by the offsets at which they begin. */
+  public NavigableMap<Long, Integer> byStart() {
+    log.lock.lock();
+    try {
+      return starts.byStart();
+    } finally {
+      log.lock.unlock();
     }
   }
 
   /** As {@code PartitionLog.assignEpochStart}. */
-  public long lead(int leaderEpoch) {
-    core.lock.lock();
+  public long lead(int epoch) {
+    log.lock.lock();
     try {
-      core.leaderEpoch = Math.max(core.leaderEpoch, leaderEpoch);
-      core.epochs.begin(leaderEpoch, core.state.endOffset());
-      return core.state.endOffset();
+      leaderEpoch = Math.max(leaderEpoch, epoch);
+      long end = segments.state().endOffset();
+      starts.begin(epoch, end);
+      return end;
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
   }
 
   /** As {@code PartitionLog.beginToFollow}. */
-  public void follow(int leaderEpoch) {
-    core.lock.lock();
+  public void follow(int epoch) {
+    log.lock.lock();
     try {
-      core.leaderEpoch = Math.max(core.leaderEpoch, leaderEpoch);
-      core.epochs.truncateFromEnd(core.state.endOffset());
+      leaderEpoch = Math.max(leaderEpoch, epoch);
+      starts.truncateFromEnd(segments.state().endOffset());
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
   }
 
-  /** Refuses appends and cuts of every leadership, or allows them again. */
-  public void hold(boolean held) {
-    core.lock.lock();
+  /** Refuses appends and truncations of every leadership, or allows them again. */
+  public void hold(boolean refuses) {
+    log.lock.lock();
     try {
-      core.held = held;
+      held = refuses;
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
   }
 
-  /** Writes a log's epochs to their file; whether that succeeded. A failure is noted. */
-  static boolean write(LogCore core, String epochs) {
-    try {
-      AtomicFiles.replace(core.disk, core.folder.resolve(EpochCache.FILE), epochs);
-      return true;
-    } catch (NotWrittenException e) {
-      return false;
-    } catch (IOException e) {
-      core.fail(e);
-      return false;
+  /** The newest epoch in which this node has led or followed. */
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  /**
+   * Fences a writer.
+   *
+   * @throws NotLeaderOrFollowerException if a later leadership has begun, or the log is held
+   */
+  void checkEpoch(int epoch) {
+    if (held) {
+      throw new NotLeaderOrFollowerException(log.id.topicPartition() + " changes its directory");
     }
+    if (epoch < leaderEpoch) {
+      throw new NotLeaderOrFollowerException(
+          "The leader epoch %s of %s is over".formatted(epoch, log.id.topicPartition()));
+    }
+  }
+
+  /** As {@link #latest}. */
+  int latestValue() {
+    return starts.latest();
+  }
+
+  /** The epoch of the last record below an offset, or -1. */
+  int epochBefore(long offset) {
+    return starts.epochOf(offset - 1);
+  }
+
+  /** Notes a batch that was written to the log. */
+  void note(ByteBuffer batches, int at) {
+    starts.assign(
+        batches.getInt(at + BatchFormat.LEADER_EPOCH), BatchFormat.baseOffset(batches, at));
+  }
+
+  void truncateFromStart(long startOffset) {
+    starts.truncateFromStart(startOffset);
+  }
+
+  void truncateFromEnd(long endOffset) {
+    starts.truncateFromEnd(endOffset);
+  }
+
+  void clear() {
+    starts.clear();
+  }
+
+  /** Whether the file has all epochs. */
+  boolean isSaved() {
+    return starts.isSaved();
+  }
+
+  /** As {@link EpochCache#takeChanges}. */
+  @Nullable String takeChanges() {
+    return starts.takeChanges();
+  }
+
+  /** As {@link EpochCache#written}. */
+  void written(boolean isOnDisk) {
+    starts.written(isOnDisk);
   }
 }

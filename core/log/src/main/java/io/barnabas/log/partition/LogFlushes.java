@@ -1,9 +1,16 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.directory.CheckpointedLog;
+import io.barnabas.log.disk.AtomicFiles;
 import io.barnabas.log.disk.Flusher;
+import io.barnabas.log.disk.NotWrittenException;
 import io.barnabas.log.journal.JournalledLog;
+import io.barnabas.log.segment.EpochCache;
+import io.barnabas.log.segment.Segment;
+import io.barnabas.world.TooManyFilesException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,21 +19,33 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Forces a log, and keeps its ends on disk and the callbacks that wait for them. */
+/**
+ * Owns how much of a log is durable, and the callbacks that wait for that. Records become durable
+ * through the directory's journal or by an fsync of their segment. The acknowledged end follows
+ * either; the durable end and the recovery point follow only the fsync.
+ */
 public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   /** A log that was only opened saves its epochs so much later, when the start is over. */
   private static final long OPENED_EPOCHS_MS = 15_000;
 
-  private final LogCore core;
+  /** The pause before an fsync is tried again, if a file could not be opened for it. */
+  private static final long RETRY_MS = 1_000;
+
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogLifecycle lifecycle;
+  private final LogEpochs epochs;
   private final OffsetWaiters<Runnable> waiters = new OffsetWaiters<>(_ -> false);
   private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
   private final AtomicBoolean timed = new AtomicBoolean();
   private final AtomicBoolean savingEpochs = new AtomicBoolean();
-
+  private final AtomicBoolean retrying = new AtomicBoolean();
   private final LogJournal journal;
-  private final ForcedPart part;
 
-  // Written under the core's lock.
+  /** How often the log was truncated. An fsync from before a truncation says nothing after it. */
+  private long truncations;
+
+  // Written under the lock.
   private volatile long durableEnd;
 
   /** The journal has all from {@link #unjournalledEnd} to here on the disk. */
@@ -47,20 +66,26 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   /** Where the log begins as its directory's checkpoint has it. */
   private volatile long checkpointedStart;
 
-  LogFlushes(LogCore core, long durableEnd) {
-    this.core = core;
+  LogFlushes(
+      LogContext log,
+      LogSegments segments,
+      LogLifecycle lifecycle,
+      LogEpochs epochs,
+      long durableEnd) {
+    this.log = log;
+    this.segments = segments;
+    this.lifecycle = lifecycle;
+    this.epochs = epochs;
     this.durableEnd = durableEnd;
     recoveryPoint = durableEnd;
-    unjournalledEnd = core.state.endOffset();
-    checkpointedStart = core.state.startOffset();
-    acknowledgedEnd = Math.max(durableEnd, promised(core.state.endOffset()));
-    journal = new LogJournal(core, this);
-    part = new ForcedPart(core, journal, () -> this.durableEnd < unjournalledEnd, this::flushSoon);
+    unjournalledEnd = segments.state().endOffset();
+    checkpointedStart = segments.state().startOffset();
+    acknowledgedEnd = Math.max(durableEnd, promised(segments.state().endOffset()));
+    journal = new LogJournal(log, segments, this);
   }
 
   /**
-   * All records below this offset are on the disk, in the files or in the journal. Under the core's
-   * lock.
+   * All records below this offset are on the disk, in the files or in the journal. Under the lock.
    */
   private long safeEnd() {
     return durableEnd < unjournalledEnd ? durableEnd : Math.max(durableEnd, journalledEnd);
@@ -72,7 +97,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
    */
   private long promised(long end) {
     long safe = safeEnd();
-    return end - safe >= core.config.flushMessages() ? safe : end;
+    return end - safe >= log.config().flushMessages() ? safe : end;
   }
 
   /** All records below this offset are on the disk in the log's own files. */
@@ -91,22 +116,22 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
 
   /** As {@code PartitionLog.startOnDisk}. */
   public long startOnDisk() {
-    return Math.min(checkpointedStart, core.state.startOffset());
+    return Math.min(checkpointedStart, segments.state().startOffset());
   }
 
   @Override
   public TopicPartition partition() {
-    return core.id.topicPartition();
+    return log.id.topicPartition();
   }
 
   @Override
   public long startOffset() {
-    return core.state.startOffset();
+    return segments.state().startOffset();
   }
 
   @Override
   public OptionalLong highWatermark() {
-    return core.knownHighWatermark();
+    return segments.highWatermark();
   }
 
   @Override
@@ -164,14 +189,14 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   /** The second step of an append, without the lock. */
   void appended(Way way) {
     if (way == Way.FORCE) {
-      core.directory.flusher().add(this);
+      log.directory.flusher().add(this);
     }
     if (way != Way.SOME_TIME) {
       return;
     }
-    long flushMs = core.config.flushMs();
+    long flushMs = log.config().flushMs();
     if (flushMs != Long.MAX_VALUE && timed.compareAndSet(false, true)) {
-      core.directory.later(flushMs, this::flushInTime);
+      log.directory.later(flushMs, this::flushInTime);
     }
     tell();
   }
@@ -183,7 +208,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
 
   /** Has a flusher's thread force all that was appended before. */
   public void flushSoon() {
-    core.directory.flusher().add(this);
+    log.directory.flusher().add(this);
   }
 
   private void tell() {
@@ -200,40 +225,40 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     if (mustForce() || holdsUpLaterRecords()) {
       // Counts as a call of the disk: the running force may have begun when no producer waited for
       // it.
-      core.disk.await(
+      log.disk.await(
           () -> {
-            core.flushing.lock();
+            log.flushing.lock();
             return true;
           });
     } else {
-      core.flushing.lock();
+      log.flushing.lock();
     }
     try {
       flushAlone();
     } finally {
-      core.flushing.unlock();
+      log.flushing.unlock();
     }
   }
 
   /** While a flusher has this log's turn, records that come later wait for that same turn. */
   private boolean holdsUpLaterRecords() {
-    return turn.get() != Flusher.Turn.NONE && core.config.flushMessages() == 1;
+    return turn.get() != Flusher.Turn.NONE && log.config().flushMessages() == 1;
   }
 
   /** Like {@link #flush}, unless another thread forces or cuts the log. The journal asks again. */
   void flushUnlessBusy() {
-    if (!core.flushing.hasQueuedThreads() && core.flushing.tryLock()) {
+    if (!log.flushing.hasQueuedThreads() && log.flushing.tryLock()) {
       try {
         flushAlone();
       } finally {
-        core.flushing.unlock();
+        log.flushing.unlock();
       }
     }
   }
 
   private void flushAlone() {
-    ForcedPart.Taken taken = part.take();
-    if (taken != null && part.force(taken)) {
+    Taken taken = take();
+    if (taken != null && force(taken)) {
       journal.forced(taken.journalled());
       flushed(taken);
     }
@@ -241,8 +266,8 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
 
   /** Under all locks, when the log closes: forces the rest; whether all is on disk. */
   boolean forceAlone() {
-    ForcedPart.Taken taken = part.take();
-    if (taken == null || !part.force(taken)) {
+    Taken taken = take();
+    if (taken == null || !force(taken)) {
       return false;
     }
     durableEnd = taken.end();
@@ -251,64 +276,171 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     return true;
   }
 
+  /**
+   * The work of one force.
+   *
+   * @param journalled the journal's newest entry for these records
+   * @param bytes as {@link LogJournal#forceBegins}
+   * @param isAwaited whether records count only once that is done
+   */
+  private record Taken(
+      List<Segment> dirty,
+      boolean folder,
+      long end,
+      long truncationsBefore,
+      long journalled,
+      long bytes,
+      boolean isAwaited) {}
+
+  /** Takes all that is to be forced now; null if nothing can be. */
+  private @Nullable Taken take() {
+    try {
+      return takeAll();
+    } catch (TooManyFilesException e) {
+      return null;
+    } catch (IOException e) {
+      lifecycle.fail(e);
+      // This log can no longer be forced, so the journal need not wait for it.
+      journal.forced(journal.newestEntry());
+      return null;
+    }
+  }
+
+  private @Nullable Taken takeAll() throws IOException {
+    List<Segment> dirty = new ArrayList<>(1);
+    log.lock.lock();
+    try {
+      if (!lifecycle.isOpen()) {
+        return null;
+      }
+      segments.takeDirty(dirty);
+      return new Taken(
+          dirty,
+          segments.takeFolderDirty(),
+          segments.state().endOffset(),
+          truncations,
+          journal.newestEntry(),
+          journal.forceBegins(),
+          durableEnd < unjournalledEnd);
+    } catch (IOException e) {
+      putOff(dirty, false);
+      dirty.forEach(Segment::release);
+      throw e;
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
+  /** Marks the segments and the folder as dirty again, so that they are forced later. */
+  private void putOff(List<Segment> dirty, boolean folder) {
+    log.lock.lock();
+    try {
+      segments.markDirty(dirty, folder);
+    } finally {
+      log.lock.unlock();
+    }
+    if (retrying.compareAndSet(false, true)) {
+      log.directory.later(RETRY_MS, this::retry);
+    }
+  }
+
+  private void retry() {
+    retrying.set(false);
+    flushSoon();
+  }
+
+  /** Whether the force succeeded. If not, the directory has failed, or the force is tried again. */
+  private boolean force(Taken taken) {
+    try {
+      for (Segment segment : taken.dirty) {
+        segment.file.force(taken.isAwaited);
+      }
+      if (taken.folder) {
+        (taken.isAwaited ? log.disk : log.disk.unwatched()).forceDirectory(log.folder);
+      }
+    } catch (TooManyFilesException e) {
+      // Only the folder had to be opened. To force a forced file again costs nothing.
+      putOff(taken.dirty, taken.folder);
+      return false;
+    } catch (IOException e) {
+      lifecycle.fail(e);
+      return false;
+    } finally {
+      taken.dirty.forEach(Segment::release);
+    }
+    return true;
+  }
+
   /** Writes the leader epochs if they changed. */
   public void saveEpochsAlone() {
-    core.maintenance.lock();
+    log.maintenance.lock();
     try {
       saveEpochs();
     } finally {
-      core.maintenance.unlock();
+      log.maintenance.unlock();
     }
   }
 
   /** Under the maintenance lock: writes the leader epochs if they changed. */
   void saveEpochs() {
-    String epochs;
+    String changes;
     long end;
     savingEpochs.set(false);
-    core.lock.lock();
+    log.lock.lock();
     try {
-      if (!core.isUsable()) {
+      if (!lifecycle.isUsable()) {
         return;
       }
-      epochs = core.epochs.takeChanges();
+      changes = epochs.takeChanges();
       end = durableEnd;
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
-    boolean saved = epochs == null || LogEpochs.write(core, epochs);
-    core.lock.lock();
+    boolean saved = changes == null || writeEpochs(changes);
+    log.lock.lock();
     try {
-      core.epochs.written(saved);
+      epochs.written(saved);
       if (saved) {
         recoveryPoint = Math.max(recoveryPoint, end);
       }
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
   }
 
-  private void flushed(ForcedPart.Taken taken) {
+  private boolean writeEpochs(String text) {
+    try {
+      AtomicFiles.replace(log.disk, log.folder.resolve(EpochCache.FILE), text);
+      return true;
+    } catch (NotWrittenException e) {
+      return false;
+    } catch (IOException e) {
+      lifecycle.fail(e);
+      return false;
+    }
+  }
+
+  private void flushed(Taken taken) {
     long end = taken.end();
     List<Runnable> ready;
-    core.lock.lock();
+    log.lock.lock();
     try {
       journal.safe(taken.bytes());
-      if (core.cuts != taken.cutsBefore() || end <= durableEnd) {
+      if (truncations != taken.truncationsBefore() || end <= durableEnd) {
         return;
       }
       durableEnd = end;
-      if (core.epochs.isSaved()) {
+      if (epochs.isSaved()) {
         recoveryPoint = end;
       } else if (savingEpochs.compareAndSet(false, true)) {
         // No caller waits for this: after a crash, the batches above the recovery point give their
         // epochs.
-        core.directory.later(taken.bytes() == 0 ? OPENED_EPOCHS_MS : 0, this::saveEpochsAlone);
+        log.directory.later(taken.bytes() == 0 ? OPENED_EPOCHS_MS : 0, this::saveEpochsAlone);
       }
-      acknowledgedEnd = Math.max(acknowledgedEnd, promised(core.state.endOffset()));
+      acknowledgedEnd = Math.max(acknowledgedEnd, promised(segments.state().endOffset()));
       ready = waiters.takeUpTo(acknowledgedEnd);
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
     tell();
     ready.forEach(Runnable::run);
@@ -317,9 +449,9 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   /** The journal has all that it took up to this end on the disk. */
   void journalled(JournalledLog.End end) {
     List<Runnable> ready;
-    core.lock.lock();
+    log.lock.lock();
     try {
-      if (core.cuts != end.cuts() || end.offset() <= journalledEnd) {
+      if (truncations != end.cuts() || end.offset() <= journalledEnd) {
         return;
       }
       journalledEnd = end.offset();
@@ -327,13 +459,13 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
         journal.safe(end.bytes());
       }
       long before = acknowledgedEnd;
-      acknowledgedEnd = Math.max(before, promised(core.state.endOffset()));
+      acknowledgedEnd = Math.max(before, promised(segments.state().endOffset()));
       if (acknowledgedEnd == before) {
         return;
       }
       ready = waiters.takeUpTo(acknowledgedEnd);
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
     tell();
     ready.forEach(Runnable::run);
@@ -341,11 +473,11 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
 
   /** Whether some of the log can only be made safe by forcing its files. */
   public boolean mustForce() {
-    core.lock.lock();
+    log.lock.lock();
     try {
       return durableEnd < unjournalledEnd;
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
   }
 
@@ -360,7 +492,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
 
   /** Has other threads do the writing that an append left to its caller. */
   public void makeSafeSoon() {
-    if (acknowledgedEnd >= core.state.endOffset()) {
+    if (acknowledgedEnd >= segments.state().endOffset()) {
       return;
     }
     if (isForceDue) {
@@ -373,17 +505,17 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
 
   /** As {@code PartitionLog.whenFlushed}. */
   public void whenFlushed(long offsetExclusive, Runnable action) {
-    core.lock.lock();
+    log.lock.lock();
     try {
       // An offset above the log's end was cut away just before.
       boolean isToCome =
-          acknowledgedEnd < offsetExclusive && offsetExclusive <= core.state.endOffset();
-      if (isToCome && core.isUsable()) {
+          acknowledgedEnd < offsetExclusive && offsetExclusive <= segments.state().endOffset();
+      if (isToCome && lifecycle.isUsable()) {
         waiters.add(offsetExclusive, action);
         return;
       }
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
     action.run();
   }
@@ -391,11 +523,11 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   /** Runs all waiting callbacks, because nothing will ever be flushed again. */
   public void fail() {
     List<Runnable> ready;
-    core.lock.lock();
+    log.lock.lock();
     try {
       ready = waiters.takeUpTo(Long.MAX_VALUE);
     } finally {
-      core.lock.unlock();
+      log.lock.unlock();
     }
     tell();
     ready.forEach(Runnable::run);
@@ -406,6 +538,11 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
    */
   List<Runnable> takeAbove(long offset) {
     return waiters.takeAbove(offset);
+  }
+
+  /** How often the log was truncated. Under the lock. */
+  long truncations() {
+    return truncations;
   }
 
   /** The log's part of the journal. */
@@ -423,7 +560,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
    */
   OnDisk lower(long offset) {
     OnDisk before = new OnDisk(durableEnd, recoveryPoint);
-    core.cuts++;
+    truncations++;
     durableEnd = Math.min(durableEnd, offset);
     journalledEnd = Math.min(journalledEnd, offset);
     recoveryPoint = Math.min(recoveryPoint, offset);

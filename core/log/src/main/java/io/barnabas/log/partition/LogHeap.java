@@ -41,7 +41,7 @@ final class LogHeap {
   }
 
   /** Counts the segments, and thins their indexes if those take too much. */
-  void limit(LogState state, List<LogCore.Sealed> unsealed) {
+  void limit(LogState state, List<LogSegments.Unsealed> unsealed) {
     segments.set((long) SEGMENT_BYTES * state.segments().size());
     long bytes = state.active().denseIndexBytes();
     for (int i = 0; i < unsealed.size(); i++) {
@@ -80,14 +80,14 @@ final class LogHeap {
    * Drops the producer snapshots that still wait for the disk, if they take more than the producers
    * themselves. A newer one follows, so a restart needs none of them.
    */
-  static void limitSnapshots(List<LogCore.Sealed> unsealed, long producerBytes) {
+  static void limitSnapshots(List<LogSegments.Unsealed> unsealed, long producerBytes) {
     long bytes = 0;
-    for (LogCore.Sealed one : unsealed) {
+    for (LogSegments.Unsealed one : unsealed) {
       ByteBuffer snapshot = one.producers();
       bytes += snapshot == null ? 0 : snapshot.capacity();
     }
     if (bytes > Math.max(producerBytes, LEAST_SNAPSHOT_BYTES)) {
-      unsealed.replaceAll(one -> new LogCore.Sealed(one.segment(), one.nextOffset(), null));
+      unsealed.replaceAll(one -> new LogSegments.Unsealed(one.segment(), one.nextOffset(), null));
     }
   }
 

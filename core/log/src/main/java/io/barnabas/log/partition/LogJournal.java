@@ -36,13 +36,15 @@ final class LogJournal {
   /** Each has an open file until it is forced, and a producer can make every batch begin one. */
   private static final int MOST_UNFORCED_SEGMENTS = 16;
 
-  private final LogCore core;
-  private final Owner owner;
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogFlushes flushes;
+  private final Owner owner = new Owner();
   private final Journal journal;
-  private final JournalledLog log;
+  private final JournalledLog entries;
   private final boolean isCopy;
 
-  // Under the core's lock.
+  // Under the lock.
   private long appendedBytes;
   private long safeBytes;
   private long unforcedBytes;
@@ -50,7 +52,7 @@ final class LogJournal {
   private int unforcedSegments;
 
   /** Once so many appended bytes are safe, the last cut of the log's files is on the disk. */
-  private long cutBytes;
+  private long truncationBytes;
 
   /**
    * Whether too many bytes waited for the last force. The next one is likely to have as many, and
@@ -58,33 +60,18 @@ final class LogJournal {
    */
   private boolean isCrowded;
 
-  /**
-   * The journal of a log that has just been opened.
-   *
-   * @param flushes is told when records are on the disk
-   */
-  LogJournal(LogCore core, LogFlushes flushes) {
-    this.core = core;
-    journal = core.directory.journal();
-    isCopy = core.directory.isFuture(core.id, core.folder);
-    owner = new Owner(core, flushes);
-    log = journal.open(core.id.topicId(), name(), owner);
-  }
-
-  private String name() {
-    return core.folder.getFileName().toString();
+  LogJournal(LogContext log, LogSegments segments, LogFlushes flushes) {
+    this.log = log;
+    this.segments = segments;
+    this.flushes = flushes;
+    journal = log.directory.journal();
+    isCopy = log.isFuture();
+    entries = journal.open(log.id.topicId(), log.folder.getFileName().toString(), owner);
   }
 
   /** The journal's callbacks to the log. */
-  private static final class Owner implements JournalledLog.Owner, Flusher.Forced {
-    private final LogCore core;
-    private final LogFlushes flushes;
+  private final class Owner implements JournalledLog.Owner, Flusher.Forced {
     private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
-
-    Owner(LogCore core, LogFlushes flushes) {
-      this.core = core;
-      this.flushes = flushes;
-    }
 
     @Override
     public void journalled(JournalledLog.End end) {
@@ -94,7 +81,7 @@ final class LogJournal {
     @Override
     public void forceSoon() {
       // Not the flusher that producers wait for: the journal may ask for thousands of logs at once.
-      core.directory.backgroundFlusher().add(this);
+      log.directory.backgroundFlusher().add(this);
     }
 
     @Override
@@ -110,7 +97,7 @@ final class LogJournal {
 
   /**
    * Has the journal write the batches that were just appended to the newest segment; under the
-   * core's lock.
+   * lock.
    *
    * @param position where the batches begin in the segment's file
    * @param soon whether the journal's own thread does; else the caller does with {@link #write}
@@ -121,9 +108,8 @@ final class LogJournal {
     if (position == 0 && ++unforcedSegments >= MOST_UNFORCED_SEGMENTS) {
       owner.forceSoon();
     }
-    if (core.hasUnforcedCut) {
-      core.hasUnforcedCut = false;
-      cutBytes = appendedBytes;
+    if (segments.takeUnsyncedTruncation()) {
+      truncationBytes = appendedBytes;
     }
     if (!offer(batches, position, endOffset, soon)) {
       return false;
@@ -146,26 +132,26 @@ final class LogJournal {
   }
 
   private long nanoTime() {
-    return core.directory.world().clock().nanoTime();
+    return log.directory.world().clock().nanoTime();
   }
 
   private boolean offer(ByteBuffer batches, int position, long endOffset, boolean soon) {
     return !isCopy
-        && core.config.flushMessages() == 1
+        && log.config().flushMessages() == 1
         && !isCrowded
-        && safeBytes >= cutBytes
+        && safeBytes >= truncationBytes
         && appendedBytes - safeBytes <= MOST_WAITING_BYTES
         && journal.add(
-            log,
-            core.state.active().baseOffset,
+            entries,
+            segments.state().active().baseOffset,
             position,
             batches,
-            new JournalledLog.End(endOffset, appendedBytes, core.cuts),
+            new JournalledLog.End(endOffset, appendedBytes, flushes.truncations()),
             soon);
   }
 
   /**
-   * Notes that a force of the log's files begins; under the core's lock.
+   * Notes that a force of the log's files begins; under the lock.
    *
    * @return how many bytes were ever appended
    */
@@ -176,9 +162,7 @@ final class LogJournal {
     return appendedBytes;
   }
 
-  /**
-   * Notes that so many of the appended bytes no longer wait for the disk; under the core's lock.
-   */
+  /** Notes that so many of the appended bytes no longer wait for the disk; under the lock. */
   void safe(long bytes) {
     safeBytes = Math.max(safeBytes, bytes);
   }
@@ -193,17 +177,14 @@ final class LogJournal {
     journal.writeSoon();
   }
 
-  /**
-   * The log's newest entry in the journal. A force after this call covers it. Under the core's
-   * lock.
-   */
+  /** The log's newest entry in the journal. A force after this call covers it. Under the lock. */
   long newestEntry() {
-    return log.newestEntry();
+    return entries.newestEntry();
   }
 
   /** The files have all up to this entry on the disk. */
   void forced(long entry) {
-    journal.forced(log, entry);
+    journal.forced(entries, entry);
   }
 
   /**
@@ -211,17 +192,17 @@ final class LogJournal {
    * bring back their entries from the journal. Their files are forced.
    */
   void forgetBefore(long baseOffset) throws IOException {
-    journal.forget(log, baseOffset, 0);
+    journal.forget(entries, baseOffset, 0);
   }
 
-  /** Like {@link #forgetBefore}, for all segments; under all of the core's locks. */
+  /** Like {@link #forgetBefore}, for all segments; under all locks. */
   void forgetAll() throws IOException {
-    journal.forced(log, log.newestEntry());
-    journal.forget(log, ALL, 0);
+    journal.forced(entries, entries.newestEntry());
+    journal.forget(entries, ALL, 0);
   }
 
   /** The log is closed. */
   void close() {
-    journal.close(log);
+    journal.close(entries);
   }
 }

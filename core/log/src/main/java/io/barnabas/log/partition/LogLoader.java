@@ -26,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,17 +62,13 @@ public final class LogLoader {
   /** The epochs below the recovery point, by where they begin. */
   private final NavigableMap<Long, Integer> notedEpochs;
 
-  private boolean cut;
+  private boolean truncated;
   private boolean filesRemoved;
 
   /** The heap for the rebuilt indexes that wait to be written with all their entries. */
   private long unindexedBytes;
 
-  /**
-   * Whether removed segments must be gone on disk before the next append. If a power loss brought
-   * them back, they would seem to follow the new records.
-   */
-  boolean misleading;
+  private boolean misleading;
 
   /** Full segments with bytes behind their last batch, and where those begin. */
   private final Map<Segment, Integer> excess = new LinkedHashMap<>();
@@ -79,16 +76,11 @@ public final class LogLoader {
   /** Segments whose index files may point to batches that the data does not have. */
   private final List<Segment> misindexed = new ArrayList<>();
 
-  final EpochCache epochs;
-  final List<Segment> segments = new ArrayList<>();
-
-  /** Full segments whose indexes are not on disk. */
-  final List<Segment> unindexed = new ArrayList<>();
-
-  /** Whether the last segment's indexes are on disk. */
-  boolean activeIndexed;
-
-  long logEndOffset;
+  private final EpochCache epochs;
+  private final List<Segment> segments = new ArrayList<>();
+  private final List<Segment> unindexed = new ArrayList<>();
+  private boolean activeIndexed;
+  private long logEndOffset;
 
   /**
    * The knowledge about a log before it is loaded, and the options for the load.
@@ -110,6 +102,28 @@ public final class LogLoader {
       boolean gapIsDamage,
       boolean endIsDoubtful,
       List<Path> forced) {}
+
+  /**
+   * A recovered log.
+   *
+   * @param unindexed full segments whose indexes are not on disk
+   * @param activeIndexed whether the last segment's indexes are on disk
+   * @param names the folder's files, but for indexes of batches, which may be gone
+   * @param truncated whether the log's end has changed; the first file of a new log does not count
+   * @param folderDirty whether the flusher has to fsync the folder
+   * @param misleading whether removed segments must be gone on disk before the next append. If a
+   *     power loss brought them back, they would seem to follow the new records
+   */
+  record Loaded(
+      List<Segment> segments,
+      long endOffset,
+      EpochCache epochs,
+      List<Segment> unindexed,
+      boolean activeIndexed,
+      List<Path> names,
+      boolean truncated,
+      boolean folderDirty,
+      boolean misleading) {}
 
   /** Loads the epochs, and looks into the folder. */
   LogLoader(WatchedDisk disk, Path folder, LogConfig config, long nowMs, Known known)
@@ -152,9 +166,20 @@ public final class LogLoader {
    *     it is no torn end
    * @throws NotWrittenException if the disk has no room for the file of a new log
    */
-  void load() throws IOException {
+  Loaded load() throws IOException {
     try {
       loadSegments();
+      boolean hasSameSegments = !truncated && segments.size() == found.segments().size();
+      return new Loaded(
+          segments,
+          logEndOffset,
+          epochs,
+          unindexed,
+          activeIndexed,
+          hasSameSegments ? found.names() : disk.list(folder),
+          truncated && (logEndOffset > 0 || !found.segments().isEmpty()),
+          truncated || filesRemoved || segments.stream().anyMatch(Segment::isDirty),
+          misleading);
     } catch (IOException | RuntimeException e) {
       segments.forEach(Segment::retire);
       throw e;
@@ -168,13 +193,13 @@ public final class LogLoader {
     }
     logEndOffset = files.isEmpty() ? logStartOffset : files.firstKey();
     for (long base : files.keySet()) {
-      if (cut || !follows(base)) {
-        if (!cut) {
+      if (truncated || !follows(base)) {
+        if (!truncated) {
           Segment before = segments.getLast();
           checkGap(before, before.size(), files.tailMap(base, true).keySet());
         }
         LOG.warn("{} does not follow the segment before it and is removed", files.get(base));
-        cut = true;
+        truncated = true;
         misleading = true;
         SegmentFiles.delete(disk, folder, base);
         continue;
@@ -206,10 +231,10 @@ public final class LogLoader {
     }
     if (segments.isEmpty()) {
       segments.add(Segment.create(disk, folder, logEndOffset, nowMs));
-      cut = true;
+      truncated = true;
     }
-    if (!cut && !endIsDoubtful && segments.stream().allMatch(this::isOnDisk)) {
-      segments.forEach(segment -> segment.dirty = false);
+    if (!truncated && !endIsDoubtful && segments.stream().allMatch(this::isOnDisk)) {
+      segments.forEach(Segment::markClean);
     }
     segments.getLast().loadFirstTimestamp();
     epochs.truncateFromEnd(logEndOffset);
@@ -228,7 +253,7 @@ public final class LogLoader {
   }
 
   private boolean isOnDisk(Segment segment) {
-    return !segment.dirty || forced.contains(segment.path(".log"));
+    return !segment.isDirty() || forced.contains(segment.path(".log"));
   }
 
   /** Repairs the segments that stay, once it is known that no records are lost. */
@@ -236,11 +261,13 @@ public final class LogLoader {
     for (Map.Entry<Segment, Integer> entry : excess.entrySet()) {
       Segment segment = entry.getKey();
       LOG.warn("{} has bytes behind its last batch, which are cut off", segment.path(".log"));
-      segment.cutTo(entry.getValue());
+      segment.truncateTo(entry.getValue());
       // Here, as the flusher only goes back to the first segment that is not dirty.
-      segment.file.force();
+      segment.fsync();
       Long next = found.segments().higherKey(segment.baseOffset);
-      segment.dirty = next == null || next > recoveryPoint;
+      if (next == null || next > recoveryPoint) {
+        segment.markDirty();
+      }
     }
     for (Segment segment : found.hasIndexFiles() ? misindexed : List.<Segment>of()) {
       filesRemoved |= SegmentFiles.deleteIndexes(disk, folder, segment.baseOffset);
@@ -255,26 +282,10 @@ public final class LogLoader {
   /** Writes the part of a segment anew that the flusher is to force. */
   private void rewriteEnd(Segment segment) throws IOException {
     long from = Math.max(recoveryPoint, segment.baseOffset);
-    BatchCursor first = segment.dirty ? segment.find(from, segment.size()) : null;
+    BatchCursor first = segment.isDirty() ? segment.find(from, segment.size()) : null;
     if (first != null) {
       segment.file.rewrite(first.position());
     }
-  }
-
-  /** The files of the folder after the load, but for indexes of batches, which may be gone. */
-  List<Path> names() throws IOException {
-    boolean hasSameSegments = !cut && segments.size() == found.segments().size();
-    return hasSameSegments ? found.names() : disk.list(folder);
-  }
-
-  /** Whether the load has changed the log's end, and not only made the first file of a new log. */
-  boolean hasCut() {
-    return cut && (logEndOffset > 0 || !found.segments().isEmpty());
-  }
-
-  /** Whether the flusher has to force the folder. */
-  boolean folderDirty() {
-    return cut || filesRemoved || segments.stream().anyMatch(s -> s.dirty);
   }
 
   private boolean follows(long base) throws IOException {
@@ -301,10 +312,7 @@ public final class LogLoader {
   }
 
   private CorruptLogException damaged(
-      @org.jspecify.annotations.Nullable Segment segment,
-      long position,
-      long lastOffset,
-      String what) {
+      @Nullable Segment segment, long position, long lastOffset, String what) {
     Path file = segment == null ? folder : segment.path(".log");
     return new CorruptLogException(file, position, logEndOffset, lastOffset, what);
   }
@@ -359,7 +367,7 @@ public final class LogLoader {
             && knownBelow > before
             && found.indexed().contains(segment.baseOffset)
             && segment.loadIndexes(disk, knownBelow);
-    int unread = segment.offsetIndex.lastPosition();
+    int unread = segment.offsetIndex().lastPosition();
     int good = indexed ? walk(segment, unread, next) : 0;
     if (good < segment.size() && (good == 0 || logEndOffset < knownBelow)) {
       // The index that led to this place may be damaged, and not the data.
@@ -371,7 +379,9 @@ public final class LogLoader {
     segment.unverified.begin(indexed ? unread : 0);
     boolean agrees = indexed && segment.indexFilesEndBelow(disk, knownBelow);
     if (good == segment.size()) {
-      segment.dirty = logEndOffset > recoveryPoint;
+      if (logEndOffset > recoveryPoint) {
+        segment.markDirty();
+      }
       return agrees;
     }
     if (logEndOffset < knownBelow) {
@@ -383,7 +393,7 @@ public final class LogLoader {
       excess.put(segment, good);
       return agrees;
     }
-    cutTorn(segment, good, later);
+    truncateTorn(segment, good, later);
     return agrees;
   }
 
@@ -410,7 +420,7 @@ public final class LogLoader {
     }
   }
 
-  private void cutTorn(Segment segment, int good, Set<Long> laterSegments) throws IOException {
+  private void truncateTorn(Segment segment, int good, Set<Long> laterSegments) throws IOException {
     checkGap(segment, good, laterSegments);
     OptionalLong later = ValidBatchSearch.first(segment, good, logEndOffset);
     if (later.isPresent() && gapIsDamage) {
@@ -428,8 +438,8 @@ public final class LogLoader {
     } else {
       LOG.warn("{} is cut from {} to {} bytes", segment.path(".log"), segment.size(), good);
     }
-    segment.cutTo(good);
-    cut = true;
+    segment.truncateTo(good);
+    truncated = true;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.directory.DirectoryServices;
+import io.barnabas.log.producer.ProducerLoader;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.settings.LogConfig;
@@ -9,20 +10,25 @@ import java.nio.file.Path;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * The parts of an open log, put together.
+ * The parts of an open log, put together. The first seven own its state; the others are the
+ * operations on that state.
  *
- * @param core the state that the other parts share
  * @param recoveredHighWatermark the checkpointed one from before the log was opened, within its
  *     bounds
  */
 public record LogParts(
-    LogCore core,
+    LogContext context,
+    LogSegments segments,
+    LogLifecycle lifecycle,
     LogEpochs epochs,
+    LogProducers producers,
+    LogTransactions transactions,
     LogFlushes flushes,
     LogAppender appender,
     LogReads reads,
     TimeSearch times,
     LogTruncation truncation,
+    LogRetention retention,
     LogMaintenance maintenance,
     LogVerification verification,
     LogCompaction compaction,
@@ -30,7 +36,7 @@ public record LogParts(
   /**
    * Opens a log, and recovers it after a crash.
    *
-   * @throws CorruptLogException if it is damaged
+   * @throws CorruptLogException if it is corrupt
    */
   public static LogParts open(
       DirectoryServices directory,
@@ -39,50 +45,78 @@ public record LogParts(
       LogConfig config,
       LogLoader.Known known)
       throws IOException {
-    long nowMs = directory.world().clock().wallTimeMillis();
-    LogLoader loader = new LogLoader(directory.disk(), folder, config, nowMs, known);
-    loader.load();
+    LogContext log = new LogContext(directory, id, folder, config);
+    LogLoader.Loaded loaded = new LogLoader(log.disk, folder, config, log.nowMs(), known).load();
     LogHeap heap = new LogHeap(directory.heap(), folder);
-    LogCore core;
+    LogSegments segments = new LogSegments(log, heap, loaded, known.startOffset());
+    LogEpochs epochs = new LogEpochs(log, segments, loaded.epochs());
+    LogProducers producers = new LogProducers(log, segments, epochs, heap.producers);
+    ProducerLoader.Producers found;
     try {
-      core = new LogCore(directory, id, folder, config, known.startOffset(), loader, heap);
+      found = producers.load(loaded.names());
+      if (found.misleading() || loaded.misleading()) {
+        log.disk.forceDirectory(folder);
+      }
+      segments.recovered(found.removed());
     } catch (IOException | RuntimeException e) {
       heap.close();
-      loader.segments.forEach(Segment::retire);
+      loaded.segments().forEach(Segment::retire);
       throw e;
     }
-    long start = core.state.startOffset();
-    long end = core.state.endOffset();
-    // A replay may have forced the files. The flusher still has to raise the recovery point.
-    boolean dirty = core.folderDirty || (!known.forced().isEmpty() && end > known.recoveryPoint());
+    long end = loaded.endOffset();
+    // A replay may have fsynced the files. The flusher still has to raise the recovery point.
+    boolean dirty =
+        segments.isFolderDirty() || (!known.forced().isEmpty() && end > known.recoveryPoint());
     // Not raised to the start: the files may not be on disk yet.
     long durable = dirty ? Math.min(known.recoveryPoint(), end) : end;
-    LogFlushes flushes = new LogFlushes(core, durable);
-    core.failWaiters = flushes::fail;
-    LogMaintenance maintenance = new LogMaintenance(core, flushes);
-    LogVerification verification = new LogVerification(core);
-    LogReads reads = new LogReads(core, verification);
-    LogParts parts =
-        new LogParts(
-            core,
-            new LogEpochs(core),
-            flushes,
-            new LogAppender(core, flushes, reads, maintenance),
-            reads,
-            new TimeSearch(reads, verification),
-            new LogTruncation(core, flushes),
-            maintenance,
-            verification,
-            new LogCompaction(core, flushes, maintenance),
-            directory.files().watermarks().recover(id.topicPartition(), start, end));
-    if (dirty) {
-      directory.flusher().add(flushes);
+    LogParts parts = of(log, segments, epochs, producers, durable);
+    if (loaded.activeIndexed() && found.snapshot() == end) {
+      parts.maintenance.markRecoverable(segments.state());
     }
-    if (!core.sealed.isEmpty() || core.transactions.isOutdated()) {
-      maintenance.sealSoon();
+    if (dirty) {
+      parts.flushes.flushSoon();
+    }
+    if (segments.hasUnsealed() || parts.transactions.isOutdated()) {
+      parts.maintenance.sealSoon();
     }
     // At once, or a node that is killed again and again would never note the times.
-    maintenance.saveProducerTimes();
+    producers.saveTimes();
     return parts;
+  }
+
+  private static LogParts of(
+      LogContext log,
+      LogSegments segments,
+      LogEpochs epochs,
+      LogProducers producers,
+      long durable) {
+    var life = new LogLifecycle(log, segments);
+    var transactions = new LogTransactions(log, segments, life);
+    var flushes = new LogFlushes(log, segments, life, epochs, durable);
+    life.onCorruption(flushes::fail);
+    var maintenance = new LogMaintenance(log, segments, life, producers, transactions, flushes);
+    var verification = new LogVerification(log, segments, life, epochs);
+    var reads = new LogReads(log, segments, life, transactions, verification);
+    LogState now = segments.state();
+    return new LogParts(
+        log,
+        segments,
+        life,
+        epochs,
+        producers,
+        transactions,
+        flushes,
+        new LogAppender(log, segments, life, epochs, producers, flushes, reads, maintenance),
+        reads,
+        new TimeSearch(reads, verification),
+        new LogTruncation(log, segments, life, epochs, producers, transactions, flushes),
+        new LogRetention(log, segments, life, epochs, producers, flushes, maintenance),
+        maintenance,
+        verification,
+        new LogCompaction(log, segments, life, producers, flushes, maintenance),
+        log.directory
+            .files()
+            .watermarks()
+            .recover(log.id.topicPartition(), now.startOffset(), now.endOffset()));
   }
 }

@@ -26,11 +26,22 @@ public final class LogReads {
   /** Only the beginning of a long read is checked: if it is in memory, the rest mostly is, too. */
   private static final int MOST_BYTES = 4 << 20;
 
-  private final LogCore core;
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogLifecycle lifecycle;
+  private final LogTransactions transactions;
   private final LogVerification verification;
 
-  LogReads(LogCore core, LogVerification verification) {
-    this.core = core;
+  LogReads(
+      LogContext log,
+      LogSegments segments,
+      LogLifecycle lifecycle,
+      LogTransactions transactions,
+      LogVerification verification) {
+    this.log = log;
+    this.segments = segments;
+    this.lifecycle = lifecycle;
+    this.transactions = transactions;
     this.verification = verification;
   }
 
@@ -59,24 +70,25 @@ public final class LogReads {
       return read(look, fromOffset, maxBytes);
     } catch (MalformedFileException e) {
       // A transaction index is lost, or its file was being replaced under this lock.
-      core.maintenance.lock();
+      log.maintenance.lock();
       try {
-        core.checkUsable();
+        lifecycle.checkUsable();
         return readRebuilding(look);
       } finally {
-        core.maintenance.unlock();
+        log.maintenance.unlock();
       }
     }
   }
 
   /** Each failed read may find another lost index. Under the maintenance lock. */
   private LogSlice readRebuilding(Look<LogSlice> look) throws IOException {
-    for (int left = core.state.segments().size(); ; left--) {
-      core.transactions.rebuildLost();
+    for (int left = segments.state().segments().size(); ; left--) {
+      transactions.rebuildLost();
       try {
         return inOneState(look, LogSlice::close);
       } catch (MalformedFileException e) {
-        if (left == 0 || core.state.segments().stream().noneMatch(s -> s.transactions.isLost())) {
+        if (left == 0
+            || segments.state().segments().stream().noneMatch(s -> s.transactions().isLost())) {
           throw e;
         }
       }
@@ -110,35 +122,31 @@ public final class LogReads {
   }
 
   private LogSlice read(Look<LogSlice> look, long fromOffset, int maxBytes) throws IOException {
-    core.checkSound();
+    lifecycle.checkNotCorrupt();
     ColdReads.Search search = () -> inOneState(look, LogSlice::close);
-    boolean inMemory = isInMemory(core.state, fromOffset, maxBytes);
-    return core.directory.coldReads().read(search, inMemory);
-  }
-
-  /** As {@code PartitionLog.lastStableOffset}. */
-  public long lastStableOffset(long replicatedEnd) {
-    long unstable = core.unstable.firstOffset(replicatedEnd);
-    return Math.max(Math.min(unstable, replicatedEnd), core.state.startOffset());
+    boolean inMemory = isInMemory(segments.state(), fromOffset, maxBytes);
+    return log.directory.coldReads().read(search, inMemory);
   }
 
   /**
    * Repeats a search if segments came or went meanwhile, because it cannot search a removed one.
    */
   <T> T inOneState(Look<T> look, Consumer<T> discard) throws IOException {
-    core.checkSound();
+    lifecycle.checkNotCorrupt();
     try {
       return inLatestState(look, discard);
     } catch (CorruptLogException e) {
-      core.checkSound();
+      lifecycle.checkNotCorrupt();
       throw e;
     }
   }
 
   private <T> T inLatestState(Look<T> look, Consumer<T> discard) throws IOException {
-    LogState before = core.state;
+    LogState before = segments.state();
     T found = look.at(before);
-    for (LogState now = core.state; now.segments() != before.segments(); now = core.state) {
+    for (LogState now = segments.state();
+        now.segments() != before.segments();
+        now = segments.state()) {
       discard.accept(found);
       before = now;
       found = look.at(before);
@@ -156,7 +164,7 @@ public final class LogReads {
     if (fromOffset < now.startOffset() || fromOffset > now.endOffset()) {
       throw new OffsetOutOfRangeException(
           "Offset %s is not in %s, which has %s to %s"
-              .formatted(fromOffset, core.id, now.startOffset(), now.endOffset()));
+              .formatted(fromOffset, log.id, now.startOffset(), now.endOffset()));
     }
     long upTo = Math.min(upToOffsetExclusive, now.endOffset());
     if (fromOffset >= upTo) {
@@ -174,7 +182,7 @@ public final class LogReads {
       return true;
     }
     Segment segment = now.segments().get(now.indexOf(fromOffset));
-    int from = segment.offsetIndex.positionAtOrBefore(fromOffset - segment.baseOffset);
+    int from = segment.positionAtOrBefore(fromOffset);
     if (!segment.hold()) {
       return true;
     }
@@ -224,12 +232,8 @@ public final class LogReads {
   private static long endOf(LogState now, LogSlice batches) {
     Segment last = batches.lastSegment();
     FileRegion region = batches.regions().getLast();
-    long known = last.offsetIndex.offsetNotBefore(region.position() + region.length());
-    int next = now.indexOf(last.baseOffset) + 1;
-    if (known >= 0) {
-      return last.baseOffset + known;
-    }
-    return next < now.segments().size() ? now.segments().get(next).baseOffset : now.endOffset();
+    long known = last.offsetIndex().offsetNotBefore(region.position() + region.length());
+    return known >= 0 ? last.baseOffset + known : now.endOffsetOf(now.indexOf(last.baseOffset));
   }
 
   /** The batches found in a segment, perhaps none; cut if more batches had no room. */
@@ -249,9 +253,7 @@ public final class LogReads {
     int start = first.position();
     int all = end;
     int firstEnd = start + first.size();
-    boolean last = index == now.segments().size() - 1;
-    long segmentEnd = last ? now.endOffset() : now.segments().get(index + 1).baseOffset;
-    if (upTo < segmentEnd) {
+    if (upTo < now.endOffsetOf(index)) {
       BatchCursor bound = segment.find(upTo, end);
       end = bound == null ? end : bound.position();
       end = Math.max(end, start);

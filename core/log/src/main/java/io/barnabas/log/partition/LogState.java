@@ -1,6 +1,7 @@
 package io.barnabas.log.partition;
 
 import io.barnabas.log.segment.Segment;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -46,6 +47,20 @@ public record LogState(List<Segment> segments, long startOffset, long endOffset,
       }
     }
     return low;
+  }
+
+  /** The index of the first of some full segments; -1 unless they are all here, in this order. */
+  int indexOfFull(List<Segment> full) {
+    return Collections.indexOfSubList(segments.subList(0, segments.size() - 1), full);
+  }
+
+  /** The offset behind the records of a segment. */
+  long endOffsetOf(int index) {
+    return index == segments.size() - 1 ? endOffset : segments.get(index + 1).baseOffset;
+  }
+
+  LogState withSegments(List<Segment> others) {
+    return new LogState(others, startOffset, endOffset, activeBytes);
   }
 
   LogState withStart(long offset) {

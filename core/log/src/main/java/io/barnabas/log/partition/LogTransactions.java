@@ -17,7 +17,9 @@ import java.util.TreeMap;
 
 /** Saves the transaction indexes of an open log, and rebuilds lost ones. */
 public final class LogTransactions {
-  private final LogCore core;
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogLifecycle lifecycle;
 
   /**
    * Whether an index was rebuilt or truncated since the last checkpoint. Under the maintenance
@@ -25,14 +27,16 @@ public final class LogTransactions {
    */
   private boolean isOutdated;
 
-  LogTransactions(LogCore core) {
-    this.core = core;
+  LogTransactions(LogContext log, LogSegments segments, LogLifecycle lifecycle) {
+    this.log = log;
+    this.segments = segments;
+    this.lifecycle = lifecycle;
     noteChanges();
   }
 
   /** After the indexes were loaded, rebuilt or truncated. */
   void noteChanges() {
-    isOutdated |= core.state.segments().stream().anyMatch(s -> s.transactions.isUnsaved());
+    isOutdated |= segments.state().segments().stream().anyMatch(s -> s.transactions().isUnsaved());
   }
 
   /** Whether the next restart would have to rebuild an index that is right. */
@@ -47,37 +51,37 @@ public final class LogTransactions {
    * @throws NotWrittenException if the disk has no room
    */
   void saveWith(Map<Path, ByteBuffer> others) throws IOException {
-    LogState now = core.state;
+    LogState now = segments.state();
     Map<Long, Checksum> checksums = new TreeMap<>();
     for (Segment segment : now.segments()) {
-      Checksum saved = segment.transactions.save();
+      Checksum saved = segment.transactions().save();
       if (!saved.equals(Checksum.NONE)) {
         checksums.put(segment.baseOffset, saved);
       }
     }
     SequencedMap<Path, ByteBuffer> files = new LinkedHashMap<>();
     files.put(
-        core.folder.resolve(TransactionCheckpoint.FILE),
+        log.folder.resolve(TransactionCheckpoint.FILE),
         new TransactionCheckpoint(now.endOffset(), checksums).toFile());
     files.putAll(others);
-    AtomicFiles.replace(core.disk, files);
+    AtomicFiles.replace(log.disk, files);
     isOutdated = false;
   }
 
   /** Rebuilds the indexes whose files were found missing or corrupt. Appends wait meanwhile. */
   public void rebuildLost() throws IOException {
-    core.maintenance.lock();
-    core.lock.lock();
+    log.maintenance.lock();
+    log.lock.lock();
     try {
-      if (core.isUsable()) {
-        new TransactionIndexLoader(core.disk, core.folder, core.state.segments()).rebuildLost();
+      if (lifecycle.isUsable()) {
+        new TransactionIndexLoader(log.disk, log.folder, segments.state().segments()).rebuildLost();
         noteChanges();
       }
     } catch (CorruptLogException e) {
-      throw core.fail(e);
+      throw lifecycle.fail(e);
     } finally {
-      core.lock.unlock();
-      core.maintenance.unlock();
+      log.lock.unlock();
+      log.maintenance.unlock();
     }
   }
 }

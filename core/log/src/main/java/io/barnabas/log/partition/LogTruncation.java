@@ -2,9 +2,7 @@ package io.barnabas.log.partition;
 
 import io.barnabas.log.batch.BatchCursor;
 import io.barnabas.log.disk.NotWrittenException;
-import io.barnabas.log.producer.ProducerLoader;
 import io.barnabas.log.producer.ProducerTimes;
-import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.segment.Segment;
 import io.barnabas.log.segment.SegmentFiles;
 import java.io.IOException;
@@ -22,15 +20,32 @@ import org.slf4j.LoggerFactory;
 public final class LogTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
 
-  private final LogCore core;
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogLifecycle lifecycle;
+  private final LogEpochs epochs;
+  private final LogProducers producers;
+  private final LogTransactions transactions;
   private final LogFlushes flushes;
 
-  LogTruncation(LogCore core, LogFlushes flushes) {
-    this.core = core;
+  LogTruncation(
+      LogContext log,
+      LogSegments segments,
+      LogLifecycle lifecycle,
+      LogEpochs epochs,
+      LogProducers producers,
+      LogTransactions transactions,
+      LogFlushes flushes) {
+    this.log = log;
+    this.segments = segments;
+    this.lifecycle = lifecycle;
+    this.epochs = epochs;
+    this.producers = producers;
+    this.transactions = transactions;
     this.flushes = flushes;
   }
 
-  private interface Cut {
+  private interface Truncation {
     void run() throws IOException;
   }
 
@@ -39,14 +54,14 @@ public final class LogTruncation {
     alone(
         leaderEpoch,
         () -> {
-          LogState old = core.state;
+          LogState old = segments.state();
           if (offset >= old.endOffset()) {
             return;
           }
           if (offset < old.segments().getFirst().baseOffset) {
             restart(offset);
           } else {
-            cut(old, offset);
+            truncate(old, offset);
           }
         });
   }
@@ -56,39 +71,39 @@ public final class LogTruncation {
     alone(leaderEpoch, () -> restart(offset));
   }
 
-  private void alone(int leaderEpoch, Cut cut) throws IOException {
+  private void alone(int leaderEpoch, Truncation truncation) throws IOException {
     List<Runnable> waitInVain = List.of();
     // A flush or a seal that is under way must not describe removed records afterwards.
-    core.maintenance.lock();
-    core.flushing.lock();
-    core.lock.lock();
+    log.maintenance.lock();
+    log.flushing.lock();
+    log.lock.lock();
     try {
-      core.checkUsable();
-      core.checkEpoch(leaderEpoch);
-      cut.run();
-      core.limitHeap();
-      waitInVain = flushes.takeAbove(core.state.endOffset());
+      lifecycle.checkUsable();
+      epochs.checkEpoch(leaderEpoch);
+      truncation.run();
+      segments.limitHeap();
+      waitInVain = flushes.takeAbove(segments.state().endOffset());
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(
-          core.id + " cannot be cut, because the disk is full: " + e.getMessage(), e);
+          log.id + " cannot be cut, because the disk is full: " + e.getMessage(), e);
     } catch (IOException e) {
-      throw core.fail(e);
+      throw lifecycle.fail(e);
     } finally {
-      core.lock.unlock();
-      core.flushing.unlock();
-      core.maintenance.unlock();
+      log.lock.unlock();
+      log.flushing.unlock();
+      log.maintenance.unlock();
     }
     waitInVain.forEach(Runnable::run);
   }
 
-  private void cut(LogState old, long offset) throws IOException {
+  private void truncate(LogState old, long offset) throws IOException {
     int keep = old.indexOf(offset);
     BatchCursor first = old.segments().get(keep).find(offset, old.bytesOf(keep));
     long end = first == null ? offset : Math.min(offset, first.baseOffset());
     // The recovery point must not be above the end that a crash during this leaves.
     announce(old.segments().get(keep).baseOffset, end);
     leaveJournal(old, keep);
-    SegmentFiles.deleteIndexes(core.disk, core.folder, old.segments().get(keep).baseOffset);
+    SegmentFiles.deleteIndexes(log.disk, log.folder, old.segments().get(keep).baseOffset);
     dropFrom(old, keep + 1);
     forceBefore(old, keep);
     rebuildActive(old, keep, offset);
@@ -100,8 +115,8 @@ public final class LogTruncation {
    */
   private void leaveJournal(LogState old, int keep) throws IOException {
     forceBefore(old, keep + 1);
-    if (core.folderDirty) {
-      core.disk.forceDirectory(core.folder);
+    if (segments.isFolderDirty()) {
+      log.disk.forceDirectory(log.folder);
     }
     flushes.journal().forgetAll();
   }
@@ -115,9 +130,9 @@ public final class LogTruncation {
   private void announce(long recoveryPoint, long end) throws IOException {
     LogFlushes.OnDisk before = flushes.lower(recoveryPoint);
     try {
-      core.directory.files().watermarks().cut(core.id.topicPartition(), end);
-      core.directory.files().cleaned().cut(core.id.topicPartition(), end);
-      core.directory.checkpoint();
+      log.directory.files().watermarks().cut(log.id.topicPartition(), end);
+      log.directory.files().cleaned().cut(log.id.topicPartition(), end);
+      log.directory.checkpoint();
     } catch (NotWrittenException e) {
       flushes.restore(before);
       throw e;
@@ -128,12 +143,12 @@ public final class LogTruncation {
     for (int i = old.segments().size() - 1; i >= index; i--) {
       // Before the file is removed, because readers open it by its name.
       old.segments().get(i).retire();
-      SegmentFiles.delete(core.disk, core.folder, old.segments().get(i).baseOffset);
+      SegmentFiles.delete(log.disk, log.folder, old.segments().get(i).baseOffset);
     }
     // It would make new producers at the same offsets look like forgotten ones.
-    core.disk.delete(core.folder.resolve(ProducerTimes.FILE));
-    core.sealed.removeIf(s -> old.segments().indexOf(s.segment()) >= index - 1);
-    core.disk.forceDirectory(core.folder);
+    log.disk.delete(log.folder.resolve(ProducerTimes.FILE));
+    segments.cancelSealingFrom(index - 1);
+    log.disk.forceDirectory(log.folder);
   }
 
   /**
@@ -142,9 +157,8 @@ public final class LogTruncation {
    */
   private static void forceBefore(LogState old, int index) throws IOException {
     for (Segment segment : old.segments().subList(0, index)) {
-      if (segment.dirty) {
-        segment.file.force();
-        segment.dirty = false;
+      if (segment.isDirty()) {
+        segment.fsync();
       }
     }
   }
@@ -154,103 +168,70 @@ public final class LogTruncation {
    * batches.
    */
   private void rebuildActive(LogState old, int index, long offset) throws IOException {
-    Segment cut = old.segments().get(index);
+    Segment last = old.segments().get(index);
     // Its readers keep the open file, which is shorter from now on.
-    boolean held = cut.hold();
+    boolean held = last.hold();
     try {
-      BatchCursor found = cut.find(offset, cut.size());
-      int bytes = found == null ? cut.size() : found.position();
-      Segment fresh = new Segment(core.disk, core.folder, cut.baseOffset, cut.createdMs());
+      BatchCursor found = last.find(offset, last.size());
+      int bytes = found == null ? last.size() : found.position();
+      Segment fresh = new Segment(log.disk, log.folder, last.baseOffset, last.createdMs());
       try {
         rebuildActive(old, index, offset, fresh, bytes);
       } finally {
-        if (core.state.active() != fresh) {
+        if (segments.state().active() != fresh) {
           fresh.retire();
         }
       }
     } finally {
       if (held) {
-        cut.release();
+        last.release();
       }
     }
   }
 
   private void rebuildActive(LogState old, int index, long offset, Segment fresh, int bytes)
       throws IOException {
-    Segment cut = old.segments().get(index);
-    fresh.transactions = cut.transactions.truncatedTo(offset);
-    fresh.cutTo(bytes);
-    fresh.file.force();
-    fresh.dirty = false;
-    if (!cut.unverified.isEmpty()) {
-      fresh.unverified.begin(bytes);
-    }
-    long end = cut.baseOffset;
-    int at = 0;
-    BatchCursor cursor = fresh.cursor(0, bytes);
-    while (cursor.advance()) {
-      fresh.note(cursor.header(), cursor.at(), cursor.position(), core.config.indexIntervalBytes());
-      end = cursor.lastOffset() + 1;
-      at += cursor.size();
-    }
-    if (at < bytes) {
-      throw new CorruptLogException(
-          fresh.path(".log"), at, end, Math.max(end, offset - 1), "has no batch");
-    }
-    List<Segment> segments = new ArrayList<>(old.segments().subList(0, index));
-    segments.add(fresh);
-    fresh.file.settle(core.directory.openFiles());
-    cut.retire();
-    ProducerTimes times = core.producerTimes();
-    core.epochs.truncateFromEnd(end);
-    long start = Math.min(old.startOffset(), end);
-    ProducerLoader.Producers known =
-        new ProducerLoader(
-                core.disk,
-                core.folder,
-                core.disk.list(core.folder),
-                core.producers,
-                segments,
-                core.nowMs())
-            .afterCut(start, end);
-    core.producers.restore(times, known.snapshot());
-    core.producers.timesUnsaved();
-    if (known.removed()) {
-      core.disk.forceDirectory(core.folder);
-    }
-    core.publishTransactions();
-    core.state = new LogState(segments, start, end, bytes);
-    core.transactions.noteChanges();
+    Segment last = old.segments().get(index);
+    long end = fresh.takePlaceOf(last, offset, bytes, log.config().indexIntervalBytes());
+    List<Segment> kept = new ArrayList<>(old.segments().subList(0, index));
+    kept.add(fresh);
+    fresh.file.settle(log.directory.openFiles());
+    last.retire();
+    ProducerTimes times = producers.times();
+    epochs.truncateFromEnd(end);
+    LogState truncated = new LogState(kept, Math.min(old.startOffset(), end), end, bytes);
+    producers.reload(truncated, times);
+    segments.publishTruncated(truncated);
+    transactions.noteChanges();
     flushes.allDurable(end);
   }
 
   private void restart(long offset) throws IOException {
-    LogState old = core.state;
-    core.state = old.withStart(Math.min(offset, old.startOffset()));
+    LogState old = segments.state();
+    segments.publishTruncated(old.withStart(Math.min(offset, old.startOffset())));
     try {
       announce(0, offset);
     } catch (NotWrittenException e) {
-      core.state = old;
+      segments.publishTruncated(old);
       throw e;
     }
     flushes.journal().forgetAll();
     dropFrom(old, 0);
-    for (Path name : core.disk.list(core.folder)) {
+    for (Path name : log.disk.list(log.folder)) {
       if (name.toString().endsWith(".snapshot")) {
-        core.disk.delete(core.folder.resolve(name));
+        log.disk.delete(log.folder.resolve(name));
       }
     }
-    Segment fresh = new Segment(core.disk, core.folder, offset, core.nowMs());
+    Segment fresh = new Segment(log.disk, log.folder, offset, log.nowMs());
     fresh.file.force();
-    core.disk.forceDirectory(core.folder);
-    fresh.file.settle(core.directory.openFiles());
-    core.epochs.clear();
-    core.producers.clear();
-    core.publishTransactions();
-    core.state = new LogState(List.of(fresh), offset, offset, 0);
+    log.disk.forceDirectory(log.folder);
+    fresh.file.settle(log.directory.openFiles());
+    epochs.clear();
+    producers.clear();
+    segments.publishTruncated(new LogState(List.of(fresh), offset, offset, 0));
     flushes.allDurable(offset);
     try {
-      core.directory.checkpoint();
+      log.directory.checkpoint();
     } catch (NotWrittenException e) {
       LOG.warn("The checkpoint is written later: {}", e.getMessage());
     }

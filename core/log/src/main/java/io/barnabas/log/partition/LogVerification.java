@@ -18,10 +18,16 @@ public final class LogVerification {
 
   private static final int READ_BYTES = 256 * 1024;
 
-  private final LogCore core;
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogLifecycle lifecycle;
+  private final LogEpochs epochs;
 
-  LogVerification(LogCore core) {
-    this.core = core;
+  LogVerification(LogContext log, LogSegments segments, LogLifecycle lifecycle, LogEpochs epochs) {
+    this.log = log;
+    this.segments = segments;
+    this.lifecycle = lifecycle;
+    this.epochs = epochs;
   }
 
   /** As {@code PartitionLog.verify}. */
@@ -29,9 +35,7 @@ public final class LogVerification {
     try {
       return compare(fromOffset, mostBytes);
     } catch (CorruptLogException e) {
-      if (core.foundDamage(e)) {
-        core.failWaiters.run();
-      }
+      lifecycle.foundCorrupt(e);
       throw e;
     }
   }
@@ -52,13 +56,13 @@ public final class LogVerification {
 
   private long compare(long fromOffset, int mostBytes) throws CorruptLogException {
     // Against truncation and removal of segments. Appends go on behind the batches that are read.
-    core.maintenance.lock();
+    log.maintenance.lock();
     try {
-      LogState now = core.state;
+      LogState now = segments.state();
       long from = Math.max(fromOffset, now.startOffset());
-      return core.isUsable() && from < now.endOffset() ? verify(now, from, mostBytes) : from;
+      return lifecycle.isUsable() && from < now.endOffset() ? verify(now, from, mostBytes) : from;
     } finally {
-      core.maintenance.unlock();
+      log.maintenance.unlock();
     }
   }
 
@@ -66,8 +70,7 @@ public final class LogVerification {
     int index = now.indexOf(from);
     Segment segment = now.segments().get(index);
     int end = now.bytesOf(index);
-    boolean last = index == now.segments().size() - 1;
-    long segmentEnd = last ? now.endOffset() : now.segments().get(index + 1).baseOffset;
+    long segmentEnd = now.endOffsetOf(index);
     if (!hold(segment, segmentEnd)) {
       return from;
     }
@@ -80,7 +83,7 @@ public final class LogVerification {
 
   private long verify(Segment segment, long segmentEnd, int end, long from, int mostBytes)
       throws CorruptLogException {
-    int start = segment.offsetIndex.positionAtOrBefore(from - segment.baseOffset);
+    int start = segment.positionAtOrBefore(from);
     Walked walked = walk(segment, start, end, from, mostBytes);
     if (walked.problem == null && walked.next > segmentEnd) {
       walked = new Walked(segment.baseOffset, walked.at, "has offsets of the next segment");
@@ -120,7 +123,7 @@ public final class LogVerification {
     if (segment.unverified.isEmpty()) {
       return;
     }
-    int start = segment.offsetIndex.positionAtOrBefore(fromOffset - segment.baseOffset);
+    int start = segment.positionAtOrBefore(fromOffset);
     if (segment.unverified.isIn(start, stop)
         && walk(segment, start, end, segment.baseOffset, stop - start).problem != null) {
       // Finds nothing if the segment was truncated or removed meanwhile. The reader notices that.
@@ -128,17 +131,8 @@ public final class LogVerification {
     }
   }
 
-  private NavigableMap<Long, Integer> epochs() {
-    core.lock.lock();
-    try {
-      return core.epochs.byStart();
-    } finally {
-      core.lock.unlock();
-    }
-  }
-
   private Walked walk(Segment segment, int start, int end, long from, int mostBytes) {
-    NavigableMap<Long, Integer> epochs = epochs();
+    NavigableMap<Long, Integer> noted = epochs.byStart();
     BatchCursor cursor =
         new BatchCursor(segment.file, start, end, Math.min(READ_BYTES, Math.max(1, end - start)));
     long next = segment.baseOffset;
@@ -158,7 +152,7 @@ public final class LogVerification {
           if (!cursor.crcHolds()) {
             return new Walked(next, at, "does not match its checksum", last);
           }
-          if (!EpochCache.isNoted(epochs, cursor)) {
+          if (!EpochCache.isNoted(noted, cursor)) {
             return new Walked(next, at, "has another leader epoch than was noted", last);
           }
           checkedFrom = checkedFrom < 0 ? at : checkedFrom;
@@ -177,7 +171,7 @@ public final class LogVerification {
 
   /** Whether a batch has the last offset that the index has for its position, if any. */
   private static boolean isIndexed(Segment segment, BatchCursor batch) {
-    int indexed = segment.offsetIndex.offsetAt(batch.position());
+    int indexed = segment.offsetIndex().offsetAt(batch.position());
     return indexed < 0 || segment.baseOffset + indexed == batch.lastOffset();
   }
 }

@@ -118,7 +118,7 @@ public final class TimeSearch {
 
   private Optional<OffsetAndTimestamp> inSegment(Segment segment, long from, long timestampMs)
       throws IOException {
-    long notBefore = segment.baseOffset + segment.timeIndex.offsetBefore(timestampMs);
+    long notBefore = segment.baseOffset + segment.timeIndex().offsetBefore(timestampMs);
     long start = Math.max(notBefore, from);
     BatchCursor cursor = segment.find(start, segment.size());
     boolean more = cursor != null;

@@ -30,35 +30,26 @@ final class OpenTransactions {
 
   /** Opens a producer's transaction. It must begin after all that are open. */
   void begin(Producer producer, long firstOffset) {
-    producer.transactionStart = firstOffset;
-    producer.older = newest;
+    producer.beginTransaction(firstOffset, newest);
     if (newest == null) {
       oldest = producer;
       published = null;
-    } else {
-      newest.newer = producer;
     }
     newest = producer;
   }
 
   /** Ends a producer's open transaction. */
   void end(Producer producer, long markerOffset) {
-    Producer older = producer.older;
-    Producer newer = producer.newer;
+    Producer older = producer.older();
+    Producer newer = producer.newer();
     if (older == null) {
       oldest = newer;
-      keep(markerOffset, producer.transactionStart);
-    } else {
-      older.newer = newer;
+      keep(markerOffset, producer.transactionStart());
     }
     if (newer == null) {
       newest = older;
-    } else {
-      newer.older = older;
     }
-    producer.older = null;
-    producer.newer = null;
-    producer.transactionStart = -1;
+    producer.endTransaction();
   }
 
   private void keep(long markerOffset, long firstOffset) {
@@ -77,7 +68,7 @@ final class OpenTransactions {
 
   /** The first offset of the oldest open transaction; Long.MAX_VALUE if there is none. */
   long firstOffset() {
-    return oldest == null ? Long.MAX_VALUE : oldest.transactionStart;
+    return oldest == null ? Long.MAX_VALUE : oldest.transactionStart();
   }
 
   boolean hasUnstable() {

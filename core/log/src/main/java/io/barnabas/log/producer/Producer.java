@@ -1,8 +1,10 @@
 package io.barnabas.log.producer;
 
 import io.barnabas.log.producer.ProducerStates.Written;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,23 +24,23 @@ final class Producer {
   private static final Written[] NO_BATCHES = {};
 
   final long id;
-  short epoch = -1;
-  long lastTimestamp = -1;
+  private short epoch = -1;
+  private long lastTimestamp = -1;
 
   /** By this node's clock, because records can have old timestamps. */
-  long lastSeenMs;
+  private long lastSeenMs;
 
-  int coordinatorEpoch = -1;
+  private int coordinatorEpoch = -1;
 
   /** The first offset of its open transaction, or -1. */
-  long transactionStart = -1;
+  private long transactionStart = -1;
 
   /** The offset of its last marker since the log was opened. */
-  long markerOffset = -1;
+  private long markerOffset = -1;
 
-  // Its neighbours in OpenTransactions.
-  @Nullable Producer older;
-  @Nullable Producer newer;
+  // Its neighbours in the list of open transactions.
+  private @Nullable Producer older;
+  private @Nullable Producer newer;
 
   // The last batch. There is none while its last offset is -1.
   private int firstSequence;
@@ -51,6 +53,34 @@ final class Producer {
 
   Producer(long id) {
     this.id = id;
+  }
+
+  short epoch() {
+    return epoch;
+  }
+
+  long lastSeenMs() {
+    return lastSeenMs;
+  }
+
+  int coordinatorEpoch() {
+    return coordinatorEpoch;
+  }
+
+  long transactionStart() {
+    return transactionStart;
+  }
+
+  long markerOffset() {
+    return markerOffset;
+  }
+
+  @Nullable Producer older() {
+    return older;
+  }
+
+  @Nullable Producer newer() {
+    return newer;
   }
 
   /** The last sequence of its last batch, or -1. */
@@ -75,11 +105,6 @@ final class Producer {
 
   long heapBytes() {
     return BYTES + (long) EARLIER_BYTES * earlier.length;
-  }
-
-  /** The distance from the first to the last offset of its last batch, or 0. */
-  int offsetDelta() {
-    return offsetDelta;
   }
 
   /** The remembered batches before the last one, the oldest first. */
@@ -117,11 +142,56 @@ final class Producer {
     lastOffset = next.lastOffset();
   }
 
-  void forgetBatches() {
-    lastSequence = -1;
-    offsetDelta = 0;
-    lastOffset = -1;
-    earlier = NO_BATCHES;
+  /** Notes a batch or a marker. A new epoch forgets the batches of the old one. */
+  void wrote(short batchEpoch, long timestamp, long nowMs) {
+    if (batchEpoch != epoch) {
+      epoch = batchEpoch;
+      lastSequence = -1;
+      offsetDelta = 0;
+      lastOffset = -1;
+      earlier = NO_BATCHES;
+    }
+    lastSeenMs = nowMs;
+    lastTimestamp = timestamp;
+  }
+
+  /** Notes a marker, which is null if compaction has emptied its batch. */
+  void wroteMarker(@Nullable EndTransactionMarker marker, long offset) {
+    markerOffset = offset;
+    if (marker != null) {
+      coordinatorEpoch = marker.coordinatorEpoch();
+    }
+  }
+
+  /** Takes the time at which it was last seen before the log was loaded. */
+  void seenNoLaterThan(long ms) {
+    lastSeenMs = Math.min(lastSeenMs, ms);
+  }
+
+  /** Opens its transaction, at the end of a list whose newest member is given. */
+  void beginTransaction(long firstOffset, @Nullable Producer newest) {
+    transactionStart = firstOffset;
+    older = newest;
+    if (newest != null) {
+      newest.newer = this;
+    }
+  }
+
+  /** Ends its transaction, and leaves the list. */
+  void endTransaction() {
+    if (older != null) {
+      older.newer = newer;
+    }
+    if (newer != null) {
+      newer.older = older;
+    }
+    older = null;
+    newer = null;
+    transactionStart = -1;
+  }
+
+  boolean hasOpenTransaction() {
+    return transactionStart >= 0;
   }
 
   /** Whether a transaction of this epoch is open. */
@@ -132,5 +202,32 @@ final class Producer {
   /** Its open transaction, seen at the moment of the guard. */
   IdleTransaction silent(VerificationGuard guard) {
     return new IdleTransaction(id, epoch, Math.max(0, coordinatorEpoch), transactionStart, guard);
+  }
+
+  ActiveProducer describe() {
+    return new ActiveProducer(
+        id, epoch, lastSequence, lastTimestamp, coordinatorEpoch, transactionStart);
+  }
+
+  /** Writes its entry of a {@link ProducerSnapshot}. */
+  void writeEntry(ByteBuffer file) {
+    file.putLong(id).putShort(epoch).putInt(lastSequence).putLong(lastOffset).putInt(offsetDelta);
+    file.putLong(lastTimestamp).putInt(coordinatorEpoch).putLong(transactionStart);
+  }
+
+  /** Reads what follows the id in such an entry. The earlier batches must have been added. */
+  void readEntry(ByteBuffer file, long nowMs) {
+    epoch = file.getShort();
+    int sequence = file.getInt();
+    long offset = file.getLong();
+    int delta = file.getInt();
+    lastTimestamp = file.getLong();
+    coordinatorEpoch = file.getInt();
+    transactionStart = file.getLong();
+    lastSeenMs = nowMs;
+    if (offset >= 0) {
+      int first = sequence < delta ? Integer.MAX_VALUE - (delta - sequence) + 1 : sequence - delta;
+      add(new Written(first, sequence, offset - delta, offset));
+    }
   }
 }

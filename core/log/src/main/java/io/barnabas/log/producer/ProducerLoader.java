@@ -89,7 +89,7 @@ public final class ProducerLoader {
   }
 
   /** Loads the states after a truncation. The transaction indexes are right. */
-  public Producers afterCut(long logStartOffset, long logEndOffset) throws IOException {
+  public Producers afterTruncation(long logStartOffset, long logEndOffset) throws IOException {
     return noteFrom(loadSnapshot(logStartOffset, logEndOffset), logEndOffset);
   }
 

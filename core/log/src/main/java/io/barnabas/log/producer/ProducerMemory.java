@@ -29,8 +29,7 @@ final class ProducerMemory {
   private static final int FIRST_SEQUENCE_BYTES = 80;
 
   private static final Comparator<Producer> OLDEST_FIRST =
-      Comparator.<Producer>comparingLong(p -> p.lastSeenMs)
-          .thenComparingLong(Producer::lastKnownOffset);
+      Comparator.comparingLong(Producer::lastSeenMs).thenComparingLong(Producer::lastKnownOffset);
 
   private final ProducersById producers;
   private final HeapBudget.Account account;
@@ -118,7 +117,7 @@ final class ProducerMemory {
   private void forgetOldest(long keptBytes, long seenUpToMs) {
     List<Producer> candidates =
         producers.all().stream()
-            .filter(p -> p.transactionStart < 0 && p.lastSeenMs <= seenUpToMs)
+            .filter(p -> !p.hasOpenTransaction() && p.lastSeenMs() <= seenUpToMs)
             .sorted(OLDEST_FIRST)
             .toList();
     Set<Producer> gone = new HashSet<>();

@@ -32,9 +32,7 @@ final class ProducerSnapshot {
             HEADER_BYTES + ENTRY_BYTES * all.size() + Integer.BYTES + EARLIER_BYTES * earlier);
     file.putShort(VERSION).putInt(0).putInt(all.size());
     for (Producer p : all) {
-      file.putLong(p.id).putShort(p.epoch).putInt(p.lastSequence());
-      file.putLong(p.lastOffset()).putInt(p.offsetDelta());
-      file.putLong(p.lastTimestamp).putInt(p.coordinatorEpoch).putLong(p.transactionStart);
+      p.writeEntry(file);
     }
     file.putInt(earlier);
     for (Producer p : all) {
@@ -60,19 +58,20 @@ final class ProducerSnapshot {
     boolean isSound =
         read(
             file,
+            0,
             producer -> {
-              if (producer.transactionStart >= 0) {
+              if (producer.hasOpenTransaction()) {
                 open.add(producer);
               }
             });
-    open.sort(Comparator.comparingLong(p -> p.transactionStart));
+    open.sort(Comparator.comparingLong(Producer::transactionStart));
     SequencedMap<Long, Long> starts = new LinkedHashMap<>();
-    open.forEach(p -> starts.put(p.id, p.transactionStart));
+    open.forEach(p -> starts.put(p.id, p.transactionStart()));
     return isSound ? Optional.of(starts) : Optional.empty();
   }
 
   /** Hands the producers to a reader one by one; false if the snapshot is corrupt. */
-  static boolean read(ByteBuffer file, Consumer<Producer> reader) {
+  static boolean read(ByteBuffer file, long nowMs, Consumer<Producer> reader) {
     if (file.remaining() < HEADER_BYTES
         || file.getShort() != VERSION
         || file.getInt() != bodyCrc(file.duplicate().rewind())) {
@@ -90,34 +89,19 @@ final class ProducerSnapshot {
       return false;
     }
     for (int i = 0; i < entries; i++) {
-      reader.accept(readEntry(file, earlier));
+      reader.accept(readEntry(file, earlier, nowMs));
     }
     return !earlier.hasRemaining();
   }
 
   /** Reads a producer. The earlier batches are in the order of their producers' entries. */
-  private static Producer readEntry(ByteBuffer file, ByteBuffer earlier) {
+  private static Producer readEntry(ByteBuffer file, ByteBuffer earlier, long nowMs) {
     Producer p = new Producer(file.getLong());
     while (earlier.hasRemaining() && earlier.getLong(earlier.position()) == p.id) {
       earlier.position(earlier.position() + Long.BYTES);
       p.add(new Written(earlier.getInt(), earlier.getInt(), earlier.getLong(), earlier.getLong()));
     }
-    p.epoch = file.getShort();
-    int lastSequence = file.getInt();
-    long lastOffset = file.getLong();
-    int delta = file.getInt();
-    p.lastTimestamp = file.getLong();
-    p.coordinatorEpoch = file.getInt();
-    p.transactionStart = file.getLong();
-    if (lastOffset >= 0) {
-      p.add(
-          new Written(
-              decrement(lastSequence, delta), lastSequence, lastOffset - delta, lastOffset));
-    }
+    p.readEntry(file, nowMs);
     return p;
-  }
-
-  private static int decrement(int sequence, int by) {
-    return sequence < by ? Integer.MAX_VALUE - (by - sequence) + 1 : sequence - by;
   }
 }

@@ -54,7 +54,7 @@ public final class ProducerStates {
   /** The batch that this one repeats, if it is one of its producer's last five. */
   public @Nullable Written duplicateOf(ByteBuffer buffer, int at) {
     Producer producer = producers.get(buffer.getLong(at + BatchFormat.PRODUCER_ID));
-    if (producer == null || producer.epoch != buffer.getShort(at + BatchFormat.PRODUCER_EPOCH)) {
+    if (producer == null || producer.epoch() != buffer.getShort(at + BatchFormat.PRODUCER_EPOCH)) {
       return null;
     }
     int first = buffer.getInt(at + BatchFormat.BASE_SEQUENCE);
@@ -80,7 +80,7 @@ public final class ProducerStates {
   }
 
   private static boolean isUnknown(@Nullable Producer producer) {
-    return producer == null || producer.epoch < 0;
+    return producer == null || producer.epoch() < 0;
   }
 
   /** Refuses a client's batch if its producer is new, and the log has no heap for another one. */
@@ -97,10 +97,10 @@ public final class ProducerStates {
   }
 
   private static void checkEpoch(long id, short epoch, @Nullable Producer producer) {
-    if (producer != null && epoch < producer.epoch) {
+    if (producer != null && epoch < producer.epoch()) {
       throw new InvalidProducerEpochException(
           "Epoch of producer %s is %s, which is smaller than the last seen epoch %s"
-              .formatted(id, epoch, producer.epoch));
+              .formatted(id, epoch, producer.epoch()));
     }
   }
 
@@ -114,7 +114,7 @@ public final class ProducerStates {
       return;
     }
     short epoch = buffer.getShort(at + BatchFormat.PRODUCER_EPOCH);
-    int last = epoch == producer.epoch ? producer.lastSequence() : -1;
+    int last = epoch == producer.epoch() ? producer.lastSequence() : -1;
     boolean next = first == last + 1L || (first == 0 && last == Integer.MAX_VALUE);
     if (!next) {
       throw outOfOrder(id, first, last);
@@ -153,17 +153,17 @@ public final class ProducerStates {
     short epoch = buffer.getShort(at + BatchFormat.PRODUCER_EPOCH);
     Producer producer = producers.get(id);
     if ((BatchFormat.attributes(buffer, at) & BatchFormat.TRANSACTIONAL) == 0) {
-      if (producer != null && producer.transactionStart >= 0) {
+      if (producer != null && producer.hasOpenTransaction()) {
         throw new InvalidTxnStateException(
             "Producer %s has a transaction open since offset %s, and wrote records without one"
-                .formatted(id, producer.transactionStart));
+                .formatted(id, producer.transactionStart()));
       }
     } else if (producer == null || !producer.isInTransaction(epoch)) {
       if (guard.isPresent() && !guard.get().isOfEpoch(this, leaderEpoch)) {
         throw new NotLeaderOrFollowerException(
             "A new leader epoch began before the records could be appended");
       }
-      long marker = producer == null ? -1 : producer.markerOffset;
+      long marker = producer == null ? -1 : producer.markerOffset();
       if (guard.isEmpty() || !guard.get().covers(id, epoch, marker)) {
         throw new InvalidTxnStateException(
             "The transaction of producer %s does not have this partition".formatted(id));
@@ -189,17 +189,17 @@ public final class ProducerStates {
     short epoch = buffer.getShort(at + BatchFormat.PRODUCER_EPOCH);
     boolean isOfEarlier =
         transactionVersion >= 2 && epoch != Short.MAX_VALUE && producer.isInTransaction(epoch);
-    if (epoch < producer.epoch || isOfEarlier) {
+    if (epoch < producer.epoch() || isOfEarlier) {
       throw new InvalidProducerEpochException(
           "A marker for producer %s has the epoch %s, and the last one seen is %s"
-              .formatted(id, epoch, producer.epoch));
+              .formatted(id, epoch, producer.epoch()));
     }
-    if (marker.coordinatorEpoch() < producer.coordinatorEpoch) {
+    if (marker.coordinatorEpoch() < producer.coordinatorEpoch()) {
       throw new TransactionCoordinatorFencedException(
           "A marker for producer %s is from the coordinator's epoch %s, and the last one seen is %s"
-              .formatted(id, marker.coordinatorEpoch(), producer.coordinatorEpoch));
+              .formatted(id, marker.coordinatorEpoch(), producer.coordinatorEpoch()));
     }
-    return transactionVersion >= 2 && epoch == producer.epoch && producer.transactionStart < 0;
+    return transactionVersion >= 2 && epoch == producer.epoch() && !producer.hasOpenTransaction();
   }
 
   /** The marker in a control batch; null if compaction has emptied the batch. */
@@ -234,12 +234,7 @@ public final class ProducerStates {
   private @Nullable AbortedTransaction note(
       Producer producer, ByteBuffer buffer, int at, long nowMs) {
     short epoch = buffer.getShort(at + BatchFormat.PRODUCER_EPOCH);
-    if (epoch != producer.epoch) {
-      producer.forgetBatches();
-      producer.epoch = epoch;
-    }
-    producer.lastSeenMs = nowMs;
-    producer.lastTimestamp = buffer.getLong(at + BatchFormat.MAX_TIMESTAMP);
+    producer.wrote(epoch, buffer.getLong(at + BatchFormat.MAX_TIMESTAMP), nowMs);
     int attributes = BatchFormat.attributes(buffer, at);
     if ((attributes & BatchFormat.CONTROL) != 0) {
       return end(producer, marker(buffer, at), BatchFormat.lastOffset(buffer, at));
@@ -251,7 +246,7 @@ public final class ProducerStates {
             BatchFormat.lastSequence(buffer, at),
             firstOffset,
             BatchFormat.lastOffset(buffer, at)));
-    if ((attributes & BatchFormat.TRANSACTIONAL) != 0 && producer.transactionStart < 0) {
+    if ((attributes & BatchFormat.TRANSACTIONAL) != 0 && !producer.hasOpenTransaction()) {
       open.begin(producer, firstOffset);
     }
     return null;
@@ -259,11 +254,8 @@ public final class ProducerStates {
 
   private @Nullable AbortedTransaction end(
       Producer producer, @Nullable EndTransactionMarker marker, long offset) {
-    long start = producer.transactionStart;
-    producer.markerOffset = offset;
-    if (marker != null) {
-      producer.coordinatorEpoch = marker.coordinatorEpoch();
-    }
+    long start = producer.transactionStart();
+    producer.wroteMarker(marker, offset);
     if (start < 0) {
       return null;
     }
@@ -292,7 +284,7 @@ public final class ProducerStates {
   }
 
   public void expire(long nowMs, long expirationMs) {
-    memory.forget(p -> p.transactionStart < 0 && nowMs - p.lastSeenMs >= expirationMs);
+    memory.forget(p -> !p.hasOpenTransaction() && nowMs - p.lastSeenMs() >= expirationMs);
     memory.limit(nowMs);
   }
 
@@ -330,37 +322,23 @@ public final class ProducerStates {
       long last = p.mayHaveLaterMarker() ? snapshotOffset - 1 : -1;
       if (Math.max(last, p.lastKnownOffset()) >= times.endOffset()) {
         hasNewTimes = true;
-      } else if (p.transactionStart < 0) {
-        times
-            .lastSeenMs(p.id)
-            .ifPresentOrElse(
-                ms -> p.lastSeenMs = Math.min(p.lastSeenMs, ms), () -> forgotten.add(p));
+      } else if (!p.hasOpenTransaction()) {
+        times.lastSeenMs(p.id).ifPresentOrElse(p::seenNoLaterThan, () -> forgotten.add(p));
       }
     }
     memory.forget(forgotten::contains);
   }
 
   public List<ActiveProducer> active() {
-    List<ActiveProducer> active = new ArrayList<>();
-    for (Producer p : producers.all()) {
-      active.add(
-          new ActiveProducer(
-              p.id,
-              p.epoch,
-              p.lastSequence(),
-              p.lastTimestamp,
-              p.coordinatorEpoch,
-              p.transactionStart));
-    }
-    return active;
+    return producers.all().stream().map(Producer::describe).toList();
   }
 
   /** The open transactions whose producers have written nothing since a time. */
   public List<IdleTransaction> silent(long sinceMs, int leaderEpoch, long endOffset) {
     List<IdleTransaction> silent = new ArrayList<>();
     for (Producer p : producers.all()) {
-      if (p.transactionStart >= 0 && p.lastSeenMs <= sinceMs) {
-        TransactionStart start = new TransactionStart(p.id, p.epoch, 0, false);
+      if (p.hasOpenTransaction() && p.lastSeenMs() <= sinceMs) {
+        TransactionStart start = new TransactionStart(p.id, p.epoch(), 0, false);
         silent.add(p.silent(new VerificationGuard(start, this, leaderEpoch, endOffset, true)));
       }
     }
@@ -386,7 +364,7 @@ public final class ProducerStates {
   /** The end of each producer's records. */
   public Map<Long, Last> last() {
     Map<Long, Last> last = new HashMap<>();
-    producers.all().forEach(p -> last.put(p.id, new Last(p.epoch, p.lastOffset())));
+    producers.all().forEach(p -> last.put(p.id, new Last(p.epoch(), p.lastOffset())));
     return last;
   }
 
@@ -406,15 +384,15 @@ public final class ProducerStates {
     boolean isSound =
         ProducerSnapshot.read(
             file,
+            nowMs,
             loaded -> {
-              loaded.lastSeenMs = nowMs;
               hasNewTimes = true;
               memory.changed(producers.add(loaded), 0, nowMs);
             });
     producers.all().stream()
-        .filter(p -> p.transactionStart >= 0)
-        .sorted(Comparator.comparingLong(p -> p.transactionStart))
-        .forEachOrdered(p -> open.begin(p, p.transactionStart));
+        .filter(Producer::hasOpenTransaction)
+        .sorted(Comparator.comparingLong(Producer::transactionStart))
+        .forEachOrdered(p -> open.begin(p, p.transactionStart()));
     return isSound;
   }
 }

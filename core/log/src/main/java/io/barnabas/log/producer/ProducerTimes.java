@@ -40,7 +40,7 @@ public final class ProducerTimes {
     ProducerTimes times = new ProducerTimes(endOffset, lastEpoch, producers.size());
     for (int i = 0; i < producers.size(); i++) {
       times.ids[i] = producers.get(i).id;
-      times.timesMs[i] = producers.get(i).lastSeenMs;
+      times.timesMs[i] = producers.get(i).lastSeenMs();
     }
     return times;
   }

@@ -58,14 +58,14 @@ public final class TransactionIndexLoader {
       long end = i + 1 < segments.size() ? segments.get(i + 1).baseOffset : Long.MAX_VALUE;
       long needed = Math.min(end, belowOffset);
       if (needed <= segment.baseOffset) {
-        segment.transactions.load(TransactionIndex.Checksum.NONE, 0, 0);
+        segment.transactions().load(TransactionIndex.Checksum.NONE, 0, 0);
       } else if (needed <= checkpoint.belowOffset()) {
-        segment.transactions.load(checkpoint.of(segment), needed, needed);
+        segment.transactions().load(checkpoint.of(segment), needed, needed);
         warnIfLost(segment);
       } else {
         rebuild(i, needed);
       }
-      if (segment.transactions.isLost()) {
+      if (segment.transactions().isLost()) {
         rebuild(i, needed);
       }
     }
@@ -74,7 +74,7 @@ public final class TransactionIndexLoader {
   /** Rebuilds the indexes whose files were found missing or corrupt while the log was open. */
   public void rebuildLost() throws IOException {
     for (int i = 0; i < segments.size(); i++) {
-      if (segments.get(i).transactions.isLost()) {
+      if (segments.get(i).transactions().isLost()) {
         warnIfLost(segments.get(i));
         rebuild(i, Long.MAX_VALUE);
       }
@@ -82,7 +82,7 @@ public final class TransactionIndexLoader {
   }
 
   private static void warnIfLost(Segment segment) {
-    if (segment.transactions.isLost()) {
+    if (segment.transactions().isLost()) {
       LOG.warn(
           "{} is missing, corrupt, or newer than its checkpoint, as after a crash during"
               + " compaction. It is rebuilt from the batches",
@@ -92,14 +92,13 @@ public final class TransactionIndexLoader {
 
   private void rebuild(int index, long belowOffset) throws IOException {
     Segment segment = segments.get(index);
-    TransactionIndex rebuilt = segment.transactions.replacement();
+    TransactionIndex rebuilt = segment.transactions().replacement();
     if (belowOffset > segment.baseOffset) {
       findOpenAt(index);
       scan(segment, belowOffset, Optional.of(rebuilt));
       next = index + 1;
     }
-    segment.transactions.retire();
-    segment.transactions = rebuilt;
+    segment.replaceTransactions(rebuilt);
   }
 
   /** Finds the open transactions at a segment's beginning, from the nearest snapshot before it. */

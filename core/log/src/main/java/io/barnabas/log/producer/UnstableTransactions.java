@@ -6,7 +6,7 @@ import java.util.Arrays;
  * The transactions of a log that are open, or whose markers may not be replicated yet. Immutable.
  */
 public final class UnstableTransactions {
-  static final UnstableTransactions NONE =
+  public static final UnstableTransactions NONE =
       new UnstableTransactions(Long.MAX_VALUE, new long[0], new long[0], 0, 0);
 
   private final long firstOpen;

@@ -43,15 +43,15 @@ public final class Segment {
   public final SegmentFile file;
 
   /** Replaced by a smaller one when it is thinned. */
-  public volatile OffsetIndex offsetIndex = new OffsetIndex();
+  private volatile OffsetIndex offsetIndex = new OffsetIndex();
 
-  public volatile TimeIndex timeIndex = new TimeIndex();
+  private volatile TimeIndex timeIndex = new TimeIndex();
 
   /** The bytes from before the node's start that were not compared with their checksums since. */
   public final UnverifiedBytes unverified = new UnverifiedBytes();
 
   /** Replaced when it is rebuilt or truncated. */
-  public volatile TransactionIndex transactions;
+  private volatile TransactionIndex transactions;
 
   /** The entries that the offset index had right after it was last thinned. */
   private volatile int thinEntries;
@@ -64,7 +64,7 @@ public final class Segment {
   private final long createdMs;
 
   /** Whether bytes were added since the last force began; under the log's lock. */
-  public boolean dirty;
+  private boolean dirty;
 
   public Segment(WatchedDisk disk, Path folder, long baseOffset, long nowMs) throws IOException {
     this(disk, folder, baseOffset, nowMs, ".log");
@@ -114,8 +114,42 @@ public final class Segment {
     return maxTimestamp;
   }
 
-  long offsetOfMaxTimestamp() {
-    return offsetOfMaxTimestamp;
+  public OffsetIndex offsetIndex() {
+    return offsetIndex;
+  }
+
+  public TimeIndex timeIndex() {
+    return timeIndex;
+  }
+
+  public TransactionIndex transactions() {
+    return transactions;
+  }
+
+  /** Retires the transaction index, and takes a rebuilt one. */
+  public void replaceTransactions(TransactionIndex rebuilt) {
+    transactions.retire();
+    transactions = rebuilt;
+  }
+
+  /** Whether the file needs an fsync that has not begun. */
+  public boolean isDirty() {
+    return dirty;
+  }
+
+  public void markDirty() {
+    dirty = true;
+  }
+
+  /** Notes that the file is on disk, or that the caller is about to fsync it. */
+  public void markClean() {
+    dirty = false;
+  }
+
+  /** Fsyncs the file on this thread. Nothing may be appended meanwhile. */
+  public void fsync() throws IOException {
+    file.force();
+    dirty = false;
   }
 
   public long createdMs() {
@@ -227,10 +261,40 @@ public final class Segment {
   }
 
   /** Truncates the file. The indexes must have no entry of the part that goes. */
-  public void cutTo(int bytes) throws IOException {
+  public void truncateTo(int bytes) throws IOException {
     file.truncate(bytes);
     size = bytes;
     dirty = true;
+  }
+
+  /**
+   * Truncates and fsyncs the file that this new object shares with an old one, and builds the
+   * indexes from the remaining batches.
+   *
+   * @param bytes the position of the batch that has the offset
+   * @return the offset behind the remaining batches
+   */
+  public long takePlaceOf(Segment old, long offset, int bytes, int indexIntervalBytes)
+      throws IOException {
+    transactions = old.transactions.truncatedTo(offset);
+    truncateTo(bytes);
+    fsync();
+    if (!old.unverified.isEmpty()) {
+      unverified.begin(bytes);
+    }
+    long end = baseOffset;
+    int at = 0;
+    BatchCursor cursor = cursor(0, bytes);
+    while (cursor.advance()) {
+      note(cursor.header(), cursor.at(), cursor.position(), indexIntervalBytes);
+      end = cursor.lastOffset() + 1;
+      at += cursor.size();
+    }
+    if (at < bytes) {
+      throw new CorruptLogException(
+          path(".log"), at, end, Math.max(end, offset - 1), "has no batch");
+    }
+    return end;
   }
 
   /**
@@ -337,10 +401,14 @@ public final class Segment {
     return new BatchCursor(file, start, end);
   }
 
+  /** The position from which a search finds the batch that has an offset. */
+  public int positionAtOrBefore(long offset) {
+    return offsetIndex.positionAtOrBefore(offset - baseOffset);
+  }
+
   /** A cursor at the first batch whose last offset is not below this one; null if there is none. */
   public @Nullable BatchCursor find(long offset, int upToPosition) throws IOException {
-    int start = offsetIndex.positionAtOrBefore(offset - baseOffset);
-    BatchCursor cursor = cursor(start, upToPosition);
+    BatchCursor cursor = cursor(positionAtOrBefore(offset), upToPosition);
     while (cursor.advance()) {
       if (cursor.lastOffset() >= offset) {
         return cursor;

@@ -43,10 +43,10 @@ public final class SegmentSwap {
   /** Replaces segments by a new one, whose file is forced; under the maintenance lock. */
   public static void run(WatchedDisk disk, Path folder, Segment cleaned, List<Segment> old)
       throws IOException {
-    TransactionIndex replaced = old.getFirst().transactions;
+    TransactionIndex replaced = old.getFirst().transactions();
     replaced.retire();
     try {
-      cleaned.transactions.save();
+      cleaned.transactions().save();
     } catch (NotWrittenException e) {
       // The old segment stays, and its file may have been replaced.
       replaced.lose();

@@ -31,11 +31,11 @@ class OpenTransactionsTest {
       long id = random.nextInt(producerCount);
       Producer producer =
           Objects.requireNonNullElseGet(producers.get(id), () -> producers.add(new Producer(id)));
-      if (producer.transactionStart < 0) {
+      if (!producer.hasOpenTransaction()) {
         markers.put(offset, Long.MAX_VALUE);
         open.begin(producer, offset);
       } else {
-        markers.put(producer.transactionStart, offset);
+        markers.put(producer.transactionStart(), offset);
         open.end(producer, offset);
       }
       if (random.nextInt(20) == 0) {

@@ -1,0 +1,159 @@
+package io.barnabas.log.partition;
+
+import io.barnabas.log.disk.Housekeeper;
+import io.barnabas.log.disk.MalformedFileException;
+import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.segment.CorruptLogException;
+import io.barnabas.world.TooManyFilesException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns whether a log can be used. It ends when it is closed, when it is found corrupt, or when its
+ * directory fails. Thread-safe.
+ */
+public final class LogLifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(LogLifecycle.class);
+
+  private final LogContext log;
+  private final LogSegments segments;
+  private final AtomicReference<Optional<CorruptLogException>> corruption =
+      new AtomicReference<>(Optional.empty());
+  private volatile boolean closed;
+  private volatile Runnable failWaiters = () -> {};
+
+  LogLifecycle(LogContext log, LogSegments segments) {
+    this.log = log;
+    this.segments = segments;
+  }
+
+  /** Sets the action that ends all waits for the disk when the log is found corrupt. */
+  void onCorruption(Runnable action) {
+    failWaiters = action;
+  }
+
+  /** As {@code PartitionLog.isUsable}. */
+  public boolean isUsable() {
+    return !closed && corruption.get().isEmpty() && log.directory.failure().isEmpty();
+  }
+
+  /** Whether the files can be fsynced. That includes a corrupt log, which may be read again. */
+  boolean isOpen() {
+    return !closed && log.directory.failure().isEmpty();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Under all locks. */
+  void markClosed() {
+    closed = true;
+  }
+
+  /** Throws a {@link KafkaStorageException} if the log is known to be corrupt. */
+  void checkNotCorrupt() {
+    Optional<CorruptLogException> found = corruption.get();
+    if (found.isPresent()) {
+      throw corrupt(found.get());
+    }
+  }
+
+  /** Throws a {@link KafkaStorageException} unless the log {@link #isUsable}. */
+  void checkUsable() {
+    checkNotCorrupt();
+    Optional<IOException> failure = log.directory.failure();
+    if (failure.isPresent()) {
+      throw new KafkaStorageException(
+          "The data directory of " + log.id + " has failed", failure.get());
+    }
+    if (closed) {
+      throw new KafkaStorageException("The log of " + log.id + " is closed");
+    }
+  }
+
+  private KafkaStorageException corrupt(IOException cause) {
+    return new KafkaStorageException("The log of " + log.id + " is corrupt", cause);
+  }
+
+  /** Takes the log out of use, and fails its waiters on this thread. */
+  void foundCorrupt(CorruptLogException found) {
+    if (markCorrupt(found)) {
+      failWaiters.run();
+    }
+  }
+
+  /** Tells the directory's listener; false if the log was known to be corrupt. */
+  private boolean markCorrupt(CorruptLogException found) {
+    if (!corruption.compareAndSet(Optional.empty(), Optional.of(found))) {
+      return false;
+    }
+    if (log.isFuture()) {
+      // The partition itself is intact.
+      LOG.error("The copy that {} is to move to is corrupt: {}", log.id, found.getMessage());
+    } else {
+      log.directory.foundDamage(log.id, found);
+    }
+    return true;
+  }
+
+  /**
+   * Notes an error of the log's files. Corruption takes only this log out of use. Any other error
+   * fails its directory. The result is for the caller to throw.
+   */
+  public KafkaStorageException fail(IOException cause) {
+    Optional<CorruptLogException> found = corruptionIn(cause);
+    if (found.isEmpty()) {
+      return log.directory.fail(cause);
+    }
+    if (markCorrupt(found.get())) {
+      // The waiters fail on another thread, because this thread may hold locks.
+      log.directory.later(0, failWaiters::run);
+    }
+    return corrupt(cause);
+  }
+
+  private Optional<CorruptLogException> corruptionIn(IOException cause) {
+    if (cause instanceof CorruptLogException found) {
+      return Optional.of(found);
+    }
+    boolean isFileGone =
+        cause instanceof NoSuchFileException gone
+            && Path.of(gone.getFile()).startsWith(log.folder)
+            && log.disk.exists(log.directory.path().resolve(".lock"));
+    if (!isFileGone && !(cause instanceof MalformedFileException)) {
+      return Optional.empty();
+    }
+    LogState now = segments.state();
+    return Optional.of(
+        new CorruptLogException(
+            log.folder,
+            0,
+            now.startOffset(),
+            Math.max(now.startOffset(), now.endOffset() - 1),
+            "has a file that is gone or was replaced (%s)".formatted(cause.getMessage())));
+  }
+
+  /**
+   * Does some work on the log's files, and hands its errors to {@link #fail}.
+   *
+   * @throws NotWrittenException if the disk is full, or no file could be opened
+   */
+  public void attempt(Housekeeper.Task work) throws NotWrittenException {
+    try {
+      work.run();
+    } catch (NotWrittenException e) {
+      throw e;
+    } catch (TooManyFilesException e) {
+      throw new NotWrittenException(log.directory.path(), e);
+    } catch (IOException e) {
+      var _ = fail(e);
+    }
+  }
+}

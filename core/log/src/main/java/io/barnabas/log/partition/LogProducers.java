@@ -1,0 +1,240 @@
+package io.barnabas.log.partition;
+
+import io.barnabas.log.batch.BatchFormat;
+import io.barnabas.log.batch.Origin;
+import io.barnabas.log.disk.HeapBudget;
+import io.barnabas.log.disk.NotWrittenException;
+import io.barnabas.log.producer.ActiveProducer;
+import io.barnabas.log.producer.IdleTransaction;
+import io.barnabas.log.producer.ProducerLoader;
+import io.barnabas.log.producer.ProducerStates;
+import io.barnabas.log.producer.ProducerTimes;
+import io.barnabas.log.producer.TransactionStart;
+import io.barnabas.log.producer.UnstableTransactions;
+import io.barnabas.log.producer.VerificationGuard;
+import io.barnabas.log.segment.AbortedTransaction;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the state of a log's producers, and the open transactions that readers see. Callers hold the
+ * lock, except where a method is public or says otherwise.
+ */
+public final class LogProducers {
+  private static final Logger LOG = LoggerFactory.getLogger(LogProducers.class);
+
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogEpochs epochs;
+  private final ProducerStates states;
+
+  /** Published before the segments' state, so that no reader sees records of an unknown one. */
+  private volatile UnstableTransactions unstable = UnstableTransactions.NONE;
+
+  LogProducers(LogContext log, LogSegments segments, LogEpochs epochs, HeapBudget.Account heap) {
+    this.log = log;
+    this.segments = segments;
+    this.epochs = epochs;
+    states = new ProducerStates(heap, log.id.topicPartition().toString());
+  }
+
+  /** Loads the producers and the transaction indexes, when the log is opened. */
+  ProducerLoader.Producers load(List<Path> names) throws IOException {
+    LogState now = segments.state();
+    ProducerLoader.Producers loaded =
+        new ProducerLoader(log.disk, log.folder, names, states, now.segments(), log.nowMs())
+            .open(now.startOffset(), now.endOffset());
+    unstable = states.unstable(now.startOffset());
+    boolean hadOtherTimes = !restoreTimes(loaded.snapshot());
+    expire(log.nowMs());
+    return new ProducerLoader.Producers(
+        loaded.snapshot(), loaded.removed(), loaded.misleading() || hadOtherTimes);
+  }
+
+  /** Gives the producers their times; false if it removes a file that describes other records. */
+  private boolean restoreTimes(long snapshotOffset) throws IOException {
+    Optional<ProducerTimes> found = ProducerTimes.read(log.disk, log.folder);
+    if (found.isEmpty()) {
+      return true;
+    }
+    long end = found.get().endOffset();
+    if (end <= segments.state().endOffset() && epochs.epochBefore(end) == found.get().lastEpoch()) {
+      states.restore(found.get(), snapshotOffset);
+      return true;
+    }
+    log.disk.delete(log.folder.resolve(ProducerTimes.FILE));
+    return false;
+  }
+
+  /**
+   * Loads the producers anew for a truncated log, before readers see it.
+   *
+   * @param times as they were before the truncation
+   */
+  void reload(LogState truncated, ProducerTimes times) throws IOException {
+    List<Path> names = log.disk.list(log.folder);
+    ProducerLoader.Producers loaded =
+        new ProducerLoader(log.disk, log.folder, names, states, truncated.segments(), log.nowMs())
+            .afterTruncation(truncated.startOffset(), truncated.endOffset());
+    states.restore(times, loaded.snapshot());
+    states.timesUnsaved();
+    if (loaded.removed()) {
+      log.disk.forceDirectory(log.folder);
+    }
+    publish();
+  }
+
+  /** Forgets all producers, because the log is emptied. */
+  void clear() {
+    states.clear();
+    publish();
+  }
+
+  /** As {@code PartitionLog.guard}. */
+  public VerificationGuard guard(TransactionStart start) {
+    log.lock.lock();
+    try {
+      return states.guard(start, epochs.leaderEpoch(), segments.state().endOffset(), log.nowMs());
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
+  /** As {@code PartitionLog.knowsProducer}. */
+  public boolean knows(long producerId) {
+    log.lock.lock();
+    try {
+      return states.knows(producerId);
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
+  /** As {@code PartitionLog.silentTransactions}. */
+  public List<IdleTransaction> idleTransactions(long forMs) {
+    return log.locked(
+        () ->
+            states.silent(log.nowMs() - forMs, epochs.leaderEpoch(), segments.state().endOffset()));
+  }
+
+  /** As {@code PartitionLog.producers}. */
+  public List<ActiveProducer> active() {
+    return log.locked(states::active);
+  }
+
+  /** The end of each known producer's records. */
+  public Map<Long, ProducerStates.Last> last() {
+    return log.locked(states::last);
+  }
+
+  /** The first offset of an open transaction; Long.MAX_VALUE if there is none. */
+  public long firstOpenTransaction() {
+    return log.locked(states::firstOpenTransaction);
+  }
+
+  /** As {@code PartitionLog.lastStableOffset}. Takes no lock. */
+  public long lastStableOffset(long replicatedEnd) {
+    long first = unstable.firstOffset(replicatedEnd);
+    return Math.max(Math.min(first, replicatedEnd), segments.state().startOffset());
+  }
+
+  /**
+   * Refuses batches whose producer is fenced, out of sequence or outside its transaction.
+   *
+   * @return the earlier append that the batches repeat; null if they are new
+   */
+  @Nullable Appended check(ByteBuffer batches, AppendContext context, long nowMs) {
+    if (context.origin() == Origin.FOLLOWER) {
+      return null;
+    }
+    boolean client = context.origin() == Origin.CLIENT;
+    int end = batches.limit();
+    for (int at = batches.position(); at < end; at += BatchFormat.size(batches, at)) {
+      if (batches.getLong(at + BatchFormat.PRODUCER_ID) < 0) {
+        continue;
+      }
+      if ((BatchFormat.attributes(batches, at) & BatchFormat.CONTROL) != 0) {
+        context.guard().ifPresent(guard -> states.checkSilent(guard, epochs.leaderEpoch()));
+        if (states.checkMarker(batches, at, context.transactionVersion())) {
+          // The coordinator did not hear that the marker was written. It waits for its replication.
+          long last = segments.state().endOffset() - 1;
+          return new Appended(last, last, -1, segments.state().startOffset(), true);
+        }
+        continue;
+      }
+      ProducerStates.Written old = client ? states.duplicateOf(batches, at) : null;
+      if (old != null) {
+        long start = segments.state().startOffset();
+        return new Appended(old.firstOffset(), old.lastOffset(), -1, start, true);
+      }
+      states.checkEpoch(batches, at);
+      states.checkTransaction(batches, at, context.guard(), epochs.leaderEpoch());
+      if (client) {
+        states.checkSequence(batches, at, context.guard());
+        states.checkRoom(batches, at, nowMs);
+      }
+    }
+    return null;
+  }
+
+  /** As {@link ProducerStates#note}. Readers learn of it by {@link #publish}. */
+  @Nullable AbortedTransaction note(ByteBuffer batches, int at, long nowMs) {
+    return states.note(batches, at, nowMs);
+  }
+
+  /** Shows readers the present transactions. */
+  void publish() {
+    if (!unstable.isEmpty() || states.hasUnstable()) {
+      unstable = states.unstable(segments.replicatedEnd());
+    }
+  }
+
+  /** Forgets the producers that have been idle for producer.id.expiration.ms. */
+  void expire(long nowMs) {
+    states.expire(nowMs, log.directory.options().producerIdExpirationMs());
+  }
+
+  /** The content of a snapshot's file. */
+  ByteBuffer snapshot() {
+    return states.snapshot();
+  }
+
+  long heapBytes() {
+    return states.heapBytes();
+  }
+
+  /** When each producer was last seen. */
+  ProducerTimes times() {
+    long end = segments.state().endOffset();
+    return states.times(end, epochs.epochBefore(end));
+  }
+
+  /**
+   * Writes {@link #times} if they changed. Takes the lock. Under the maintenance lock, once the log
+   * is open.
+   */
+  void saveTimes() {
+    ProducerTimes times;
+    log.lock.lock();
+    try {
+      if (!states.takeNewTimes()) {
+        return;
+      }
+      times = times();
+    } finally {
+      log.lock.unlock();
+    }
+    try {
+      times.write(log.disk, log.folder);
+    } catch (NotWrittenException e) {
+      LOG.warn("A restart would keep the producers for longer: {}", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package io.barnabas.log.partition;
+
+import io.barnabas.log.segment.Segment;
+import io.barnabas.log.segment.SegmentFiles;
+import io.barnabas.log.settings.LogConfig;
+import java.io.IOException;
+import java.util.List;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+
+/** Raises a log's start offset, on request or by retention, and removes the segments below it. */
+public final class LogRetention {
+  private final LogContext log;
+  private final LogSegments segments;
+  private final LogLifecycle lifecycle;
+  private final LogEpochs epochs;
+  private final LogProducers producers;
+  private final LogFlushes flushes;
+  private final LogMaintenance maintenance;
+
+  LogRetention(
+      LogContext log,
+      LogSegments segments,
+      LogLifecycle lifecycle,
+      LogEpochs epochs,
+      LogProducers producers,
+      LogFlushes flushes,
+      LogMaintenance maintenance) {
+    this.log = log;
+    this.segments = segments;
+    this.lifecycle = lifecycle;
+    this.epochs = epochs;
+    this.producers = producers;
+    this.flushes = flushes;
+    this.maintenance = maintenance;
+  }
+
+  /** As {@code PartitionLog.raiseStart}. */
+  public long raiseStartTo(long offset) {
+    log.lock.lock();
+    try {
+      lifecycle.checkUsable();
+      if (offset > flushes.acknowledgedEnd()) {
+        throw new OffsetOutOfRangeException("Offset " + offset + " is above the end of " + log.id);
+      }
+      return raiseStart(offset);
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
+  private long raiseStart(long offset) {
+    if (segments.raiseStart(offset)) {
+      epochs.truncateFromStart(offset);
+    }
+    return segments.state().startOffset();
+  }
+
+  /** As {@code PartitionLog.raiseStartByRetention}. */
+  public boolean raiseStartByRetention() throws IOException {
+    log.maintenance.lock();
+    try {
+      if (lifecycle.isUsable() && retainedFrom(log.nowMs()) > flushes.durableEnd()) {
+        // Only records that are forced in the log's own files can be removed.
+        flushes.flush();
+      }
+      if (lifecycle.isUsable()) {
+        producers.saveTimes();
+      }
+      return raiseStartByRetentionAlone();
+    } finally {
+      log.maintenance.unlock();
+    }
+  }
+
+  private boolean raiseStartByRetentionAlone() throws IOException {
+    log.lock.lock();
+    try {
+      if (!lifecycle.isUsable()) {
+        return false;
+      }
+      long nowMs = log.nowMs();
+      producers.expire(nowMs);
+      // Other logs may need the heap by now.
+      segments.limitHeap();
+      long before = segments.state().startOffset();
+      if (log.config().cleanupPolicy().contains("delete")) {
+        long durable =
+            Math.min(flushes.durableEnd(), segments.highWatermark().orElse(Long.MAX_VALUE));
+        long from = retainedFrom(nowMs);
+        if (from >= segments.state().endOffset()
+            && segments.state().activeBytes() > 0
+            && from <= durable) {
+          segments.roll(nowMs, producers);
+          log.directory.flusher().add(flushes);
+          maintenance.sealSoon();
+        }
+        raiseStart(Math.min(from, durable));
+      }
+      LogState now = segments.state();
+      return now.startOffset() > before || now.indexOf(before) > 0;
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
+  /** As {@code PartitionLog.removeBelowStart}. */
+  public void removeBelowStart() throws IOException {
+    log.maintenance.lock();
+    try {
+      flushes.flush();
+      List<Segment> gone = takeBelowStart();
+      // Without the lock that appends need, because many files on a slow disk take long.
+      for (Segment segment : gone) {
+        if (!lifecycle.isUsable()) {
+          return;
+        }
+        remove(segment);
+      }
+      if (!gone.isEmpty()) {
+        long first = segments.state().segments().getFirst().baseOffset;
+        SegmentFiles.deleteSnapshotsBelow(log.disk, log.folder, first);
+      }
+    } finally {
+      log.maintenance.unlock();
+    }
+  }
+
+  /** Takes the segments below the start out of the log, so that no new reader finds them. */
+  private List<Segment> takeBelowStart() {
+    log.lock.lock();
+    try {
+      LogState now = segments.state();
+      if (!lifecycle.isUsable()) {
+        return List.of();
+      }
+      // A segment with no forced record may have no name on disk yet. A replay makes it again only
+      // if it finds an earlier one.
+      long durable = flushes.durableEnd();
+      long below = Math.min(now.startOffset(), now.endOffset() > durable ? durable - 1 : durable);
+      return segments.takeBelow(below);
+    } finally {
+      log.lock.unlock();
+    }
+  }
+
+  private void remove(Segment segment) throws IOException {
+    // Before its file gets another name, because readers open the file by its name.
+    segment.retire();
+    SegmentFiles.markDeleted(log.disk, log.folder, segment.baseOffset);
+    log.directory.later(
+        log.config().fileDeleteDelayMs(),
+        () -> SegmentFiles.removeDeleted(log.disk, log.folder, segment.baseOffset));
+  }
+
+  /** The first offset to keep: the base offset of a segment, or the log's end. */
+  private long retainedFrom(long nowMs) throws IOException {
+    LogConfig settings = log.config();
+    LogState state = segments.state();
+    long surplus =
+        settings.retentionBytes() < 0 ? -1 : state.sizeBytes() - settings.retentionBytes();
+    for (int i = 0; i < state.segments().size(); i++) {
+      Segment segment = state.segments().get(i);
+      int bytes = state.bytesOf(i);
+      boolean old = settings.retentionMs() >= 0 && nowMs - newest(segment) > settings.retentionMs();
+      boolean tooMuch = surplus >= bytes;
+      if (bytes == 0 || (!old && !tooMuch)) {
+        return Math.max(segment.baseOffset, state.startOffset());
+      }
+      surplus -= bytes;
+    }
+    return state.endOffset();
+  }
+
+  private long newest(Segment segment) throws IOException {
+    long timestamp = segment.maxTimestamp();
+    return timestamp >= 0 ? timestamp : log.disk.lastModifiedMillis(segment.path(".log"));
+  }
+}
