@@ -96,13 +96,13 @@ class ControllerMutationsTest {
             ReplacedControllerSimulationTest.class,
             seed -> true,
             "said .* after",
-            Mutation.body(CONTROL + "Confirmation", "holds", returning(1))),
+            Mutation.body(CONTROL + "PendingRead", "holds", returning(1))),
         SafetyRule.ofTest(
             "An entry of a replaced controller changes nothing",
             CommittedStateTest.class,
             "whatIsDecidedInAnotherEpochThanThatOfTheControllerInChargeChangesNothing",
             "expected: -?\\d+L\\s+but was",
-            Mutation.body(CONTROL + "Entry", "isOfControllerInCharge", returning(1))));
+            Mutation.body(CONTROL + "MetadataEntry", "isOfControllerInCharge", returning(1))));
   }
 
   private static SafetyRule rule(String text, String signs, Mutation bug) {

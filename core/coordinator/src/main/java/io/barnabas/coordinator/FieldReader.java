@@ -1,7 +1,10 @@
 package io.barnabas.coordinator;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
@@ -90,6 +93,11 @@ public final class FieldReader {
     return count;
   }
 
+  /** An array of ints; empty if it is missing. */
+  public List<Integer> ints() {
+    return IntStream.range(0, countIfAny()).mapToObj(_ -> int32()).toList();
+  }
+
   /** Passes each tagged field to the reader. Only the compact encoding has tagged fields. */
   public void tagged(Tagged reader) {
     if (!compact) {
@@ -101,6 +109,18 @@ public final class FieldReader {
       int length = in.readUnsignedVarint();
       reader.field(tag, ByteBuffer.wrap(in.readArray(length)));
     }
+  }
+
+  /** Reads all tagged fields, and returns the one with this tag. */
+  public Optional<FieldReader> tagged(int wanted) {
+    List<FieldReader> found = new ArrayList<>();
+    tagged(
+        (tag, value) -> {
+          if (tag == wanted) {
+            found.add(new FieldReader(value, 0, 0));
+          }
+        });
+    return found.stream().findFirst();
   }
 
   /** Passes tagged fields by. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.metadata.Hash64;
 import java.io.ByteArrayOutputStream;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
@@ -94,6 +95,13 @@ public final class FieldWriter {
   /** How many elements follow. */
   public FieldWriter compactCount(int count) {
     return varint(count + 1);
+  }
+
+  /** An array of ints, in the compact encoding. */
+  public FieldWriter compactInts(List<Integer> values) {
+    compactCount(values.size());
+    values.forEach(this::int32);
+    return this;
   }
 
   /** An id. */

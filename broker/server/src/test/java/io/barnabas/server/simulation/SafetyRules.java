@@ -288,8 +288,8 @@ final class SafetyRules {
             Moment.NONE,
             "commit, ",
             Mutation.body(
-                "io.barnabas.coordinator.group.CommitChecks",
-                "classic",
+                "io.barnabas.coordinator.group.ClassicGroup",
+                "commitError",
                 code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn())),
         ofGroups(
             "A partition is assigned only after its last owner has given it up",
@@ -297,7 +297,7 @@ final class SafetyRules {
             "was heard of|but since then",
             Mutation.call(
                 "io.barnabas.coordinator.group.Reconciliation",
-                "towards",
+                "removeHeld",
                 ClassDesc.of("io.barnabas.coordinator.group.ConsumerGroup"),
                 "heldByOthers",
                 code -> code.pop2().invokestatic(SET, "of", MethodTypeDesc.of(SET), true))),

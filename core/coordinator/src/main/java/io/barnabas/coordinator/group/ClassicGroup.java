@@ -1,7 +1,14 @@
 package io.barnabas.coordinator.group;
 
+import static io.barnabas.coordinator.group.GroupBytes.ofOwner;
+import static io.barnabas.coordinator.group.GroupBytes.ofProtocols;
+import static io.barnabas.coordinator.group.GroupBytes.ofText;
+import static io.barnabas.world.HeapShare.bytesOf;
+
 import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.group.ClassicMember.Protocol;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,7 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.SchemaException;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PSet;
 import org.pcollections.PSortedMap;
@@ -114,6 +126,76 @@ record ClassicGroup(
   @Override
   public boolean isVacant() {
     return is(State.EMPTY);
+  }
+
+  /** Classic consumers name their topics only in the metadata of their protocols. */
+  @Override
+  public Optional<Set<String>> subscribedTopics() {
+    if (!isConsumerGroup() || protocol.isEmpty()) {
+      return Optional.empty();
+    }
+    Set<String> topics = new HashSet<>();
+    for (ClassicMember member : members.values()) {
+      try {
+        topics.addAll(
+            ConsumerProtocol.deserializeSubscription(ByteBuffer.wrap(metadataOf(member).array()))
+                .topics());
+      } catch (SchemaException e) {
+        // The client uses a format of its own, so its topics are unknown.
+        return Optional.empty();
+      }
+    }
+    return Optional.of(topics);
+  }
+
+  @Override
+  public Function<TopicIdPartition, Errors> checkCommit(Step step, GroupCommand.Commit command) {
+    Errors error = commitError(step, command);
+    return _ -> error;
+  }
+
+  private Errors commitError(Step step, GroupCommand.Commit command) {
+    OffsetCommitRequestData request = command.request();
+    int named = request.generationIdOrMemberEpoch();
+    if (named < 0 && is(State.EMPTY)) {
+      // A consumer that assigns its partitions itself, or an administrator.
+      return Errors.NONE;
+    }
+    if (!command.namesMember()) {
+      return Errors.UNKNOWN_MEMBER_ID;
+    }
+    Errors wrong = check(request.memberId(), Optional.ofNullable(request.groupInstanceId()));
+    if (wrong != Errors.NONE) {
+      return wrong;
+    } else if (named != generation) {
+      return Errors.ILLEGAL_GENERATION;
+    } else if (is(State.COMPLETING) && command.transaction().isEmpty()) {
+      return Errors.REBALANCE_IN_PROGRESS;
+    }
+    member(request.memberId()).ifPresent(member -> step.heard(this, member));
+    return Errors.NONE;
+  }
+
+  @Override
+  public Errors checkFetch(Optional<String> memberId, int memberEpoch) {
+    return Errors.NONE;
+  }
+
+  @Override
+  public long heapBytes() {
+    long bytes = ofText(protocolType) + ofText(protocol);
+    bytes += pendingJoin.stream().mapToLong(GroupBytes::ofOwner).sum();
+    for (ClassicMember member : members().values()) {
+      bytes += ofOwner(member.id()) + ofText(member.instanceId()) + bytesOf(member.clientId());
+      // The request of a waiting member stays in the heap, with its own copy of the group's id.
+      bytes += bytesOf(id) + ofProtocols(member.protocols()) + member.assignment().size();
+    }
+    return bytes;
+  }
+
+  @Override
+  public List<CoordinatorRecord> tombstones() {
+    return List.of(GroupRecords.gone(id));
   }
 
   boolean is(State asked) {

@@ -1,45 +1,44 @@
 package io.barnabas.coordinator.group;
 
+import static io.barnabas.coordinator.group.GroupBytes.ofAssignment;
+import static io.barnabas.coordinator.group.GroupBytes.ofOwner;
+import static io.barnabas.coordinator.group.GroupBytes.ofProtocols;
+import static io.barnabas.coordinator.group.GroupBytes.ofTargets;
+import static io.barnabas.coordinator.group.GroupBytes.ofText;
+import static io.barnabas.coordinator.group.GroupBytes.ofTexts;
+import static io.barnabas.world.HeapShare.bytesOf;
+
+import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.metadata.ClusterImage;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.NavigableSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
-import org.pcollections.PSortedMap;
-import org.pcollections.TreePMap;
 
 /**
- * A group of the consumer protocol (KIP-848). Each change of its members or of their topics begins
- * an epoch. In each epoch every member gets a target: the partitions that it is to have. A member
- * reaches its target by its own heartbeats, and first gives up the partitions that are no longer
- * its own. Immutable.
+ * A group of the consumer protocol (KIP-848), whose work is partitions. Immutable.
  *
- * @param epoch grows with each change
- * @param metadataHash of the topics that were looked at for that epoch
- * @param assignmentEpoch the epoch that the targets are made for
- * @param assignedMs when, by the wall clock
- * @param members by id
- * @param targets by the members' ids
+ * @param metadataHash of the topics that were looked at for the group's epoch
  * @param regexes the members' regular expressions, by their text
  * @param seenImage the image with which the topics were resolved last. Lasts as long as the
  *     leadership
  */
 record ConsumerGroup(
     String id,
-    int epoch,
+    Core<ConsumerMember, PartitionId> core,
     long metadataHash,
-    int assignmentEpoch,
-    long assignedMs,
-    PSortedMap<String, ConsumerMember> members,
-    PMap<String, NavigableSet<PartitionId>> targets,
     PMap<String, ResolvedRegex> regexes,
     Optional<SeenImage> seenImage)
-    implements Group {
+    implements EpochGroup<ConsumerGroup, ConsumerMember, PartitionId> {
   /** The type of these groups in requests and answers, and also their protocol type. */
   static final String TYPE = "consumer";
 
@@ -55,37 +54,9 @@ record ConsumerGroup(
     }
   }
 
-  /** The states, with the protocol's names. */
-  enum State {
-    EMPTY("Empty"),
-    ASSIGNING("Assigning"),
-    RECONCILING("Reconciling"),
-    STABLE("Stable");
-
-    private final String text;
-
-    State(String text) {
-      this.text = text;
-    }
-
-    @Override
-    public String toString() {
-      return text;
-    }
-  }
-
   /** A group that has never had members. */
   static ConsumerGroup empty(String id) {
-    return new ConsumerGroup(
-        id,
-        0,
-        0,
-        0,
-        0,
-        TreePMap.empty(),
-        HashTreePMap.empty(),
-        HashTreePMap.empty(),
-        Optional.empty());
+    return new ConsumerGroup(id, Core.empty(0), 0, HashTreePMap.empty(), Optional.empty());
   }
 
   @Override
@@ -94,46 +65,61 @@ record ConsumerGroup(
   }
 
   @Override
-  public String purpose() {
-    return TYPE;
+  public Optional<Set<String>> subscribedTopics() {
+    return Optional.of(topics());
   }
 
   @Override
-  public String stateText() {
-    return state().toString();
+  public List<CoordinatorRecord> tombstones() {
+    return ConsumerRecords.FORMAT.tombstones(this);
   }
 
   @Override
-  public boolean isVacant() {
-    return members.isEmpty();
-  }
-
-  State state() {
-    if (members.isEmpty()) {
-      return State.EMPTY;
-    } else if (epoch > assignmentEpoch) {
-      return State.ASSIGNING;
+  public long heapBytes() {
+    long bytes = ofTargets(core.targets().values());
+    for (Map.Entry<String, ResolvedRegex> each : regexes.entrySet()) {
+      bytes += bytesOf(each.getKey()) + ofTexts(each.getValue().topics());
     }
-    return members.values().stream()
-            .allMatch(each -> each.current().isReconciledTo(assignmentEpoch))
-        ? State.STABLE
-        : State.RECONCILING;
+    for (ConsumerMember member : members().values()) {
+      MemberMetadata sent = member.metadata();
+      bytes += ofOwner(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.clientId());
+      bytes += ofText(sent.rackId()) + ofText(sent.regex()) + ofTexts(sent.topics());
+      bytes += sent.classic().map(classic -> ofProtocols(classic.protocols())).orElse(0L);
+      // Each partition is also in the member's last report.
+      bytes += 2 * ofAssignment(member.current().assigned(), member.current().revoking());
+    }
+    return bytes;
   }
 
-  Optional<ConsumerMember> member(String memberId) {
-    return Optional.ofNullable(members.get(memberId));
-  }
-
-  Optional<ConsumerMember> staticMember(String instanceId) {
-    return members.values().stream()
-        .filter(each -> each.metadata().instanceId().equals(Optional.of(instanceId)))
-        .findFirst();
-  }
-
-  /** The partitions that a member is to have. */
-  NavigableSet<PartitionId> targetOf(String memberId) {
-    NavigableSet<PartitionId> target = targets.get(memberId);
-    return target == null ? Collections.emptyNavigableSet() : target;
+  /**
+   * A member that has not reached the newest assignment may commit a partition that it has had all
+   * the time. Other partitions of the group's topics may belong to another member by now. That
+   * holds even if the member names its present epoch: it stays in that epoch while it gives up
+   * partitions one after the other. Kafka takes such a commit, which then overwrites the new
+   * owner's.
+   */
+  @Override
+  public Function<TopicIdPartition, Errors> checkOwner(
+      ConsumerMember member, GroupCommand.Commit command, Errors stale) {
+    int named = command.request().generationIdOrMemberEpoch();
+    boolean isPresent = named == member.epoch();
+    if (named > member.epoch()) {
+      return _ -> stale;
+    } else if (isPresent && named == assignmentEpoch()) {
+      return _ -> Errors.NONE;
+    }
+    // A classic member in its own generation need not lose all its partitions because it commits
+    // one that it gave up. But in a transaction, REBALANCE_IN_PROGRESS is fatal for the producer.
+    boolean mayRejoin = member.isClassic() && isPresent && command.transaction().isEmpty();
+    Errors refusal = mayRejoin ? Errors.REBALANCE_IN_PROGRESS : stale;
+    Set<String> topics = topics();
+    return it -> {
+      Optional<Integer> since =
+          member.current().since(new PartitionId(it.topicId(), it.partition()));
+      boolean isAllowed =
+          since.isPresent() ? since.get() <= named : isPresent && !topics.contains(it.topic());
+      return isAllowed ? Errors.NONE : refusal;
+    };
   }
 
   /** The names of all topics that a member reads, whether they are there or not. */
@@ -150,7 +136,7 @@ record ConsumerGroup(
   /** The names of all topics that any member reads. */
   Set<String> topics() {
     Set<String> names = new TreeSet<>();
-    members.values().forEach(member -> names.addAll(topicsOf(member)));
+    members().values().forEach(member -> names.addAll(topicsOf(member)));
     return names;
   }
 
@@ -166,7 +152,7 @@ record ConsumerGroup(
   /** The partitions that other members have, or still have to give up. */
   Set<PartitionId> heldByOthers(String memberId) {
     Set<PartitionId> held = new HashSet<>();
-    for (ConsumerMember member : members.values()) {
+    for (ConsumerMember member : members().values()) {
       if (!member.id().equals(memberId)) {
         held.addAll(member.current().assigned().keySet());
         held.addAll(member.current().revoking().keySet());
@@ -177,42 +163,21 @@ record ConsumerGroup(
 
   /** Whether some member subscribes by this regular expression. */
   boolean uses(String regex) {
-    return members.values().stream()
+    return members().values().stream()
         .anyMatch(member -> member.metadata().regex().equals(Optional.of(regex)));
   }
 
   // --- changes
 
-  ConsumerGroup in(int nextEpoch, long hash) {
-    return new ConsumerGroup(
-        id, nextEpoch, hash, assignmentEpoch, assignedMs, members, targets, regexes, seenImage);
+  ConsumerGroup withHash(long hash) {
+    return new ConsumerGroup(id, core, hash, regexes, seenImage);
   }
 
-  ConsumerGroup assigned(int forEpoch, long nowMs) {
-    return new ConsumerGroup(
-        id, epoch, metadataHash, forEpoch, nowMs, members, targets, regexes, seenImage);
-  }
-
-  ConsumerGroup with(ConsumerMember changed) {
-    return withMembers(members.plus(changed.id(), changed));
-  }
-
-  ConsumerGroup without(String memberId) {
-    return withMembers(members.minus(memberId));
-  }
-
-  private ConsumerGroup withMembers(PSortedMap<String, ConsumerMember> changed) {
-    return new ConsumerGroup(
-        id,
-        epoch,
-        metadataHash,
-        assignmentEpoch,
-        assignedMs,
-        changed,
-        targets,
-        regexes,
-        // A group without members reads no topics, and would keep a whole image in memory.
-        changed.isEmpty() ? Optional.empty() : seenImage);
+  @Override
+  public ConsumerGroup with(Core<ConsumerMember, PartitionId> changed) {
+    // A group without members reads no topics, and would keep a whole image in memory.
+    Optional<SeenImage> kept = seenImage.filter(_ -> !changed.members().isEmpty());
+    return new ConsumerGroup(id, changed, metadataHash, regexes, kept);
   }
 
   /**
@@ -225,35 +190,11 @@ record ConsumerGroup(
         .orElse(image);
   }
 
-  ConsumerGroup withTarget(String memberId, NavigableSet<PartitionId> target) {
-    return withTargets(
-        targets.plus(memberId, Collections.unmodifiableNavigableSet(new TreeSet<>(target))));
-  }
-
-  ConsumerGroup withoutTarget(String memberId) {
-    return withTargets(targets.minus(memberId));
-  }
-
-  private ConsumerGroup withTargets(PMap<String, NavigableSet<PartitionId>> changed) {
-    return new ConsumerGroup(
-        id, epoch, metadataHash, assignmentEpoch, assignedMs, members, changed, regexes, seenImage);
-  }
-
   ConsumerGroup withRegexes(PMap<String, ResolvedRegex> changed) {
-    return new ConsumerGroup(
-        id, epoch, metadataHash, assignmentEpoch, assignedMs, members, targets, changed, seenImage);
+    return new ConsumerGroup(id, core, metadataHash, changed, seenImage);
   }
 
   ConsumerGroup with(SeenImage newest) {
-    return new ConsumerGroup(
-        id,
-        epoch,
-        metadataHash,
-        assignmentEpoch,
-        assignedMs,
-        members,
-        targets,
-        regexes,
-        Optional.of(newest));
+    return new ConsumerGroup(id, core, metadataHash, regexes, Optional.of(newest));
   }
 }

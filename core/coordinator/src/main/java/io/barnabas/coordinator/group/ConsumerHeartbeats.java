@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Decides heartbeats of the consumer protocol. With them members join, report their subscriptions
@@ -22,42 +22,42 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
  */
 final class ConsumerHeartbeats {
   private final ConsumerLimits limits;
-  private final ConsumerEpochs epochs;
-  private final ConsumerMembers members;
+  private final ConsumerMembership members;
   private final Upgrade upgrade;
 
-  ConsumerHeartbeats(
-      ConsumerLimits limits, ConsumerEpochs epochs, ConsumerMembers members, Upgrade upgrade) {
+  ConsumerHeartbeats(ConsumerLimits limits, ConsumerMembership members) {
     this.limits = limits;
-    this.epochs = epochs;
     this.members = members;
-    this.upgrade = upgrade;
+    upgrade = new Upgrade(limits, members);
   }
 
-  void decide(Step step, GroupCommand.ConsumerHeartbeat command, long waiter) {
+  ConsumerGroupHeartbeatResponseData decide(Step step, GroupCommand.ConsumerHeartbeat command) {
     ConsumerGroupHeartbeatRequestData request = command.request();
     HeartbeatChecks.check(request, command.version(), limits.assignors());
-    boolean leaves =
-        request.memberEpoch() == HeartbeatChecks.LEAVES
-            || request.memberEpoch() == CurrentAssignment.AWAY;
-    step.answer(waiter, leaves ? leave(step, request) : heartbeat(step, command));
+    return request.memberEpoch() < EpochMember.JOINS
+        ? leave(step, request)
+        : heartbeat(step, command);
+  }
+
+  /** The response to a heartbeat that has changed nothing. */
+  static ConsumerGroupHeartbeatResponseData refusal(ApiException reason) {
+    return new ConsumerGroupHeartbeatResponseData()
+        .setErrorCode(Errors.forException(reason).code())
+        .setErrorMessage(reason.getMessage());
   }
 
   // --- leaving
 
   private ConsumerGroupHeartbeatResponseData leave(
       Step step, ConsumerGroupHeartbeatRequestData request) {
-    ConsumerGroup group =
-        step.state()
-            .consumers(request.groupId())
-            .orElseThrow(() -> notFound(step, request.groupId()));
+    ConsumerGroup group = members.group(step, request.groupId(), false, _ -> Optional.empty());
     ConsumerMember member =
         request.instanceId() == null
             ? group
                 .member(request.memberId())
                 .orElseThrow(() -> HeartbeatChecks.unknown(group.id(), request.memberId()))
             : HeartbeatChecks.known(group, request.instanceId(), request.memberId());
-    if (request.memberEpoch() == CurrentAssignment.AWAY) {
+    if (request.memberEpoch() == EpochMember.AWAY) {
       members.away(step, group, member);
     } else {
       members.remove(step, group, List.of(member));
@@ -67,22 +67,16 @@ final class ConsumerHeartbeats {
         .setMemberEpoch(request.memberEpoch());
   }
 
-  static GroupIdNotFoundException notFound(Step step, String group) {
-    return new GroupIdNotFoundException(
-        (step.state().group(group).isPresent()
-                ? "Group %s is not a consumer group."
-                : "Group %s not found.")
-            .formatted(group));
-  }
-
   // --- being there
 
   private ConsumerGroupHeartbeatResponseData heartbeat(
       Step step, GroupCommand.ConsumerHeartbeat command) {
     ConsumerGroupHeartbeatRequestData request = command.request();
-    boolean joins = request.memberEpoch() == HeartbeatChecks.JOINS;
+    boolean joins = request.memberEpoch() == EpochMember.JOINS;
     String memberId = request.memberId().isEmpty() ? command.uniquePart() : request.memberId();
-    ConsumerGroup group = group(step, request.groupId(), joins, command.image());
+    ConsumerGroup group =
+        members.group(
+            step, request.groupId(), joins, it -> upgrade.upgraded(step, it, command.image()));
     ClusterImage image = group.newest(command.image());
     if (!group.members().containsKey(memberId)
         && joins
@@ -92,41 +86,26 @@ final class ConsumerHeartbeats {
           "The consumer group has reached its maximum capacity of %s members."
               .formatted(limits.maxSize()));
     }
-    ConsumerMembers.Found found = members.find(step, group, request, memberId);
+    ConsumerMembership.Found found = members.find(step, group, request, memberId);
     ConsumerMember before = found.member();
     ConsumerMember said = before.with(merged(before.metadata(), request, command.client()));
-    ConsumerEpochs.Seen seen =
-        new ConsumerEpochs.Seen(
+    ConsumerMembership.Seen seen =
+        new ConsumerMembership.Seen(
             image,
             image.topicIds() == command.image().topicIds() ? command.matches() : Optional.empty(),
             command.isVisible());
-    group = epochs.said(step, found.group(), before, said, seen);
+    group = members.update(step, found.group(), before, said, seen);
     ConsumerSettings settings = ConsumerSettings.of(image, group.id(), limits);
-    group = epochs.retarget(step, group, settings, image);
+    group = members.retarget(step, group, settings, image);
     OwnedPartitions ownedPartitions =
         joins
             ? OwnedPartitions.only(Set.of())
             : before
                 .ownedPartitions()
                 .then(HeartbeatChecks.owned(before, request), HeartbeatChecks.saysAll(request));
-    ConsumerMember after = epochs.reconcile(step, group, memberId, ownedPartitions, image);
+    ConsumerMember after = members.reconcile(step, group, memberId, ownedPartitions, image);
     step.timer(new GroupTimer.Session(group.id(), memberId), settings.sessionTimeoutMs());
     return answer(before, after, request, settings);
-  }
-
-  private ConsumerGroup group(Step step, String id, boolean joins, ClusterImage image) {
-    Optional<Group> known = step.state().group(id);
-    if (known.isPresent() && known.get() instanceof ConsumerGroup consumers) {
-      return consumers;
-    } else if (!joins) {
-      throw notFound(step, id);
-    } else if (known.isEmpty()) {
-      return ConsumerGroup.empty(id);
-    }
-    return step.state()
-        .classic(id)
-        .flatMap(classic -> upgrade.upgraded(step, classic, image))
-        .orElseThrow(() -> notFound(step, id));
   }
 
   private static boolean replaces(ConsumerGroup group, ConsumerGroupHeartbeatRequestData request) {
@@ -166,7 +145,7 @@ final class ConsumerHeartbeats {
             .setHeartbeatIntervalMs(settings.heartbeatIntervalMs());
     // A member that sends all its fields may have missed an answer.
     boolean saysAll =
-        request.memberEpoch() == HeartbeatChecks.JOINS || HeartbeatChecks.saysAll(request);
+        request.memberEpoch() == EpochMember.JOINS || HeartbeatChecks.saysAll(request);
     boolean changed =
         !after.current().assigned().keySet().equals(before.current().assigned().keySet());
     return saysAll || changed
@@ -175,9 +154,7 @@ final class ConsumerHeartbeats {
   }
 
   private static ConsumerGroupHeartbeatResponseData.Assignment assignment(Set<PartitionId> share) {
-    Map<Uuid, List<Integer>> byTopic = new TreeMap<>();
-    share.forEach(
-        each -> byTopic.computeIfAbsent(each.topic(), _ -> new ArrayList<>()).add(each.number()));
+    Map<Uuid, List<Integer>> byTopic = PartitionId.byTopic(share);
     List<ConsumerGroupHeartbeatResponseData.TopicPartitions> topics = new ArrayList<>();
     byTopic.forEach(
         (topic, numbers) ->

@@ -1,5 +1,8 @@
 package io.barnabas.coordinator.group;
 
+import io.barnabas.coordinator.assignor.PartitionId;
+import java.util.Optional;
+
 /**
  * A member of a consumer group: its metadata and its current assignment.
  *
@@ -8,28 +11,36 @@ package io.barnabas.coordinator.group;
 record ConsumerMember(
     String id,
     MemberMetadata metadata,
-    CurrentAssignment current,
-    OwnedPartitions ownedPartitions) {
+    CurrentAssignment<PartitionId> current,
+    OwnedPartitions ownedPartitions)
+    implements EpochMember<ConsumerMember, PartitionId> {
   /** A member that has not reported to this leader yet. */
-  ConsumerMember(String id, MemberMetadata metadata, CurrentAssignment current) {
+  ConsumerMember(String id, MemberMetadata metadata, CurrentAssignment<PartitionId> current) {
     this(id, metadata, current, OwnedPartitions.NONE);
   }
 
   /** A member with nothing but an id. */
   static ConsumerMember named(String id) {
-    return new ConsumerMember(id, MemberMetadata.NONE, CurrentAssignment.NEW);
+    return new ConsumerMember(id, MemberMetadata.NONE, CurrentAssignment.none());
   }
 
-  int epoch() {
-    return current.epoch();
+  @Override
+  public Optional<String> instanceId() {
+    return metadata.instanceId();
   }
 
-  boolean isStatic() {
-    return metadata.instanceId().isPresent();
+  @Override
+  public int rebalanceTimeoutMs() {
+    return metadata.rebalanceTimeoutMs();
   }
 
-  /** Whether the member speaks the classic protocol. */
-  boolean isClassic() {
+  @Override
+  public ConsumerMember successor(String newId, CurrentAssignment<PartitionId> next) {
+    return new ConsumerMember(newId, metadata, next);
+  }
+
+  @Override
+  public boolean isClassic() {
     return metadata.classic().isPresent();
   }
 
@@ -37,7 +48,8 @@ record ConsumerMember(
     return new ConsumerMember(id, said, current, ownedPartitions);
   }
 
-  ConsumerMember with(CurrentAssignment next) {
+  @Override
+  public ConsumerMember with(CurrentAssignment<PartitionId> next) {
     return new ConsumerMember(id, metadata, next, ownedPartitions);
   }
 

@@ -7,8 +7,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignment;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
@@ -25,7 +23,7 @@ public final class ConsumerReads {
   /** A group of the consumer protocol with its members; empty if there is none. */
   public static Optional<DescribedGroup> describe(
       GroupsState state, String id, ClusterImage image, ConsumerLimits limits) {
-    return state.consumers(id).map(group -> describe(group, image, limits));
+    return state.group(id, ConsumerGroup.class).map(group -> describe(group, image, limits));
   }
 
   private static DescribedGroup describe(
@@ -61,10 +59,7 @@ public final class ConsumerReads {
 
   /** Partitions of topics that are gone have no name, and are left out. */
   private static Assignment assignment(Collection<PartitionId> share, ClusterImage image) {
-    Map<Uuid, List<Integer>> byTopic = new TreeMap<>();
-    for (PartitionId each : new TreeSet<>(share)) {
-      byTopic.computeIfAbsent(each.topic(), _ -> new ArrayList<>()).add(each.number());
-    }
+    Map<Uuid, List<Integer>> byTopic = PartitionId.byTopic(share);
     List<TopicPartitions> topics = new ArrayList<>();
     byTopic.forEach(
         (id, numbers) ->

@@ -2,10 +2,12 @@ package io.barnabas.coordinator.group;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.CoordinatorRecord;
+import io.barnabas.coordinator.FieldReader;
 import io.barnabas.coordinator.FieldWriter;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.coordinator.group.ClassicMember.Protocol;
 import io.barnabas.coordinator.group.ConsumerGroup.ResolvedRegex;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,178 +16,160 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Groups of the consumer protocol as records, in Kafka's formats ConsumerGroupMetadata,
+ * Consumer groups as records, in Kafka's formats ConsumerGroupMetadata,
  * ConsumerGroupMemberMetadata, ConsumerGroupTargetAssignmentMetadata,
  * ConsumerGroupTargetAssignmentMember, ConsumerGroupCurrentMemberAssignment and
- * ConsumerGroupRegularExpression, each in version 0, as Kafka 4.4 writes them. {@link
- * ConsumerReplay} reads them.
+ * ConsumerGroupRegularExpression, as Kafka 4.4 writes them.
  */
-final class ConsumerRecords {
-  private static final int VERSION = 0;
-  private static final int ONLY_TAG = 0;
+final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, PartitionId> {
+  private static final KeyTypes KEYS = new KeyTypes(3, 5, 6, 7, 8, 16);
   private static final int PRESENT = 1;
 
-  private ConsumerRecords() {}
+  static final ConsumerRecords FORMAT = new ConsumerRecords();
 
-  private static FieldWriter value() {
-    return new FieldWriter().int16(VERSION);
+  private ConsumerRecords() {
+    super(ConsumerGroup.class, KEYS, 0);
   }
 
-  private static CoordinatorRecord record(RecordKey key, FieldWriter value) {
-    return new CoordinatorRecord(key.encode(), Optional.of(value.written()));
+  @Override
+  protected ConsumerGroup empty(String id) {
+    return ConsumerGroup.empty(id);
   }
 
-  private static CoordinatorRecord gone(RecordKey key) {
-    return new CoordinatorRecord(key.encode(), Optional.empty());
+  @Override
+  protected ConsumerMember newcomer(String id) {
+    return ConsumerMember.named(id);
   }
 
-  /** A group's epoch. */
-  static CoordinatorRecord epoch(ConsumerGroup group) {
-    FieldWriter value = value().int32(group.epoch());
-    if (group.metadataHash() == 0) {
-      value.varint(0);
-    } else {
-      value.onlyTagged(ONLY_TAG, new FieldWriter().int64(group.metadataHash()).written());
-    }
-    return record(new RecordKey.OfConsumers(group.id()), value);
+  @Override
+  protected void writeEpoch(FieldWriter out, ConsumerGroup group) {
+    taggedUnlessZero(out, group.metadataHash());
   }
 
-  /** The epoch that a group's targets are made for. */
-  static CoordinatorRecord targetEpoch(ConsumerGroup group) {
-    FieldWriter value = value().int32(group.assignmentEpoch());
-    if (group.assignedMs() == 0) {
-      value.varint(0);
-    } else {
-      value.onlyTagged(ONLY_TAG, new FieldWriter().int64(group.assignedMs()).written());
-    }
-    return record(new RecordKey.OfTargetEpoch(group.id()), value);
+  @Override
+  protected ConsumerGroup readEpoch(FieldReader in, ConsumerGroup group) {
+    return group.withHash(in.tagged(TAG).map(FieldReader::int64).orElse(0L));
   }
 
-  /** The record of a member's metadata. */
-  static CoordinatorRecord member(String group, ConsumerMember member) {
-    MemberMetadata said = member.metadata();
-    FieldWriter value =
-        value()
-            .compactOptional(said.instanceId())
-            .compactOptional(said.rackId())
-            .compactString(said.clientId())
-            .compactString(said.clientHost());
-    strings(value, said.topics());
-    value
-        .compactOptional(said.regex())
-        .int32(said.rebalanceTimeoutMs())
-        .compactOptional(said.assignor());
-    if (said.classic().isPresent()) {
-      value.onlyTagged(ONLY_TAG, classic(said.classic().get()));
-    } else {
-      value.varint(0);
-    }
-    return record(new RecordKey.OfMember(group, member.id()), value);
+  @Override
+  protected void writeMetadata(FieldWriter out, ConsumerMember member) {
+    MemberMetadata sent = member.metadata();
+    out.compactOptional(sent.instanceId()).compactOptional(sent.rackId());
+    out.compactString(sent.clientId()).compactString(sent.clientHost());
+    strings(out, sent.topics()).compactOptional(sent.regex());
+    out.int32(sent.rebalanceTimeoutMs()).compactOptional(sent.assignor());
+    sent.classic().ifPresentOrElse(it -> out.onlyTagged(TAG, classic(it)), () -> out.varint(0));
+  }
+
+  @Override
+  protected ConsumerMember readMetadata(FieldReader in, ConsumerMember member) {
+    return member.with(
+        new MemberMetadata(
+            in.optional(),
+            in.optional(),
+            in.string(),
+            in.string(),
+            strings(in),
+            in.optional(),
+            in.int32(),
+            in.optional(),
+            in.tagged(TAG).filter(field -> field.int8() > 0).map(ConsumerRecords::classic)));
   }
 
   private static Bytes classic(MemberMetadata.Classic classic) {
-    FieldWriter value =
-        new FieldWriter()
-            .int8(PRESENT)
-            .int32(classic.sessionTimeoutMs())
-            .compactCount(classic.protocols().size());
+    FieldWriter out = new FieldWriter().int8(PRESENT).int32(classic.sessionTimeoutMs());
+    out.compactCount(classic.protocols().size());
     for (Protocol protocol : classic.protocols()) {
-      value.compactString(protocol.name()).compactBytes(protocol.metadata()).varint(0);
+      out.compactString(protocol.name()).compactBytes(protocol.metadata()).varint(0);
     }
-    return value.varint(0).written();
+    return out.varint(0).written();
   }
 
-  private static void strings(FieldWriter value, Collection<String> strings) {
-    value.compactCount(strings.size());
-    strings.forEach(value::compactString);
-  }
-
-  /** The record of a member's target. */
-  static CoordinatorRecord target(String group, String member, SortedSet<PartitionId> target) {
-    SortedMap<Uuid, List<Integer>> byTopic = new TreeMap<>();
-    for (PartitionId each : target) {
-      byTopic.computeIfAbsent(each.topic(), _ -> new ArrayList<>()).add(each.number());
+  private static MemberMetadata.Classic classic(FieldReader in) {
+    int sessionTimeoutMs = in.int32();
+    List<Protocol> protocols = new ArrayList<>();
+    for (int left = in.count(); left > 0; left--) {
+      protocols.add(new Protocol(in.string(), in.bytes()));
+      in.skipTagged();
     }
-    FieldWriter value = value().compactCount(byTopic.size());
-    byTopic.forEach(
-        (topic, numbers) -> {
-          value.uuid(topic).compactCount(numbers.size());
-          numbers.forEach(value::int32);
-          value.varint(0);
-        });
-    return record(new RecordKey.OfTarget(group, member), value.varint(0));
+    return new MemberMetadata.Classic(sessionTimeoutMs, protocols);
   }
 
-  /** The record of a member's current assignment. */
-  static CoordinatorRecord current(String group, ConsumerMember member) {
-    CurrentAssignment current = member.current();
-    FieldWriter value =
-        value()
-            .int32(current.epoch())
-            .int32(current.previousEpoch())
-            .int8(current.state().number());
-    partitions(value, current.assigned());
-    partitions(value, current.revoking());
-    return record(new RecordKey.OfCurrent(group, member.id()), value.varint(0));
+  private static FieldWriter strings(FieldWriter out, Collection<String> strings) {
+    out.compactCount(strings.size());
+    strings.forEach(out::compactString);
+    return out;
   }
 
-  private static void partitions(FieldWriter value, SortedMap<PartitionId, Integer> partitions) {
-    SortedMap<Uuid, SortedMap<Integer, Integer>> byTopic = new TreeMap<>();
-    partitions.forEach(
-        (each, epoch) ->
-            byTopic.computeIfAbsent(each.topic(), _ -> new TreeMap<>()).put(each.number(), epoch));
-    value.compactCount(byTopic.size());
+  private static SortedSet<String> strings(FieldReader in) {
+    SortedSet<String> strings = new TreeSet<>();
+    for (int left = in.count(); left > 0; left--) {
+      strings.add(in.string());
+    }
+    return strings;
+  }
+
+  @Override
+  protected void writeTarget(FieldWriter out, Set<PartitionId> target) {
+    SortedMap<Uuid, List<Integer>> byTopic = PartitionId.byTopic(target);
+    out.compactCount(byTopic.size());
+    byTopic.forEach((topic, numbers) -> out.uuid(topic).compactInts(numbers).varint(0));
+  }
+
+  @Override
+  protected void writeAssigned(FieldWriter out, SortedMap<PartitionId, Integer> work) {
+    SortedMap<Uuid, List<Integer>> byTopic = PartitionId.byTopic(work.keySet());
+    out.compactCount(byTopic.size());
     byTopic.forEach(
-        (topic, epochs) -> {
-          value.uuid(topic).compactCount(epochs.size());
-          epochs.keySet().forEach(value::int32);
-          FieldWriter tagged = new FieldWriter().compactCount(epochs.size());
-          epochs.values().forEach(tagged::int32);
-          value.onlyTagged(ONLY_TAG, tagged.written());
-        });
+        (id, numbers) -> writeNumbers(out.uuid(id), numbers, n -> new PartitionId(id, n), work));
+  }
+
+  @Override
+  protected SortedMap<PartitionId, Integer> readWork(FieldReader in, int otherwise) {
+    SortedMap<PartitionId, Integer> partitions = new TreeMap<>();
+    for (int left = in.count(); left > 0; left--) {
+      Uuid topic = in.uuid();
+      readNumbers(in, otherwise, (n, epoch) -> partitions.put(new PartitionId(topic, n), epoch));
+    }
+    return partitions;
   }
 
   /** The record of the topics that a regular expression matches. */
-  static CoordinatorRecord regex(String group, String regex, ResolvedRegex resolved) {
-    FieldWriter value = value();
-    strings(value, resolved.topics());
-    value.int64(resolved.version()).int64(resolved.resolvedMs()).varint(0);
-    return record(new RecordKey.OfRegex(group, regex), value);
+  static CoordinatorRecord regex(String group, String regex, ResolvedRegex it) {
+    return record(
+        key(KEYS.own(), group, regex),
+        out -> strings(out, it.topics()).int64(it.version()).int64(it.resolvedMs()).varint(0));
   }
 
   static CoordinatorRecord regexGone(String group, String regex) {
-    return gone(new RecordKey.OfRegex(group, regex));
+    return tombstone(KEYS.own(), group, regex);
   }
 
-  static CoordinatorRecord targetGone(String group, String member) {
-    return gone(new RecordKey.OfTarget(group, member));
-  }
-
-  /** The records that delete a member. */
-  static List<CoordinatorRecord> memberGone(String group, String member) {
-    return List.of(
-        gone(new RecordKey.OfCurrent(group, member)),
-        targetGone(group, member),
-        gone(new RecordKey.OfMember(group, member)));
+  @Override
+  protected ConsumerGroup replayOwn(
+      ConsumerGroup group, FieldReader key, Optional<ByteBuffer> value) {
+    String regex = key.string();
+    return group.withRegexes(
+        value
+            .map(fields -> new FieldReader(fields, VERSION, 0))
+            .map(in -> new ResolvedRegex(strings(in), in.int64(), in.int64()))
+            .map(resolved -> group.regexes().plus(regex, resolved))
+            .orElseGet(() -> group.regexes().minus(regex)));
   }
 
   /** The records that delete a group. */
-  static List<CoordinatorRecord> gone(ConsumerGroup group) {
+  List<CoordinatorRecord> tombstones(ConsumerGroup group) {
     List<CoordinatorRecord> records = new ArrayList<>();
-    group.regexes().keySet().stream()
-        .sorted()
-        .forEach(regex -> records.add(regexGone(group.id(), regex)));
-    Set<String> targets = group.targets().keySet();
-    targets.stream()
+    new TreeSet<>(group.regexes().keySet()).forEach(it -> records.add(regexGone(group.id(), it)));
+    group.core().targets().keySet().stream()
         .filter(member -> !group.members().containsKey(member))
         .sorted()
-        .forEach(member -> records.add(targetGone(group.id(), member)));
-    group.members().keySet().forEach(member -> records.addAll(memberGone(group.id(), member)));
-    records.add(gone(new RecordKey.OfTargetEpoch(group.id())));
-    records.add(gone(new RecordKey.OfConsumers(group.id())));
+        .forEach(member -> records.add(tombstone(KEYS.target(), group.id(), member)));
+    records.addAll(tombstones(group.id(), group.members().keySet()));
     return records;
   }
 }

@@ -1,62 +1,40 @@
 package io.barnabas.coordinator.group;
 
-import io.barnabas.coordinator.assignor.PartitionId;
 import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * A member's progress towards its target.
  *
- * @param epoch the epoch that the member must name in its next heartbeat; {@link #AWAY} for a
- *     static member that has left for a while
- * @param previousEpoch the epoch that it names if it missed the last answer
- * @param assigned the partitions that it may use, with the epochs in which it got them
- * @param revoking the partitions that it must give up first. No other member gets them until then
+ * @param <W> the unit of work
+ * @param epoch the epoch that the member must name in its next heartbeat
+ * @param previousEpoch the epoch that it names if it missed the last response
+ * @param assigned the work that it may do, with the epochs in which it got it
+ * @param revoking the work that it must give up first. No other member gets it until then
  */
-record CurrentAssignment(
+record CurrentAssignment<W>(
     int epoch,
     int previousEpoch,
     State state,
-    SortedMap<PartitionId, Integer> assigned,
-    SortedMap<PartitionId, Integer> revoking) {
-  /** In place of the epoch of a static member that has left for a while. */
-  static final int AWAY = -2;
-
-  /** The assignment of a newcomer. */
-  static final CurrentAssignment NEW =
-      new CurrentAssignment(
-          0, 0, State.STABLE, Collections.emptySortedMap(), Collections.emptySortedMap());
-
-  /** By Kafka's numbers. */
+    SortedMap<W, Integer> assigned,
+    SortedMap<W, Integer> revoking) {
+  /** How far the member is. */
   enum State {
     /** The member has its whole target. */
-    STABLE(0),
-    /** The member has to give up partitions. */
-    UNREVOKED(1),
-    /** The member waits for partitions that other members have to give up. */
-    UNRELEASED(2),
-    /** A state of a later release. */
-    UNKNOWN(127);
-
-    private final int number;
-
-    State(int number) {
-      this.number = number;
-    }
-
-    int number() {
-      return number;
-    }
-
-    static State of(int number) {
-      for (State state : values()) {
-        if (state.number == number) {
-          return state;
-        }
-      }
-      return UNKNOWN;
-    }
+    STABLE,
+    /** The member has to give up work, and stays in its old epoch until it has. */
+    UNREVOKED,
+    /** The member is in the new epoch, and waits for work that other members have to give up. */
+    UNRELEASED,
+    /** A state of a later release. It is never written. */
+    UNKNOWN
   }
 
   CurrentAssignment {
@@ -64,18 +42,62 @@ record CurrentAssignment(
     revoking = Collections.unmodifiableSortedMap(new TreeMap<>(revoking));
   }
 
-  /** In the same state, in another epoch. */
-  CurrentAssignment inEpoch(int next) {
-    return new CurrentAssignment(next, epoch, state, assigned, revoking);
+  /** The assignment of a newcomer. */
+  static <W> CurrentAssignment<W> none() {
+    return new CurrentAssignment<>(0, 0, State.STABLE, new TreeMap<W, Integer>(), new TreeMap<>());
   }
 
-  /** Whether the member has a partition, or still has to give it up. */
-  boolean holds(PartitionId partition) {
-    return assigned.containsKey(partition) || revoking.containsKey(partition);
+  /** The assignment of a member that has stopped all its work, and gets it again. */
+  CurrentAssignment<W> stopped(int inEpoch, int previous) {
+    return new CurrentAssignment<>(inEpoch, previous, State.STABLE, assigned, new TreeMap<>());
+  }
+
+  /** Whether the member has this work, or still has to give it up. */
+  boolean holds(W work) {
+    return assigned.containsKey(work) || revoking.containsKey(work);
+  }
+
+  /** The epoch since which the member holds this work. */
+  Optional<Integer> since(W work) {
+    return Optional.ofNullable(assigned.getOrDefault(work, revoking.get(work)));
+  }
+
+  boolean isRevoking() {
+    return state == State.UNREVOKED;
   }
 
   /** Whether the member has its whole target of this epoch. */
   boolean isReconciledTo(int assignmentEpoch) {
     return state == State.STABLE && epoch == assignmentEpoch;
+  }
+
+  /**
+   * The next step towards a target.
+   *
+   * @param hasStopped whether the member is known to do none of this work
+   * @param removeHeld removes the work that other members must give up first
+   * @param epochOf the epoch to note for work that the member gets
+   */
+  CurrentAssignment<W> towards(
+      Set<W> target,
+      int targetEpoch,
+      Predicate<Set<W>> hasStopped,
+      Consumer<Set<W>> removeHeld,
+      ToIntFunction<W> epochOf) {
+    SortedMap<W, Integer> kept = new TreeMap<>(assigned);
+    kept.keySet().retainAll(target);
+    SortedMap<W, Integer> lost = new TreeMap<>(assigned);
+    lost.keySet().removeAll(target);
+    if (!lost.isEmpty() && !hasStopped.test(lost.keySet())) {
+      return new CurrentAssignment<>(epoch, epoch, State.UNREVOKED, kept, lost);
+    }
+    Set<W> missing = new TreeSet<>(target);
+    missing.removeAll(kept.keySet());
+    if (!missing.isEmpty()) {
+      removeHeld.accept(missing);
+    }
+    missing.forEach(work -> kept.put(work, epochOf.applyAsInt(work)));
+    State next = kept.size() < target.size() ? State.UNRELEASED : State.STABLE;
+    return new CurrentAssignment<>(targetEpoch, epoch, next, kept, new TreeMap<>());
   }
 }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
  * means nothing.
  */
 final class DeletedCommits {
-  private final CurrentAssignment current;
+  private final CurrentAssignment<PartitionId> current;
   private final Map<Uuid, String> names;
 
   /** By partition number: the ids of the deleted topics in which the member has that partition. */
@@ -64,7 +64,7 @@ final class DeletedCommits {
   /** Finds the partitions of a request whose offsets belong to deleted topics. */
   static Predicate<TopicIdPartition> in(
       OffsetCommitRequestData request, GroupsState state, ClusterImage image) {
-    Optional<ConsumerGroup> group = state.consumers(request.groupId());
+    Optional<ConsumerGroup> group = state.group(request.groupId(), ConsumerGroup.class);
     Optional<ConsumerMember> member =
         group
             .flatMap(known -> known.member(request.memberId()))
@@ -75,7 +75,8 @@ final class DeletedCommits {
   }
 
   /** Most members commit only partitions that they have. */
-  private static boolean hasAll(CurrentAssignment current, OffsetCommitRequestData request) {
+  private static boolean hasAll(
+      CurrentAssignment<PartitionId> current, OffsetCommitRequestData request) {
     return request.topics().stream()
         .allMatch(
             topic ->
@@ -83,9 +84,8 @@ final class DeletedCommits {
                     .allMatch(each -> has(current, topic.topicId(), each.partitionIndex())));
   }
 
-  private static boolean has(CurrentAssignment current, Uuid topic, int number) {
-    PartitionId partition = new PartitionId(topic, number);
-    return current.assigned().containsKey(partition) || current.revoking().containsKey(partition);
+  private static boolean has(CurrentAssignment<PartitionId> current, Uuid topic, int number) {
+    return current.holds(new PartitionId(topic, number));
   }
 
   private boolean matches(TopicIdPartition committed) {

@@ -41,9 +41,7 @@ final class Downgrade {
     step.forget(group.id());
     step.store(classic);
     for (ClassicMember member : classic.members().values()) {
-      step.cancel(new GroupTimer.Revoke(group.id(), member.id()));
-      step.cancel(new GroupTimer.Rejoin(group.id(), member.id()));
-      step.cancel(new GroupTimer.Resync(group.id(), member.id()));
+      step.cancelDeadlines(group.id(), member.id());
       step.heard(classic, member);
     }
     rebalance.begin(step, classic);

@@ -4,7 +4,6 @@ import static io.barnabas.world.HeapShare.bytesOf;
 
 import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.coordinator.group.ClassicMember.Protocol;
-import io.barnabas.coordinator.group.ConsumerGroup.ResolvedRegex;
 import io.barnabas.world.HeapShare;
 import java.util.Collection;
 import java.util.List;
@@ -27,9 +26,6 @@ final class GroupBytes {
 
   /** Keys of maps and of timers come from different requests, so each is a copy. */
   private static final int COPIES_OF_ID = 3;
-
-  /** A parsed topology with short names takes so many times the size of its record. */
-  private static final int TOPOLOGY_FACTOR = 32;
 
   private GroupBytes() {}
 
@@ -110,78 +106,32 @@ final class GroupBytes {
   }
 
   private static long of(Group group) {
-    return ofOwner(group.id())
-        + switch (group) {
-          case ClassicGroup classic -> ofClassic(classic);
-          case ConsumerGroup consumers -> ofConsumers(consumers);
-          case StreamsGroup streams -> ofStreams(streams);
-        };
+    return ofOwner(group.id()) + group.heapBytes();
   }
 
-  private static long ofClassic(ClassicGroup group) {
-    long bytes = ofText(group.protocolType()) + ofText(group.protocol());
-    bytes += group.pendingJoin().stream().mapToLong(GroupBytes::ofOwner).sum();
-    for (ClassicMember member : group.members().values()) {
-      bytes += ofOwner(member.id()) + ofText(member.instanceId()) + bytesOf(member.clientId());
-      // The request of a waiting member stays in the heap, with its own copy of the group's id.
-      bytes += bytesOf(group.id()) + ofProtocols(member.protocols()) + member.assignment().size();
-    }
-    return bytes;
-  }
-
-  private static long ofConsumers(ConsumerGroup group) {
-    long bytes = ofTargets(group.targets().values());
-    for (Map.Entry<String, ResolvedRegex> each : group.regexes().entrySet()) {
-      bytes += bytesOf(each.getKey()) + ofTexts(each.getValue().topics());
-    }
-    for (ConsumerMember member : group.members().values()) {
-      MemberMetadata sent = member.metadata();
-      bytes += ofOwner(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.clientId());
-      bytes += ofText(sent.rackId()) + ofText(sent.regex()) + ofTexts(sent.topics());
-      bytes += sent.classic().map(classic -> ofProtocols(classic.protocols())).orElse(0L);
-      // Each partition is also in the member's last report.
-      bytes += 2 * ofAssignment(member.current().assigned(), member.current().revoking());
-    }
-    return bytes;
-  }
-
-  private static long ofStreams(StreamsGroup group) {
-    long bytes = ofTargets(group.targets().values());
-    bytes += group.application().map(known -> (long) known.bytes() * TOPOLOGY_FACTOR).orElse(0L);
-    for (StreamsMember member : group.members().values()) {
-      StreamsMember.Metadata sent = member.metadata();
-      bytes += ofOwner(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.client().id());
-      bytes += ofText(sent.rackId()) + bytesOf(sent.process());
-      bytes += ofText(sent.endpoint().map(StreamsMember.Endpoint::host));
-      bytes += ofTexts(sent.tags().keySet()) + ofTexts(sent.tags().values());
-      bytes += ofAssignment(member.current().assigned(), member.current().revoking());
-    }
-    return bytes;
-  }
-
-  private static long ofOwner(String id) {
+  static long ofOwner(String id) {
     return OWNER_BYTES + COPIES_OF_ID * bytesOf(id);
   }
 
-  private static long ofProtocols(List<Protocol> protocols) {
+  static long ofProtocols(List<Protocol> protocols) {
     return protocols.stream()
         .mapToLong(each -> 2 * ENTRY_BYTES + bytesOf(each.name()) + each.metadata().size())
         .sum();
   }
 
-  private static long ofTargets(Collection<? extends Set<?>> targets) {
+  static long ofTargets(Collection<? extends Set<?>> targets) {
     return ENTRY_BYTES * targets.stream().mapToLong(Set::size).sum();
   }
 
-  private static long ofAssignment(Map<?, ?> assigned, Map<?, ?> revoking) {
+  static long ofAssignment(Map<?, ?> assigned, Map<?, ?> revoking) {
     return (long) ENTRY_BYTES * (assigned.size() + revoking.size());
   }
 
-  private static long ofTexts(Collection<String> texts) {
+  static long ofTexts(Collection<String> texts) {
     return texts.stream().mapToLong(text -> ENTRY_BYTES + bytesOf(text)).sum();
   }
 
-  private static long ofText(Optional<String> text) {
+  static long ofText(Optional<String> text) {
     return text.map(HeapShare::bytesOf).orElse(0L);
   }
 }

@@ -91,6 +91,13 @@ public sealed interface GroupCommand {
     public Commit(OffsetCommitRequestData request, int version) {
       this(request, version, Optional.empty());
     }
+
+    /** False for an administrator, and for a consumer that assigns its partitions itself. */
+    boolean namesMember() {
+      return request.generationIdOrMemberEpoch() >= 0
+          || !request.memberId().isEmpty()
+          || request.groupInstanceId() != null;
+    }
   }
 
   /** Forgets some offsets; answered with an OffsetDeleteResponseData. */

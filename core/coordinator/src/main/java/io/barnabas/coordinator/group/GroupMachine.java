@@ -9,48 +9,48 @@ import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.StateMachine;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The groups of one partition of {@code __consumer_offsets}. Has no state of its own. */
 public final class GroupMachine implements StateMachine<GroupsState, GroupCommand, GroupTimer> {
   private final GroupLimits limits;
-  private final ConsumerLimits consumerLimits;
-  private final StreamsLimits streamsLimits;
   private final StreamsHeartbeats streams;
   private final Rebalance rebalance;
   private final Joining joining;
   private final ClassicMembers members;
   private final Offsets offsets;
   private final Downgrade downgrade;
-  private final ConsumerMembers consumers;
+  private final ConsumerMembership consumers;
   private final ConsumerHeartbeats heartbeats;
   private final MixedJoining mixedJoining;
   private final MixedMembers mixedMembers;
+
+  /** One for each type of group with epochs. Each ignores the groups of other types. */
+  private final List<Membership<?, ?, ?>> memberships;
 
   /** With these limits. */
   public GroupMachine(
       GroupLimits limits, ConsumerLimits consumerLimits, StreamsLimits streamsLimits) {
     this.limits = limits;
-    this.streamsLimits = streamsLimits;
-    streams = new StreamsHeartbeats(streamsLimits);
-    this.consumerLimits = consumerLimits;
     rebalance = new Rebalance(limits);
     joining = new Joining(limits, rebalance);
     members = new ClassicMembers(rebalance);
     offsets = new Offsets(limits);
     downgrade = new Downgrade(limits, consumerLimits, rebalance);
-    consumers = new ConsumerMembers(downgrade);
-    ConsumerEpochs epochs =
-        new ConsumerEpochs(new ConsumerTargets(consumerLimits), new RegexTopics(consumerLimits));
-    heartbeats =
-        new ConsumerHeartbeats(consumerLimits, epochs, consumers, new Upgrade(consumerLimits));
-    mixedJoining = new MixedJoining(limits, consumerLimits, epochs);
+    consumers = new ConsumerMembership(consumerLimits, downgrade);
+    heartbeats = new ConsumerHeartbeats(consumerLimits, consumers);
+    mixedJoining = new MixedJoining(limits, consumerLimits, consumers);
     mixedMembers = new MixedMembers(consumers);
+    StreamsMembership applications = new StreamsMembership(streamsLimits);
+    streams = new StreamsHeartbeats(streamsLimits, applications);
+    memberships = List.of(consumers, applications);
   }
 
   @Override
@@ -85,18 +85,13 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
           value
               .map(bytes -> state.with(GroupRecords.decode(group, bytes)))
               .orElseGet(() -> withoutClassic(state, group));
-      case RecordKey.OfConsumers(String group) -> ConsumerReplay.epoch(state, group, value);
-      case RecordKey.OfMember(String group, String member) ->
-          ConsumerReplay.member(state, group, member, value);
-      case RecordKey.OfTargetEpoch(String group) -> ConsumerReplay.targetEpoch(state, group, value);
-      case RecordKey.OfTarget(String group, String member) ->
-          ConsumerReplay.target(state, group, member, value);
-      case RecordKey.OfCurrent(String group, String member) ->
-          ConsumerReplay.current(state, group, member, value);
-      case RecordKey.OfRegex(String group, String regex) ->
-          ConsumerReplay.regex(state, group, regex, value);
-      case RecordKey.OfStreams key -> StreamsReplay.of(state, key, value);
-      case RecordKey.Unknown _ -> state;
+      case RecordKey.Other key -> {
+        GroupsState next = state;
+        for (Membership<?, ?, ?> each : memberships) {
+          next = each.records().replay(next, key, value);
+        }
+        yield next;
+      }
     };
   }
 
@@ -110,40 +105,14 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       GroupsState state, ClusterImage image, long nowMs) {
     Step step = new Step(state, nowMs);
     for (Group group : state.groups().values()) {
-      switch (group) {
-        case ClassicGroup classic ->
-            classic.members().values().forEach(member -> step.heard(classic, member));
-        case ConsumerGroup consumer -> {
-          ConsumerSettings settings = ConsumerSettings.of(image, consumer.id(), consumerLimits);
-          consumer.members().values().forEach(member -> expect(step, consumer, member, settings));
-        }
-        case StreamsGroup application -> {
-          StreamsSettings settings = StreamsSettings.of(image, group.id(), streamsLimits);
-          application
-              .members()
-              .values()
-              .forEach(member -> StreamsMembers.expect(step, group.id(), member, settings));
-        }
+      if (group instanceof ClassicGroup classic) {
+        classic.members().values().forEach(member -> step.heard(classic, member));
       }
+      memberships.forEach(each -> each.loaded(step, group.id(), image));
     }
     step.timer(new GroupTimer.Expiry(), limits.expiryIntervalMs());
     DeletedTopics.look(step, image);
     return step.decision();
-  }
-
-  private static void expect(
-      Step step, ConsumerGroup group, ConsumerMember member, ConsumerSettings settings) {
-    int sessionMs =
-        member
-            .metadata()
-            .classic()
-            .map(MemberMetadata.Classic::sessionTimeoutMs)
-            .orElse(settings.sessionTimeoutMs());
-    step.timer(new GroupTimer.Session(group.id(), member.id()), sessionMs);
-    if (member.current().state() == CurrentAssignment.State.UNREVOKED) {
-      step.timer(
-          new GroupTimer.Revoke(group.id(), member.id()), member.metadata().rebalanceTimeoutMs());
-    }
   }
 
   @Override
@@ -162,25 +131,30 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
       case GroupCommand.Join join -> join(step, join, waiter);
       case GroupCommand.Sync sync ->
           state
-              .consumers(sync.request().groupId())
+              .group(sync.request().groupId(), ConsumerGroup.class)
               .ifPresentOrElse(
                   group -> mixedMembers.sync(step, group, sync.request(), sync.image(), waiter),
                   () -> members.sync(step, sync.request(), waiter));
       case GroupCommand.Heartbeat beat ->
           state
-              .consumers(beat.request().groupId())
+              .group(beat.request().groupId(), ConsumerGroup.class)
               .ifPresentOrElse(
                   group -> mixedMembers.heartbeat(step, group, beat.request(), waiter),
                   () -> members.heartbeat(step, beat.request(), waiter));
       case GroupCommand.ConsumerHeartbeat beat -> {
-        return heartbeat(step, beat, waiter);
+        return heartbeat(
+            step, waiter, () -> heartbeats.decide(step, beat), ConsumerHeartbeats::refusal);
       }
       case GroupCommand.StreamsHeartbeat beat -> {
-        return heartbeat(step, beat, waiter, image);
+        return heartbeat(
+            step,
+            waiter,
+            () -> streams.decide(step, beat, image),
+            e -> StreamsAnswer.refusal(Errors.forException(e), ErrorMessages.messageOf(e)));
       }
       case GroupCommand.Leave leave ->
           state
-              .consumers(leave.request().groupId())
+              .group(leave.request().groupId(), ConsumerGroup.class)
               .ifPresentOrElse(
                   group -> mixedMembers.leave(step, leave.request(), group, waiter),
                   () -> members.leave(step, leave, waiter));
@@ -193,54 +167,36 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   private void join(Step step, GroupCommand.Join join, long waiter) {
     String id = join.request().groupId();
-    Optional<ConsumerGroup> consumer = step.state().consumers(id);
+    Optional<ConsumerGroup> consumer = step.state().group(id, ConsumerGroup.class);
     if (consumer.isPresent() && !consumer.get().isVacant()) {
       mixedJoining.decide(step, consumer.get(), join, waiter);
       // A static member that spoke the consumer protocol may have been the last one.
       step.state()
-          .consumers(id)
+          .group(id, ConsumerGroup.class)
           .filter(downgrade::isDue)
           .ifPresent(group -> downgrade.carryOut(step, group));
       return;
     }
-    if (step.state().streams(id).filter(group -> !group.isVacant()).isPresent()) {
+    Optional<Group> other = step.state().group(id).filter(it -> !(it instanceof ClassicGroup));
+    if (other.isPresent() && !other.get().isVacant()) {
       step.answer(waiter, Step.refusedJoin("", Errors.INCONSISTENT_GROUP_PROTOCOL));
       return;
     }
-    step.forgetUnlessClassic(id);
+    other.ifPresent(_ -> step.forget(id));
     joining.decide(step, join, waiter);
   }
 
   /** A refused heartbeat changes nothing. */
-  private CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
-      Step step, GroupCommand.ConsumerHeartbeat beat, long waiter) {
+  private static CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
+      Step step, long waiter, Supplier<Object> decide, Function<ApiException, Object> refusal) {
     GroupsState before = step.state();
     try {
-      heartbeats.decide(step, beat, waiter);
+      step.answer(waiter, decide.get());
       return step.decision();
     } catch (ApiException e) {
-      Step refusal = new Step(before, step.nowMs());
-      refusal.answer(
-          waiter,
-          new ConsumerGroupHeartbeatResponseData()
-              .setErrorCode(Errors.forException(e).code())
-              .setErrorMessage(e.getMessage()));
-      return refusal.decision();
-    }
-  }
-
-  /** As above. */
-  private CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
-      Step step, GroupCommand.StreamsHeartbeat beat, long waiter, ClusterImage image) {
-    GroupsState before = step.state();
-    try {
-      step.answer(waiter, streams.decide(step, beat, image));
-      return step.decision();
-    } catch (ApiException e) {
-      Step refusal = new Step(before, step.nowMs());
-      refusal.answer(
-          waiter, StreamsAnswer.refusal(Errors.forException(e), ErrorMessages.messageOf(e)));
-      return refusal.decision();
+      Step refused = new Step(before, step.nowMs());
+      refused.answer(waiter, refusal.apply(e));
+      return refused.decision();
     }
   }
 
@@ -251,20 +207,15 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     switch (timer) {
       case GroupTimer.Session(String id, String member) -> {
         ifClassic(step, id, (s, group) -> rebalance.sessionTimedOut(s, group, member));
-        ifConsumers(step, id, (s, group) -> consumers.timedOut(s, group, member));
-        state.streams(id).ifPresent(group -> StreamsMembers.remove(step, group, member));
+        memberships.forEach(each -> each.timedOut(step, id, member));
       }
       case GroupTimer.Join(String id) -> ifClassic(step, id, rebalance::joinTimedOut);
       case GroupTimer.Gather(String id) -> ifClassic(step, id, rebalance::gathered);
       case GroupTimer.Sync(String id) -> ifClassic(step, id, rebalance::syncTimedOut);
-      case GroupTimer.Revoke(String id, String member) -> {
-        ifConsumers(step, id, (s, group) -> consumers.revokeTimedOut(s, group, member));
-        state.streams(id).ifPresent(group -> StreamsMembers.revokeTimedOut(step, group, member));
-      }
-      case GroupTimer.Rejoin(String id, String member) ->
-          ifConsumers(step, id, (s, group) -> consumers.timedOut(s, group, member));
-      case GroupTimer.Resync(String id, String member) ->
-          ifConsumers(step, id, (s, group) -> consumers.timedOut(s, group, member));
+      case GroupTimer.Revoke(String id, String member) ->
+          memberships.forEach(each -> each.revokeTimedOut(step, id, member));
+      case GroupTimer.Rejoin(String id, String member) -> consumers.timedOut(step, id, member);
+      case GroupTimer.Resync(String id, String member) -> consumers.timedOut(step, id, member);
       case GroupTimer.Forget _ -> DeletedTopics.forget(step);
       case GroupTimer.Adopt adopt -> DeletedTopics.adopt(step, adopt);
       case GroupTimer.Expiry _ -> {
@@ -277,10 +228,6 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   private static void ifClassic(Step step, String id, BiConsumer<Step, ClassicGroup> action) {
     step.state().classic(id).ifPresent(group -> action.accept(step, group));
-  }
-
-  private static void ifConsumers(Step step, String id, BiConsumer<Step, ConsumerGroup> action) {
-    step.state().consumers(id).ifPresent(group -> action.accept(step, group));
   }
 
   @Override

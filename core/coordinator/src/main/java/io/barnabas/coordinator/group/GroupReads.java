@@ -102,7 +102,9 @@ public final class GroupReads {
    */
   public static Errors mayFetch(
       GroupsState state, String group, Optional<String> memberId, int memberEpoch) {
-    return CommitChecks.ofFetch(state, group, memberId, memberEpoch);
+    return memberId.isEmpty() && memberEpoch < 0
+        ? Errors.NONE
+        : state.group(group).map(it -> it.checkFetch(memberId, memberEpoch)).orElse(Errors.NONE);
   }
 
   /** Whether a group of any type has this name. */
@@ -112,12 +114,7 @@ public final class GroupReads {
 
   /** The number of a group's members. */
   public static int memberCount(GroupsState state, String id) {
-    return switch (state.group(id).orElse(null)) {
-      case ClassicGroup classic -> classic.members().size();
-      case ConsumerGroup consumers -> consumers.members().size();
-      case StreamsGroup streams -> streams.members().size();
-      case null -> 0;
-    };
+    return state.group(id).map(group -> group.members().size()).orElse(0);
   }
 
   /** A group of the classic protocol with its members; empty if there is none. */

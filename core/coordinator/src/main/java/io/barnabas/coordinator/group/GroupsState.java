@@ -52,18 +52,9 @@ public record GroupsState(
     return group(id).filter(ClassicGroup.class::isInstance).map(ClassicGroup.class::cast);
   }
 
-  /** A group of the consumer protocol. */
-  Optional<ConsumerGroup> consumers(String id) {
-    return Optional.ofNullable(groups.get(id))
-        .filter(ConsumerGroup.class::isInstance)
-        .map(ConsumerGroup.class::cast);
-  }
-
-  /** A group of Kafka Streams' own protocol. */
-  Optional<StreamsGroup> streams(String id) {
-    return Optional.ofNullable(groups.get(id))
-        .filter(StreamsGroup.class::isInstance)
-        .map(StreamsGroup.class::cast);
+  /** The group with this id, if it has had members and is of this type. */
+  <G extends Group> Optional<G> group(String id, Class<G> type) {
+    return Optional.ofNullable(groups.get(id)).filter(type::isInstance).map(type::cast);
   }
 
   /** The ids of all groups. */

@@ -18,11 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks heartbeats of the consumer protocol. */
 final class HeartbeatChecks {
-  /** The epoch with which a member joins. */
-  static final int JOINS = 0;
-
-  /** The epoch with which a member leaves. */
-  static final int LEAVES = -1;
 
   private static final int FIRST_WITH_OWN_IDS = 1;
   private static final int NOT_SAID = -1;
@@ -37,17 +32,17 @@ final class HeartbeatChecks {
   static void check(
       ConsumerGroupHeartbeatRequestData request, int version, List<String> assignors) {
     int epoch = request.memberEpoch();
-    if (version >= FIRST_WITH_OWN_IDS || epoch > JOINS || epoch == LEAVES) {
+    if (version >= FIRST_WITH_OWN_IDS || epoch > EpochMember.JOINS || epoch == EpochMember.LEAVES) {
       notEmpty(request.memberId(), "MemberId");
     }
     notEmpty(request.groupId(), "GroupId");
     notEmpty(request.instanceId(), "InstanceId");
     notEmpty(request.rackId(), "RackId");
-    if (epoch == JOINS) {
+    if (epoch == EpochMember.JOINS) {
       checkJoin(request);
-    } else if (epoch == CurrentAssignment.AWAY && request.instanceId() == null) {
+    } else if (epoch == EpochMember.AWAY && request.instanceId() == null) {
       throw new InvalidRequestException("InstanceId can't be null.");
-    } else if (epoch < CurrentAssignment.AWAY) {
+    } else if (epoch < EpochMember.AWAY) {
       throw new InvalidRequestException("MemberEpoch is invalid.");
     }
     String assignor = request.serverAssignor();
@@ -56,7 +51,7 @@ final class HeartbeatChecks {
           "ServerAssignor %s is not supported. Supported assignors: %s."
               .formatted(assignor, String.join(", ", assignors)));
     }
-    regex(request).ifPresent(regex -> ClientRegex.compile(REGEX, regex));
+    regex(request).ifPresent(regex -> ClientRegex.compile(RegexMatches.FIELD, regex));
   }
 
   private static void checkJoin(ConsumerGroupHeartbeatRequestData request) {
@@ -80,9 +75,6 @@ final class HeartbeatChecks {
       throw new InvalidRequestException(name + " can't be empty.");
     }
   }
-
-  /** The name that error messages have for the regular expression of a request. */
-  static final String REGEX = "SubscribedTopicRegex";
 
   /** The regular expression of a request, if it has one. */
   static Optional<String> regex(ConsumerGroupHeartbeatRequestData request) {
@@ -118,7 +110,7 @@ final class HeartbeatChecks {
   /** Checks the epoch of a known member. */
   static void checkEpoch(ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
     int said = request.memberEpoch();
-    if (said == JOINS || said == member.epoch()) {
+    if (said == EpochMember.JOINS || said == member.epoch()) {
       return;
     }
     if (said > member.epoch()) {

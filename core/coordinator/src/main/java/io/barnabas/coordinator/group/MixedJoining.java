@@ -20,12 +20,12 @@ import org.apache.kafka.common.protocol.Errors;
 final class MixedJoining {
   private final GroupLimits limits;
   private final ConsumerLimits consumers;
-  private final ConsumerEpochs epochs;
+  private final ConsumerMembership members;
 
-  MixedJoining(GroupLimits limits, ConsumerLimits consumers, ConsumerEpochs epochs) {
+  MixedJoining(GroupLimits limits, ConsumerLimits consumers, ConsumerMembership members) {
     this.limits = limits;
     this.consumers = consumers;
-    this.epochs = epochs;
+    this.members = members;
   }
 
   void decide(Step step, ConsumerGroup group, GroupCommand.Join command, long waiter) {
@@ -51,8 +51,8 @@ final class MixedJoining {
         step.answer(waiter, Step.refusedJoin(id, Errors.FENCED_INSTANCE_ID));
         return;
       }
-      ConsumerMembers.Found found = ConsumerMembers.replace(step, group, sameInstance.get(), id);
-      join(step, found.group(), found.member(), command, waiter);
+      ConsumerGroup replaced = members.replace(step, group, sameInstance.get(), id);
+      join(step, replaced, replaced.member(id).orElseThrow(), command, waiter);
       return;
     } else if (instanceId.isPresent() && !isNewcomer && sameInstance.isEmpty()) {
       step.answer(waiter, Step.refusedJoin(id, Errors.UNKNOWN_MEMBER_ID));
@@ -118,14 +118,15 @@ final class MixedJoining {
     ClassicSubscription subscription = ClassicSubscription.of(protocols).orElseThrow();
     ConsumerMember says = was.with(metadata(request, command.client(), protocols, subscription));
     // A classic member matches topics itself, so its rights do not limit the other members.
-    ConsumerEpochs.Seen seen = new ConsumerEpochs.Seen(image, Optional.empty(), topic -> true);
-    ConsumerGroup group = epochs.said(step, before, was, says, seen);
-    group = epochs.retarget(step, group, ConsumerSettings.of(image, group.id(), consumers), image);
+    ConsumerMembership.Seen seen =
+        new ConsumerMembership.Seen(image, Optional.empty(), topic -> true);
+    ConsumerGroup group = members.update(step, before, was, says, seen);
+    group = members.retarget(step, group, ConsumerSettings.of(image, group.id(), consumers), image);
     // The report counts even if the member has missed an answer. Otherwise the member could never
     // reach its assignment.
     OwnedPartitions ownedPartitions =
         OwnedPartitions.only(ClassicSubscription.ids(subscription.owned(), image));
-    ConsumerMember member = epochs.reconcile(step, group, was.id(), ownedPartitions, image);
+    ConsumerMember member = members.reconcile(step, group, was.id(), ownedPartitions, image);
     step.cancel(new GroupTimer.Rejoin(group.id(), member.id()));
     step.timer(
         new GroupTimer.Resync(group.id(), member.id()), says.metadata().rebalanceTimeoutMs());

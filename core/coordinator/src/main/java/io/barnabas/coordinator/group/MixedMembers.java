@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides the requests of classic members of consumer groups, after they have joined. */
 final class MixedMembers {
-  private final ConsumerMembers members;
+  private final ConsumerMembership members;
 
-  MixedMembers(ConsumerMembers members) {
+  MixedMembers(ConsumerMembership members) {
     this.members = members;
   }
 

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Commits, deletes and expires the offsets of groups. */
 final class Offsets {
   private static final long NOT_SAID = -1;
+  private static final int FIRST_WITH_TOPIC_IDS = 10;
 
   private final GroupLimits limits;
 
@@ -46,12 +48,12 @@ final class Offsets {
    */
   void commit(Step step, GroupCommand.Commit command, ClusterImage image, long waiter) {
     OffsetCommitRequestData request = command.request();
-    Function<TopicIdPartition, Errors> refusal = CommitChecks.of(step, command);
+    Function<TopicIdPartition, Errors> refusal = checkMember(step, command);
     Predicate<TopicIdPartition> ofDeleted = DeletedCommits.in(request, step.state(), image);
     OffsetCommitResponseData answer = new OffsetCommitResponseData();
     for (OffsetCommitRequestTopic topic : request.topics()) {
       NamedTopic named = new NamedTopic(topic.name(), topic.topicId());
-      Errors ofTopic = CommitChecks.ofTopic(named, command.version(), image);
+      Errors ofTopic = checkTopic(named, command.version(), image);
       OffsetCommitResponseTopic answered =
           new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
       for (OffsetCommitRequestPartition partition : topic.partitions()) {
@@ -77,6 +79,33 @@ final class Offsets {
       answer.topics().add(answered);
     }
     step.answer(waiter, answer);
+  }
+
+  /** The error of a commit for each partition, or NONE. */
+  static Function<TopicIdPartition, Errors> checkMember(Step step, GroupCommand.Commit command) {
+    Optional<Group> known = step.state().group(command.request().groupId());
+    if (known.isEmpty()) {
+      Errors missing =
+          command.version() < EpochGroup.FIRST_COMMIT_WITH_EPOCHS
+              ? Errors.ILLEGAL_GENERATION
+              : Errors.GROUP_ID_NOT_FOUND;
+      return _ -> command.request().generationIdOrMemberEpoch() < 0 ? Errors.NONE : missing;
+    }
+    // Old producers do not know for which member they commit.
+    return command.transaction().isPresent() && !command.namesMember()
+        ? _ -> Errors.NONE
+        : known.get().checkCommit(step, command);
+  }
+
+  /** The error if the topic was deleted while the commit waited to be decided, or NONE. */
+  private static Errors checkTopic(NamedTopic topic, int version, ClusterImage image) {
+    Uuid now = image.topicIds().getOrDefault(topic.name(), Uuid.ZERO_UUID);
+    if (!DeletedTopics.isOther(topic.id(), now)) {
+      return Errors.NONE;
+    }
+    return version < FIRST_WITH_TOPIC_IDS
+        ? Errors.UNKNOWN_TOPIC_OR_PARTITION
+        : Errors.UNKNOWN_TOPIC_ID;
   }
 
   private Errors commit(
@@ -116,12 +145,12 @@ final class Offsets {
   void delete(Step step, OffsetDeleteRequestData request, long waiter) {
     OffsetDeleteResponseData answer = new OffsetDeleteResponseData();
     Optional<Group> group = step.state().group(request.groupId());
-    Optional<Set<String>> subscribed = group.flatMap(Subscriptions::of);
+    Optional<Set<String>> subscribed = group.flatMap(Group::subscribedTopics);
     if (group.isEmpty()) {
       answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
     } else if (group.get() instanceof ClassicGroup classic
         && !classic.isVacant()
-        && !classic.purpose().equals(ConsumerGroup.TYPE)) {
+        && !classic.isConsumerGroup()) {
       answer.setErrorCode(Errors.NON_EMPTY_GROUP.code());
     } else {
       for (OffsetDeleteRequestTopic topic : request.topics()) {
@@ -200,7 +229,7 @@ final class Offsets {
         return;
       }
       Group group = step.state().group(id).orElseThrow();
-      Optional<Set<String>> subscribed = Subscriptions.of(group);
+      Optional<Set<String>> subscribed = group.subscribedTopics();
       for (TopicPartition partition : partitionsOf(step, id)) {
         CommittedOffset offset = step.state().offsets().find(id, partition).orElseThrow();
         if (!step.isFull() && isExpired(step, group, subscribed, partition, offset)) {
@@ -217,10 +246,8 @@ final class Offsets {
   }
 
   private static boolean isOver(Group group) {
-    return switch (group) {
-      case ClassicGroup classic -> classic.isVacant() && classic.pendingJoin().isEmpty();
-      case ConsumerGroup _, StreamsGroup _ -> group.isVacant();
-    };
+    return group.isVacant()
+        && !(group instanceof ClassicGroup classic && !classic.pendingJoin().isEmpty());
   }
 
   private boolean isExpired(

@@ -3,38 +3,26 @@ package io.barnabas.coordinator.group;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.coordinator.group.CurrentAssignment.State;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.common.errors.FencedMemberEpochException;
 
 /**
  * The next step of a member of a consumer group towards its target.
  *
- * <pre>
- *   it has partitions outside its target:     UNREVOKED, in its old epoch, until it reports that
- *                                             it has given them up
- *   other members have a part of its target:  UNRELEASED, in the new epoch, with the free part
- *   else:                                     STABLE, in the new epoch
- * </pre>
- *
  * @param group with the member as it is
  * @param subscribed whether the member reads the topic of a partition of its target
  */
-record Reconciliation(ConsumerGroup group, ConsumerMember member, Subscribed subscribed) {
-  /** Whether a member reads a topic. */
-  @FunctionalInterface
-  interface Subscribed {
-    boolean reads(PartitionId partition);
-  }
+record Reconciliation(
+    ConsumerGroup group, ConsumerMember member, Predicate<PartitionId> subscribed) {
 
   /**
    * The member's assignment after this heartbeat; the same if it has not moved.
    *
    * @throws FencedMemberEpochException if the member has to begin anew
    */
-  CurrentAssignment next() {
-    CurrentAssignment now = member.current();
+  CurrentAssignment<PartitionId> next() {
+    CurrentAssignment<PartitionId> now = member.current();
     return switch (now.state()) {
       case STABLE -> now.epoch() == group.assignmentEpoch() && hasOnlyItsOwn() ? now : towards();
       case UNREVOKED ->
@@ -52,43 +40,33 @@ record Reconciliation(ConsumerGroup group, ConsumerMember member, Subscribed sub
   }
 
   private boolean hasOnlyItsOwn() {
-    return member.current().assigned().keySet().stream().allMatch(subscribed::reads);
+    return member.current().assigned().keySet().stream().allMatch(subscribed);
   }
 
   /** A member that may have missed a partition hears of it again before it must give it up. */
   private boolean isToldOnceMore(PartitionId partition) {
-    return subscribed.reads(partition) && member.ownedPartitions().mayNotKnowOf(partition);
+    return subscribed.test(partition) && member.ownedPartitions().mayNotKnowOf(partition);
   }
 
-  private CurrentAssignment towards() {
-    CurrentAssignment now = member.current();
+  private CurrentAssignment<PartitionId> towards() {
+    CurrentAssignment<PartitionId> now = member.current();
+    int epoch = group.assignmentEpoch();
     Set<PartitionId> target = new TreeSet<>(group.targetOf(member.id()));
-    target.removeIf(partition -> !subscribed.reads(partition));
-    SortedMap<PartitionId, Integer> kept = new TreeMap<>(now.assigned());
-    kept.keySet().retainAll(target);
-    SortedMap<PartitionId, Integer> given = new TreeMap<>(now.assigned());
-    given.keySet().removeAll(kept.keySet());
-    if (!given.isEmpty() && !member.ownedPartitions().neverHas(given.keySet())) {
-      if (given.keySet().stream().anyMatch(this::isToldOnceMore)) {
-        return now;
-      }
-      return new CurrentAssignment(now.epoch(), now.epoch(), State.UNREVOKED, kept, given);
+    target.removeIf(subscribed.negate());
+    CurrentAssignment<PartitionId> next =
+        now.towards(
+            target, epoch, member.ownedPartitions()::neverHas, this::removeHeld, _ -> epoch);
+    if (next.isRevoking()) {
+      return next.revoking().keySet().stream().anyMatch(this::isToldOnceMore) ? now : next;
     }
-    Set<PartitionId> missing = new TreeSet<>(target);
-    missing.removeAll(kept.keySet());
-    boolean waits = !missing.isEmpty() && missing.removeAll(group.heldByOthers(member.id()));
-    missing.forEach(partition -> kept.put(partition, group.assignmentEpoch()));
-    State next = waits ? State.UNRELEASED : State.STABLE;
-    if (now.isReconciledTo(group.assignmentEpoch()) && kept.equals(now.assigned())) {
-      return now;
-    }
-    int previous = now.epoch();
-    if (now.state() == next
-        && now.epoch() == group.assignmentEpoch()
-        && kept.equals(now.assigned())
-        && now.revoking().isEmpty()) {
-      return now;
-    }
-    return new CurrentAssignment(group.assignmentEpoch(), previous, next, kept, new TreeMap<>());
+    boolean isSameState =
+        now.state() == State.STABLE || (now.state() == next.state() && now.revoking().isEmpty());
+    return isSameState && now.epoch() == epoch && next.assigned().equals(now.assigned())
+        ? now
+        : next;
+  }
+
+  private void removeHeld(Set<PartitionId> wanted) {
+    wanted.removeAll(group.heldByOthers(member.id()));
   }
 }

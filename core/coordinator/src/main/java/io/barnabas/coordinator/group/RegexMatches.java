@@ -15,6 +15,9 @@ import org.apache.kafka.common.errors.InvalidRegularExpression;
  * decided: with many names it takes a while, for which other groups are not to wait.
  */
 public record RegexMatches(String regex, Set<String> topics) {
+  /** The name that error messages have for the regular expression of a request. */
+  static final String FIELD = "SubscribedTopicRegex";
+
   /** Copies the names. */
   public RegexMatches {
     topics = Set.copyOf(topics);
@@ -30,7 +33,7 @@ public record RegexMatches(String regex, Set<String> topics) {
   /** Compares all topic names. Empty for an invalid expression, whose command is refused. */
   static Optional<RegexMatches> of(String regex, ClusterImage image) {
     try {
-      Pattern pattern = ClientRegex.compile(HeartbeatChecks.REGEX, regex);
+      Pattern pattern = ClientRegex.compile(FIELD, regex);
       Set<String> topics = new TreeSet<>();
       image.topicIds().keySet().stream().filter(pattern::matches).forEach(topics::add);
       return Optional.of(new RegexMatches(regex, topics));

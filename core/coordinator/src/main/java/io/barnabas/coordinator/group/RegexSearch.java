@@ -90,7 +90,7 @@ public final class RegexSearch {
       GroupsState state,
       List<String> assignors,
       ClusterImage image) {
-    Optional<ConsumerGroup> group = state.consumers(request.groupId());
+    Optional<ConsumerGroup> group = state.group(request.groupId(), ConsumerGroup.class);
     Optional<ConsumerMember> member = group.flatMap(each -> each.member(request.memberId()));
     // A member need not repeat its expression. Only the previous leader may have compared it with
     // the topics.
@@ -98,11 +98,11 @@ public final class RegexSearch {
         request.subscribedTopicRegex() == null
             ? member.flatMap(each -> each.metadata().regex())
             : HeartbeatChecks.regex(request);
-    if (regex.isEmpty() || request.memberEpoch() < HeartbeatChecks.JOINS) {
+    if (regex.isEmpty() || request.memberEpoch() < EpochMember.JOINS) {
       return Optional.empty();
     }
     boolean isKnown = group.filter(each -> each.isCompared(regex.get(), image)).isPresent();
-    boolean mayReport = request.memberEpoch() == HeartbeatChecks.JOINS || member.isPresent();
+    boolean mayReport = request.memberEpoch() == EpochMember.JOINS || member.isPresent();
     if (isKnown || !mayReport) {
       return Optional.empty();
     }
@@ -116,7 +116,10 @@ public final class RegexSearch {
   }
 
   private static boolean isInLog(String regex, String group, GroupsState state) {
-    return state.consumers(group).filter(each -> each.regexes().containsKey(regex)).isPresent();
+    return state
+        .group(group, ConsumerGroup.class)
+        .filter(each -> each.regexes().containsKey(regex))
+        .isPresent();
   }
 
   private CompletableFuture<Optional<RegexMatches>> find(

@@ -41,7 +41,7 @@ final class RegexTopics {
   }
 
   /** Stores the present matches, and forgets the expressions that no member has any more. */
-  ConsumerGroup resolve(Step step, ConsumerGroup before, ConsumerEpochs.Seen seen) {
+  ConsumerGroup resolve(Step step, ConsumerGroup before, ConsumerMembership.Seen seen) {
     ClusterImage image = seen.image();
     ConsumerGroup group = forgetUnused(step, before);
     Set<String> used = new TreeSet<>();
@@ -65,7 +65,7 @@ final class RegexTopics {
   }
 
   /** The expressions that will have been compared with all names once they are resolved. */
-  static Set<String> compared(ConsumerGroup before, ConsumerEpochs.Seen seen) {
+  static Set<String> compared(ConsumerGroup before, ConsumerMembership.Seen seen) {
     Set<String> compared = new TreeSet<>();
     for (ConsumerMember member : before.members().values()) {
       member
@@ -81,7 +81,7 @@ final class RegexTopics {
     return compared;
   }
 
-  private static Optional<Set<String>> found(String regex, ConsumerEpochs.Seen seen) {
+  private static Optional<Set<String>> found(String regex, ConsumerMembership.Seen seen) {
     return seen.matches().filter(found -> found.regex().equals(regex)).map(RegexMatches::topics);
   }
 
@@ -89,7 +89,8 @@ final class RegexTopics {
     return step.nowMs() - known.resolvedMs() >= limits.regexRefreshIntervalMs();
   }
 
-  private static Set<String> matching(ConsumerGroup group, String regex, ConsumerEpochs.Seen seen) {
+  private static Set<String> matching(
+      ConsumerGroup group, String regex, ConsumerMembership.Seen seen) {
     return found(regex, seen)
         .or(
             () ->
@@ -101,7 +102,7 @@ final class RegexTopics {
 
   /** Compares only the names that are new since the expression was last compared. */
   private static Set<String> matching(
-      ConsumerGroup group, String regex, ClusterImage before, ConsumerEpochs.Seen seen) {
+      ConsumerGroup group, String regex, ClusterImage before, ConsumerMembership.Seen seen) {
     ClusterImage now = seen.image();
     Set<String> topics = left(group, regex, now);
     if (before.topicIds() != now.topicIds()) {
@@ -129,7 +130,7 @@ final class RegexTopics {
       ConsumerGroup group, String regex, Set<String> names, Predicate<String> isLookedAt) {
     Pattern pattern;
     try {
-      pattern = ClientRegex.compile(HeartbeatChecks.REGEX, regex);
+      pattern = ClientRegex.compile(RegexMatches.FIELD, regex);
     } catch (InvalidRegularExpression e) {
       // A member that sends such an expression gets an error. This expression is from the log, and
       // must not fail the other members.

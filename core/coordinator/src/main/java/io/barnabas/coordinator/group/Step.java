@@ -76,25 +76,12 @@ final class Step {
   /** Forgets a group for good; its offsets stay. */
   void forget(String group) {
     Group known = state.groups().get(group);
-    if (known instanceof ConsumerGroup consumers) {
+    if (known != null) {
       state = state.without(group);
-      ConsumerRecords.gone(consumers).forEach(this::add);
-    } else if (known instanceof StreamsGroup streams) {
-      state = state.without(group);
-      StreamsRecords.gone(streams).forEach(this::add);
-    } else if (known != null) {
-      state = state.without(group);
-      add(GroupRecords.gone(group));
+      known.tombstones().forEach(this::add);
       cancel(new GroupTimer.Join(group));
       cancel(new GroupTimer.Gather(group));
       cancel(new GroupTimer.Sync(group));
-    }
-  }
-
-  /** Forgets a group for good, unless it is of the classic protocol. */
-  void forgetUnlessClassic(String group) {
-    if (state.classic(group).isEmpty()) {
-      forget(group);
     }
   }
 
@@ -191,6 +178,13 @@ final class Step {
 
   void cancel(GroupTimer timer) {
     effects.add(new Effect.CancelTimer<>(timer));
+  }
+
+  /** Cancels the deadlines that a member has in a rebalance by epochs. Its session goes on. */
+  void cancelDeadlines(String group, String member) {
+    cancel(new GroupTimer.Revoke(group, member));
+    cancel(new GroupTimer.Rejoin(group, member));
+    cancel(new GroupTimer.Resync(group, member));
   }
 
   /** A member has been heard of, and may be silent for as long as it said from now on. */

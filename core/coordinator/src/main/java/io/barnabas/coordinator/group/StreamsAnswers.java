@@ -52,7 +52,7 @@ record StreamsAnswers(StreamsGroup group, TopicPlan plan, StreamsSettings settin
             .setAcceptableRecoveryLag(ACCEPTABLE_RECOVERY_LAG)
             .setStatus(statuses(member, topology))
             .setEndpointInformationEpoch(endpointsEpoch());
-    boolean joins = request.memberEpoch() == HeartbeatChecks.JOINS;
+    boolean joins = request.memberEpoch() == EpochMember.JOINS;
     Set<Task> tasks = member.current().assigned().keySet();
     // A member that runs other tasks may have missed an answer.
     if (joins
@@ -96,7 +96,7 @@ record StreamsAnswers(StreamsGroup group, TopicPlan plan, StreamsSettings settin
               .formatted(epoch, topology.epoch());
       all.add(status(Status.STALE_TOPOLOGY, detail));
     }
-    if (delayMs > 0 && !group.targets().containsKey(member.id())) {
+    if (delayMs > 0 && !group.core().targets().containsKey(member.id())) {
       all.add(status(Status.ASSIGNMENT_DELAYED, "The group waits a moment for more members."));
     }
     if (plan instanceof TopicPlan.NotReady missing) {
@@ -117,7 +117,7 @@ record StreamsAnswers(StreamsGroup group, TopicPlan plan, StreamsSettings settin
   }
 
   private static List<TaskIds> listed(Set<Task> tasks, Task.Role role) {
-    return StreamsRecords.bySubtopology(tasks, role).entrySet().stream()
+    return Task.bySubtopology(tasks, role).entrySet().stream()
         .map(each -> new TaskIds().setSubtopologyId(each.getKey()).setPartitions(each.getValue()))
         .toList();
   }

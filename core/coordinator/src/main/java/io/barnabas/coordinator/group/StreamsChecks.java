@@ -61,16 +61,16 @@ public final class StreamsChecks {
     require(!isBlank(request.instanceId()), "The instance id must not be empty.");
     require(!isBlank(request.rackId()), "The rack id must not be empty.");
     int epoch = request.memberEpoch();
-    require(epoch >= CurrentAssignment.AWAY, "The member epoch must not be less than -2.");
+    require(epoch >= EpochMember.AWAY, "The member epoch must not be less than -2.");
     require(
-        epoch != CurrentAssignment.AWAY || request.instanceId() != null,
+        epoch != EpochMember.AWAY || request.instanceId() != null,
         "Only a member with an instance id can leave for a while.");
     long lists =
         Stream.of(request.activeTasks(), request.standbyTasks(), request.warmupTasks())
             .filter(Objects::nonNull)
             .count();
     require(lists == 0 || lists == 3, "A heartbeat has all three lists of tasks, or none.");
-    boolean joins = epoch == HeartbeatChecks.JOINS;
+    boolean joins = epoch == EpochMember.JOINS;
     require(joins == (request.topology() != null), "A member sends its topology only to join.");
     if (joins) {
       require(request.rebalanceTimeoutMs() >= 0, "A member needs a rebalance timeout to join.");
@@ -130,11 +130,11 @@ public final class StreamsChecks {
    * epoch before, and runs only tasks that it still has.
    */
   static void checkEpoch(StreamsMember member, int said, Optional<Set<Task>> owned) {
-    TaskAssignment current = member.current();
+    CurrentAssignment<Task> current = member.current();
     boolean hasMissedAnswer =
         said == current.previousEpoch()
             && owned.filter(current.assigned().keySet()::containsAll).isPresent();
-    if (said != HeartbeatChecks.JOINS && said != current.epoch() && !hasMissedAnswer) {
+    if (said != EpochMember.JOINS && said != current.epoch() && !hasMissedAnswer) {
       throw new FencedMemberEpochException(
           "The member is in epoch %s, not in %s: it must give up its tasks and join again."
               .formatted(current.epoch(), said));

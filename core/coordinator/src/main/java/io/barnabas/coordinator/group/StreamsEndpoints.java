@@ -32,7 +32,7 @@ final class StreamsEndpoints {
     }
     StreamsMember.Endpoint endpoint = member.metadata().endpoint().get();
     FieldWriter fields = new FieldWriter().compactString(endpoint.host()).int32(endpoint.port());
-    StreamsRecords.tasks(fields, member.current().assigned().keySet());
+    StreamsRecords.FORMAT.writeTarget(fields, member.current().assigned().keySet());
     return (int) fields.hash();
   }
 
@@ -68,7 +68,7 @@ final class StreamsEndpoints {
   private static List<TopicPartition> partitions(
       SortedSet<Task> tasks, Task.Role role, Map<String, List<String>> inputs, ClusterImage image) {
     SortedMap<String, TopicPartition> byTopic = new TreeMap<>();
-    StreamsRecords.bySubtopology(tasks, role)
+    Task.bySubtopology(tasks, role)
         .forEach(
             (subtopology, numbers) -> {
               for (String topic : inputs.getOrDefault(subtopology, List.of())) {

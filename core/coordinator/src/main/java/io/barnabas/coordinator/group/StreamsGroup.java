@@ -1,60 +1,57 @@
 package io.barnabas.coordinator.group;
 
+import static io.barnabas.coordinator.group.GroupBytes.ofAssignment;
+import static io.barnabas.coordinator.group.GroupBytes.ofOwner;
+import static io.barnabas.coordinator.group.GroupBytes.ofTargets;
+import static io.barnabas.coordinator.group.GroupBytes.ofText;
+import static io.barnabas.coordinator.group.GroupBytes.ofTexts;
+import static io.barnabas.world.HeapShare.bytesOf;
+
+import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.streams.Task;
 import io.barnabas.coordinator.streams.TopicPlan;
 import io.barnabas.coordinator.streams.Topology;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
-import org.pcollections.PSortedMap;
-import org.pcollections.TreePMap;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A group of Kafka Streams' own protocol (KIP-1071). It has epochs and targets like a {@link
- * ConsumerGroup}, but its members get tasks instead of partitions. Immutable.
+ * A group of Kafka Streams' own protocol (KIP-1071), whose work is tasks. Immutable.
  *
  * @param application empty only while the group's records are being replayed
- * @param members by id
- * @param targets by the members' ids
  * @param endpoints a hash of the members' endpoints and their tasks, see {@link StreamsEndpoints}
  */
 record StreamsGroup(
     String id,
+    Core<StreamsMember, Task> core,
     Optional<Application> application,
-    Epoch epoch,
-    Assigned assigned,
-    PSortedMap<String, StreamsMember> members,
-    PMap<String, SortedSet<Task>> targets,
+    Work work,
     int endpoints,
     Passing passing)
-    implements Group {
+    implements EpochGroup<StreamsGroup, StreamsMember, Task> {
   /** The type of these groups in requests and answers, and also their protocol type. */
   static final String TYPE = "streams";
 
   /** Epoch 0 means that a member joins. So members that wait for the first targets have 1. */
   private static final int FIRST_EPOCH = 1;
 
+  /** A parsed topology with short names takes so many times the size of its record. */
+  private static final int TOPOLOGY_FACTOR = 32;
+
   /** The group's topology, and the size of its record. */
   record Application(Topology topology, int bytes) {}
 
   /**
-   * A time in which the members and the tasks stay the same.
+   * The tasks of the group's epoch.
    *
    * @param planHash of the tasks, and of the number of their copies
    * @param isReady whether the cluster had all topics of the topology
    */
-  record Epoch(int number, long planHash, boolean isReady) {}
-
-  /** The epoch that the targets are made for, and when that was by the wall clock. */
-  record Assigned(int epoch, long atMs) {
-    static final Assigned NEVER = new Assigned(FIRST_EPOCH, 0);
-  }
+  record Work(long planHash, boolean isReady) {}
 
   /**
    * The plan of the topology with one image of the cluster.
@@ -90,14 +87,7 @@ record StreamsGroup(
   /** A group that has never had members. */
   static StreamsGroup empty(String id) {
     return new StreamsGroup(
-        id,
-        Optional.empty(),
-        new Epoch(FIRST_EPOCH, 0, false),
-        Assigned.NEVER,
-        TreePMap.empty(),
-        HashTreePMap.empty(),
-        0,
-        Passing.NONE);
+        id, Core.empty(FIRST_EPOCH), Optional.empty(), new Work(0, false), 0, Passing.NONE);
   }
 
   @Override
@@ -106,33 +96,57 @@ record StreamsGroup(
   }
 
   @Override
-  public String purpose() {
-    return TYPE;
-  }
-
-  @Override
   public String stateText() {
-    if (members.isEmpty()) {
-      return "Empty";
-    } else if (!epoch.isReady()) {
-      return "NotReady";
-    } else if (epoch.number() > assigned.epoch()) {
-      return "Assigning";
-    }
-    return members.values().stream()
-            .allMatch(each -> each.current().isReconciledTo(assigned.epoch()))
-        ? "Stable"
-        : "Reconciling";
+    return isVacant() || work.isReady() ? EpochGroup.super.stateText() : "NotReady";
   }
 
   @Override
-  public boolean isVacant() {
-    return members.isEmpty();
+  public Optional<Set<String>> subscribedTopics() {
+    return Optional.of(readers().keySet());
+  }
+
+  @Override
+  public List<CoordinatorRecord> tombstones() {
+    return StreamsRecords.FORMAT.tombstones(this);
+  }
+
+  @Override
+  public long heapBytes() {
+    long bytes = ofTargets(core.targets().values());
+    bytes += application.map(known -> (long) known.bytes() * TOPOLOGY_FACTOR).orElse(0L);
+    for (StreamsMember member : members().values()) {
+      StreamsMember.Metadata sent = member.metadata();
+      bytes += ofOwner(member.id()) + ofText(sent.instanceId()) + bytesOf(sent.client().id());
+      bytes += ofText(sent.rackId()) + bytesOf(sent.process());
+      bytes += ofText(sent.endpoint().map(StreamsMember.Endpoint::host));
+      bytes += ofTexts(sent.tags().keySet()) + ofTexts(sent.tags().values());
+      bytes += ofAssignment(member.current().assigned(), member.current().revoking());
+    }
+    return bytes;
+  }
+
+  /** A member may commit the inputs of a task that it has had since the epoch that it names. */
+  @Override
+  public Function<TopicIdPartition, Errors> checkOwner(
+      StreamsMember member, GroupCommand.Commit command, Errors stale) {
+    int named = command.request().generationIdOrMemberEpoch();
+    return partition -> {
+      String subtopology = readers().get(partition.topic());
+      boolean isAllowed =
+          subtopology == null
+              ? named == member.epoch()
+              : member
+                  .current()
+                  .since(new Task(Task.Role.ACTIVE, subtopology, partition.partition()))
+                  .filter(since -> since <= named && named <= member.epoch())
+                  .isPresent();
+      return isAllowed ? Errors.NONE : stale;
+    };
   }
 
   /** Whether all members have left, also if static ones may come back. */
   boolean isStopped() {
-    return members.values().stream().allMatch(each -> each.epoch() == CurrentAssignment.AWAY);
+    return members().values().stream().allMatch(each -> each.epoch() == EpochMember.AWAY);
   }
 
   Optional<Topology> topology() {
@@ -144,27 +158,12 @@ record StreamsGroup(
     return topology().map(Topology::readers).orElse(Map.of());
   }
 
-  Optional<StreamsMember> member(String memberId) {
-    return Optional.ofNullable(members.get(memberId));
-  }
-
-  Optional<StreamsMember> staticMember(String instanceId) {
-    return members.values().stream()
-        .filter(each -> each.metadata().instanceId().equals(Optional.of(instanceId)))
-        .findFirst();
-  }
-
-  /** The tasks that a member is to have. */
-  SortedSet<Task> targetOf(String memberId) {
-    return targets.getOrDefault(memberId, Collections.emptySortedSet());
-  }
-
   /**
    * Removes the tasks that a member cannot get yet. An active task runs only once in the group. And
    * a process has one folder for a task's state, so only one of its members may have the task.
    */
   void removeHeld(StreamsMember asking, Set<Task> wanted) {
-    for (StreamsMember other : members.values()) {
+    for (StreamsMember other : members().values()) {
       if (!other.id().equals(asking.id())) {
         boolean isNear = other.metadata().process().equals(asking.metadata().process());
         removeHeld(other.current().assigned().keySet(), isNear, wanted);
@@ -190,47 +189,38 @@ record StreamsGroup(
   // --- changes
 
   StreamsGroup running(Optional<Application> other) {
-    return new StreamsGroup(id, other, epoch, assigned, members, targets, endpoints, Passing.NONE);
+    return new StreamsGroup(id, core, other, work, endpoints, Passing.NONE);
   }
 
-  StreamsGroup with(Epoch next) {
-    return new StreamsGroup(id, application, next, assigned, members, targets, endpoints, passing);
+  StreamsGroup with(Work next) {
+    return new StreamsGroup(id, core, application, next, endpoints, passing);
   }
 
-  StreamsGroup with(Assigned next) {
-    return new StreamsGroup(id, application, epoch, next, members, targets, endpoints, passing);
+  @Override
+  public StreamsGroup with(Core<StreamsMember, Task> next) {
+    return new StreamsGroup(id, next, application, work, endpoints, passing);
   }
 
   StreamsGroup with(Passing next) {
-    return new StreamsGroup(id, application, epoch, assigned, members, targets, endpoints, next);
+    return new StreamsGroup(id, core, application, work, endpoints, next);
   }
 
-  StreamsGroup with(StreamsMember changed) {
+  @Override
+  public StreamsGroup with(StreamsMember changed) {
     int hash = endpointsWithout(changed.id()) + StreamsEndpoints.hash(changed);
-    PSortedMap<String, StreamsMember> all = members.plus(changed.id(), changed);
-    return new StreamsGroup(id, application, epoch, assigned, all, targets, hash, passing);
+    return EpochGroup.super.with(changed).withEndpoints(hash);
   }
 
-  StreamsGroup without(String memberId) {
-    int hash = endpointsWithout(memberId);
-    PSortedMap<String, StreamsMember> left = members.minus(memberId);
-    return new StreamsGroup(id, application, epoch, assigned, left, targets, hash, passing);
+  @Override
+  public StreamsGroup without(String memberId) {
+    return EpochGroup.super.without(memberId).withEndpoints(endpointsWithout(memberId));
+  }
+
+  private StreamsGroup withEndpoints(int hash) {
+    return new StreamsGroup(id, core, application, work, hash, passing);
   }
 
   private int endpointsWithout(String memberId) {
     return endpoints - member(memberId).map(StreamsEndpoints::hash).orElse(0);
-  }
-
-  StreamsGroup withTarget(String memberId, SortedSet<Task> target) {
-    return withTargets(
-        targets.plus(memberId, Collections.unmodifiableSortedSet(new TreeSet<>(target))));
-  }
-
-  StreamsGroup withoutTarget(String memberId) {
-    return withTargets(targets.minus(memberId));
-  }
-
-  private StreamsGroup withTargets(PMap<String, SortedSet<Task>> changed) {
-    return new StreamsGroup(id, application, epoch, assigned, members, changed, endpoints, passing);
   }
 }

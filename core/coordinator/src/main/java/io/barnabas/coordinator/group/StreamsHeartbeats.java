@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.FencedMemberEpochException;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
@@ -23,46 +22,33 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
  */
 final class StreamsHeartbeats {
   private final StreamsLimits limits;
+  private final StreamsMembership members;
 
-  StreamsHeartbeats(StreamsLimits limits) {
+  StreamsHeartbeats(StreamsLimits limits, StreamsMembership members) {
     this.limits = limits;
+    this.members = members;
   }
 
   StreamsAnswer decide(Step step, GroupCommand.StreamsHeartbeat command, ClusterImage image) {
     StreamsGroupHeartbeatRequestData request = command.request();
-    boolean joins = request.memberEpoch() == HeartbeatChecks.JOINS;
-    StreamsGroup group = group(step, request.groupId(), joins);
+    boolean joins = request.memberEpoch() == EpochMember.JOINS;
+    StreamsGroup group = members.group(step, request.groupId(), joins, _ -> Optional.empty());
     if (request.memberEpoch() < 0) {
       return leave(step, group, request);
     }
     Optional<Set<Task>> owned = StreamsChecks.owned(request);
     if (joins) {
       group = withTopology(step, group, command);
-      group = StreamsMembers.admit(step, group, request, limits.maxSize());
+      group = members.admit(step, group, request);
     } else {
-      StreamsChecks.checkEpoch(StreamsMembers.known(group, request), request.memberEpoch(), owned);
+      StreamsChecks.checkEpoch(
+          StreamsMembership.known(group, request), request.memberEpoch(), owned);
     }
     if (group.topology().isEmpty()) {
       throw new FencedMemberEpochException(
           "The group has no topology: the member must join again.");
     }
     return heartbeat(step, stopping(group, request), command, owned, image);
-  }
-
-  /** A classic group without members gives way. Its offsets stay. */
-  private static StreamsGroup group(Step step, String id, boolean joins) {
-    Optional<Group> known = step.state().group(id);
-    if (known.isPresent() && known.get() instanceof StreamsGroup streams) {
-      return streams;
-    }
-    if (joins
-        && (known.isEmpty() || step.state().classic(id).filter(Group::isVacant).isPresent())) {
-      step.forget(id);
-      return StreamsGroup.empty(id);
-    }
-    throw new GroupIdNotFoundException(
-        (known.isPresent() ? "Group %s is not a streams group." : "Group %s not found.")
-            .formatted(id));
   }
 
   private static StreamsGroup stopping(
@@ -72,13 +58,13 @@ final class StreamsHeartbeats {
         : group;
   }
 
-  private static StreamsAnswer leave(
+  private StreamsAnswer leave(
       Step step, StreamsGroup group, StreamsGroupHeartbeatRequestData request) {
-    StreamsMember member = StreamsMembers.known(group, request);
-    if (request.memberEpoch() == CurrentAssignment.AWAY) {
-      StreamsMembers.away(step, stopping(group, request), member);
+    StreamsMember member = StreamsMembership.known(group, request);
+    if (request.memberEpoch() == EpochMember.AWAY) {
+      members.away(step, stopping(group, request), member);
     } else {
-      StreamsMembers.remove(step, stopping(group, request), member.id());
+      members.remove(step, stopping(group, request), List.of(member));
     }
     return new StreamsAnswer(
         new StreamsGroupHeartbeatResponseData()
@@ -92,14 +78,14 @@ final class StreamsHeartbeats {
    * The first member that runs brings the topology. A later one must have the same, or one of a
    * lower epoch. Then its answers say that this is outdated.
    */
-  private static StreamsGroup withTopology(
+  private StreamsGroup withTopology(
       Step step, StreamsGroup before, GroupCommand.StreamsHeartbeat command) {
     Topology sent = command.topology().orElseThrow();
     StreamsGroup group = before;
     Optional<Topology> running = before.topology();
     if (!running.equals(Optional.of(sent))) {
       if (running.isEmpty() || before.isStopped()) {
-        group = StreamsMembers.removeAll(step, group);
+        group = members.removeAll(step, group);
         CoordinatorRecord record =
             StreamsRecords.topology(group.id(), command.request().topology());
         int bytes = record.value().orElseThrow().size();
@@ -127,21 +113,21 @@ final class StreamsHeartbeats {
     StreamsMember member = was.with(merged(was.metadata(), request, command.client()));
     StreamsGroup group = before;
     if (known.isEmpty() || !member.metadata().equals(was.metadata())) {
-      group = step.write(group.with(member), StreamsRecords.member(group.id(), member));
+      group = step.write(group.with(member), StreamsRecords.FORMAT.member(group.id(), member));
     }
-    StreamsGroup.Planned planned = StreamsEpochs.planned(group, image);
+    StreamsGroup.Planned planned = StreamsMembership.planned(group, image);
     if (planned.plan() instanceof TopicPlan.Ready ready && owned.isPresent()) {
       StreamsChecks.checkTasks(ready, member, owned.get());
     }
     StreamsSettings settings = StreamsSettings.of(image, group.id(), limits);
-    StreamsEpochs epochs = new StreamsEpochs(step, settings);
     boolean isOther =
         known.isEmpty() || !member.metadata().process().equals(was.metadata().process());
-    group = epochs.advance(group, planned, isOther);
-    group = epochs.retarget(group, planned.plan());
-    group = epochs.reconcile(group, member, owned);
+    group = members.advance(step, group, planned, settings.standbys(), isOther);
+    group = members.retarget(step, group, planned.plan(), settings);
+    group = members.reconcile(step, group, member, owned);
     step.timer(new GroupTimer.Session(group.id(), member.id()), settings.sessionTimeoutMs());
-    return new StreamsAnswers(group, planned.plan(), settings, epochs.delayMs(group))
+    long delayMs = StreamsMembership.delayMs(step, group, settings);
+    return new StreamsAnswers(group, planned.plan(), settings, delayMs)
         .to(request, was, owned, image);
   }
 

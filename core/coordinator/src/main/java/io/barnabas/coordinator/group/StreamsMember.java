@@ -1,12 +1,14 @@
 package io.barnabas.coordinator.group;
 
+import io.barnabas.coordinator.streams.Task;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** A member of a streams group: one thread of a Kafka Streams application. */
-record StreamsMember(String id, Metadata metadata, TaskAssignment current) {
+record StreamsMember(String id, Metadata metadata, CurrentAssignment<Task> current)
+    implements EpochMember<StreamsMember, Task> {
   /** The address at which a process answers interactive queries. */
   record Endpoint(String host, int port) {}
 
@@ -42,18 +44,30 @@ record StreamsMember(String id, Metadata metadata, TaskAssignment current) {
 
   /** A member with nothing but an id. */
   static StreamsMember named(String id) {
-    return new StreamsMember(id, Metadata.NONE, TaskAssignment.NEW);
+    return new StreamsMember(id, Metadata.NONE, CurrentAssignment.none());
   }
 
-  int epoch() {
-    return current.epoch();
+  @Override
+  public Optional<String> instanceId() {
+    return metadata.instanceId();
+  }
+
+  @Override
+  public int rebalanceTimeoutMs() {
+    return metadata.rebalanceTimeoutMs();
+  }
+
+  @Override
+  public StreamsMember successor(String newId, CurrentAssignment<Task> next) {
+    return new StreamsMember(newId, metadata, next);
   }
 
   StreamsMember with(Metadata said) {
     return new StreamsMember(id, said, current);
   }
 
-  StreamsMember with(TaskAssignment next) {
+  @Override
+  public StreamsMember with(CurrentAssignment<Task> next) {
     return new StreamsMember(id, metadata, next);
   }
 }

@@ -24,7 +24,7 @@ public final class StreamsReads {
   /** The names of all topics in a streams group's topology; none if there is no such group. */
   public static Set<String> topics(GroupsState state, String id) {
     return state
-        .streams(id)
+        .group(id, StreamsGroup.class)
         .flatMap(StreamsGroup::topology)
         .<Set<String>>map(Topology::topics)
         .orElse(Set.of());
@@ -33,7 +33,7 @@ public final class StreamsReads {
   /** A streams group with its topology and its members; empty if there is none. */
   public static Optional<DescribedGroup> describe(
       GroupsState state, String id, ClusterImage image) {
-    return state.streams(id).map(group -> describe(group, image));
+    return state.group(id, StreamsGroup.class).map(group -> describe(group, image));
   }
 
   private static DescribedGroup describe(StreamsGroup group, ClusterImage image) {
@@ -51,8 +51,8 @@ public final class StreamsReads {
     return new DescribedGroup()
         .setGroupId(group.id())
         .setGroupState(group.stateText())
-        .setGroupEpoch(group.epoch().number())
-        .setAssignmentEpoch(group.assigned().epoch())
+        .setGroupEpoch(group.epoch())
+        .setAssignmentEpoch(group.assignmentEpoch())
         .setTopology(topology)
         .setMembers(group.members().values().stream().map(each -> describe(each, group)).toList());
   }
@@ -113,7 +113,7 @@ public final class StreamsReads {
   }
 
   private static List<TaskIds> listed(Set<Task> tasks, Task.Role role) {
-    return StreamsRecords.bySubtopology(tasks, role).entrySet().stream()
+    return Task.bySubtopology(tasks, role).entrySet().stream()
         .map(each -> new TaskIds().setSubtopologyId(each.getKey()).setPartitions(each.getValue()))
         .toList();
   }

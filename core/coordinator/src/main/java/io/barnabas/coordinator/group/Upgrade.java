@@ -4,7 +4,6 @@ import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.coordinator.group.CurrentAssignment.State;
 import io.barnabas.metadata.ClusterImage;
 import java.util.HashSet;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -18,17 +17,15 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class Upgrade {
   private final ConsumerLimits limits;
+  private final ConsumerMembership members;
 
-  Upgrade(ConsumerLimits limits) {
+  Upgrade(ConsumerLimits limits, ConsumerMembership members) {
+    this.members = members;
     this.limits = limits;
   }
 
   /** The group in the other protocol; empty if it must stay as it is. */
   Optional<ConsumerGroup> upgraded(Step step, ClassicGroup classic, ClusterImage image) {
-    if (classic.isVacant()) {
-      step.forget(classic.id());
-      return Optional.of(ConsumerGroup.empty(classic.id()));
-    }
     boolean allAreConsumers =
         classic.isConsumerGroup()
             && classic.members().values().stream()
@@ -41,10 +38,10 @@ final class Upgrade {
     return Optional.of(carryOut(step, classic, image));
   }
 
-  private static ConsumerGroup carryOut(Step step, ClassicGroup classic, ClusterImage image) {
+  private ConsumerGroup carryOut(Step step, ClassicGroup classic, ClusterImage image) {
     step.forget(classic.id());
     int epoch = classic.generation();
-    ConsumerGroup group = ConsumerGroup.empty(classic.id()).in(epoch, 0).assigned(epoch, 0);
+    ConsumerGroup group = ConsumerGroup.empty(classic.id()).inEpoch(epoch).assigned(epoch, 0);
     Set<PartitionId> taken = new HashSet<>();
     for (ClassicMember member : classic.members().values()) {
       step.refuseJoin(member, member.id(), Errors.REBALANCE_IN_PROGRESS);
@@ -59,17 +56,13 @@ final class Upgrade {
           new ConsumerMember(
               member.id(),
               metadata(member),
-              new CurrentAssignment(epoch, epoch, State.STABLE, assigned, new TreeMap<>()));
-      NavigableSet<PartitionId> target = new TreeSet<>(assigned.keySet());
-      group = group.with(as).withTarget(as.id(), target);
-      group = step.write(group, ConsumerRecords.member(group.id(), as));
-      group = step.write(group, ConsumerRecords.target(group.id(), as.id(), target));
-      group = step.write(group, ConsumerRecords.current(group.id(), as));
+              new CurrentAssignment<>(epoch, epoch, State.STABLE, assigned, new TreeMap<>()));
+      group = members.add(step, group, as, assigned.keySet());
       step.timer(new GroupTimer.Session(group.id(), as.id()), member.sessionTimeoutMs());
     }
-    group = group.in(epoch, ConsumerTargets.hash(group.topics(), image));
-    group = step.write(group, ConsumerRecords.epoch(group));
-    return step.write(group, ConsumerRecords.targetEpoch(group));
+    group = group.withHash(ConsumerTargets.hash(group.topics(), image));
+    group = step.write(group, ConsumerRecords.FORMAT.epoch(group));
+    return step.write(group, ConsumerRecords.FORMAT.targetEpoch(group));
   }
 
   private static MemberMetadata metadata(ClassicMember member) {

@@ -68,12 +68,12 @@ class ConsumerGroupTest {
     assertThat(first.heartbeat(image, false)).isEqualTo(Errors.NONE);
     turn(second);
     assertThat(second.owned()).isEmpty();
-    assertThat(driver.consumers(GROUP).state()).isEqualTo(ConsumerGroup.State.RECONCILING);
+    assertThat(driver.consumers(GROUP).stateText()).isEqualTo("Reconciling");
     first.reconcile();
     turn(first, second);
     assertThat(first.owned()).hasSize(2);
     assertThat(second.owned()).hasSize(2);
-    assertThat(driver.consumers(GROUP).state()).isEqualTo(ConsumerGroup.State.STABLE);
+    assertThat(driver.consumers(GROUP).stateText()).isEqualTo("Stable");
   }
 
   /** It does not say what it has until it has come to something. */
@@ -113,7 +113,7 @@ class ConsumerGroupTest {
     SimulatedConsumer first = new SimulatedConsumer(driver, "1", null).matching("b.*");
     turn(first);
     ConsumerMember stored = driver.consumers(GROUP).member("1").orElseThrow();
-    driver.store(ConsumerRecords.member(GROUP, withRegex(stored, "(a{1000}){1000}")));
+    driver.store(ConsumerRecords.FORMAT.member(GROUP, withRegex(stored, "(a{1000}){1000}")));
     driver.failOver();
     SimulatedConsumer second = consumer("2");
     turn(second);
@@ -127,7 +127,7 @@ class ConsumerGroupTest {
     SimulatedConsumer first = new SimulatedConsumer(driver, "1", null).matching("a");
     turn(first);
     ConsumerMember stored = driver.consumers(GROUP).member("1").orElseThrow();
-    driver.store(ConsumerRecords.member(GROUP, withRegex(stored, bomb)));
+    driver.store(ConsumerRecords.FORMAT.member(GROUP, withRegex(stored, bomb)));
     driver.store(
         ConsumerRecords.regex(
             GROUP, bomb, new ConsumerGroup.ResolvedRegex(Set.of("a", "gone"), 0, driver.nowMs())));
@@ -321,7 +321,7 @@ class ConsumerGroupTest {
   }
 
   private Errors commit(String member, int epoch, PartitionId partition, String topic) {
-    return CommitChecks.of(
+    return Offsets.checkMember(
             new Step(driver.state(), driver.nowMs()),
             Commands.commit(member, epoch, new TopicPartition(topic, partition.number()), 0, ""))
         .apply(new TopicIdPartition(partition.topic(), partition.number(), topic));

@@ -66,7 +66,7 @@ class ConsumerRecordsTest {
             30_000,
             Optional.of("range"),
             classic),
-        new CurrentAssignment(
+        new CurrentAssignment<>(
             7,
             6,
             CurrentAssignment.State.UNREVOKED,
@@ -90,11 +90,11 @@ class ConsumerRecordsTest {
   void whatMembersSay() {
     ConsumerGroupMemberMetadataKey key =
         new ConsumerGroupMemberMetadataKey().setGroupId("g").setMemberId("m");
-    check(ConsumerRecords.member("g", member(Optional.empty())), key, kafkas());
+    check(ConsumerRecords.FORMAT.member("g", member(Optional.empty())), key, kafkas());
     MemberMetadata.Classic classic =
         new MemberMetadata.Classic(10_000, List.of(new Protocol("range", bytes("wants"))));
     check(
-        ConsumerRecords.member("g", member(Optional.of(classic))),
+        ConsumerRecords.FORMAT.member("g", member(Optional.of(classic))),
         key,
         kafkas()
             .setClassicMemberMetadata(
@@ -110,7 +110,7 @@ class ConsumerRecordsTest {
   @Test
   void whereMembersAre() {
     check(
-        ConsumerRecords.current("g", member(Optional.empty())),
+        ConsumerRecords.FORMAT.current("g", member(Optional.empty())),
         new ConsumerGroupCurrentMemberAssignmentKey().setGroupId("g").setMemberId("m"),
         new ConsumerGroupCurrentMemberAssignmentValue()
             .setMemberEpoch(7)
@@ -119,7 +119,7 @@ class ConsumerRecordsTest {
             .setAssignedPartitions(List.of(partitions(1, 5)))
             .setPartitionsPendingRevocation(List.of(partitions(2, 6))));
     check(
-        ConsumerRecords.target("g", "m", new TreeSet<>(Set.of(FIRST, SECOND))),
+        ConsumerRecords.FORMAT.target("g", "m", new TreeSet<>(Set.of(FIRST, SECOND))),
         new ConsumerGroupTargetAssignmentMemberKey().setGroupId("g").setMemberId("m"),
         new ConsumerGroupTargetAssignmentMemberValue()
             .setTopicPartitions(
@@ -140,13 +140,14 @@ class ConsumerRecordsTest {
   @Test
   void groups() {
     for (long hash : new long[] {0, -5}) {
-      ConsumerGroup group = ConsumerGroup.empty("g").in(9, hash).assigned(8, hash * -1_000);
+      ConsumerGroup group =
+          ConsumerGroup.empty("g").inEpoch(9).withHash(hash).assigned(8, hash * -1_000);
       check(
-          ConsumerRecords.epoch(group),
+          ConsumerRecords.FORMAT.epoch(group),
           new ConsumerGroupMetadataKey().setGroupId("g"),
           new ConsumerGroupMetadataValue().setEpoch(9).setMetadataHash(hash));
       check(
-          ConsumerRecords.targetEpoch(group),
+          ConsumerRecords.FORMAT.targetEpoch(group),
           new ConsumerGroupTargetAssignmentMetadataKey().setGroupId("g"),
           new ConsumerGroupTargetAssignmentMetadataValue()
               .setAssignmentEpoch(8)
@@ -170,17 +171,18 @@ class ConsumerRecordsTest {
                 new MemberMetadata.Classic(10_000, List.of(new Protocol("range", bytes("w"))))));
     ConsumerGroup group =
         ConsumerGroup.empty("g")
-            .in(9, 77)
+            .inEpoch(9)
+            .withHash(77)
             .assigned(8, 1_000)
             .with(member)
             .withTarget("m", new TreeSet<>(Set.of(FIRST, SECOND)));
     List<CoordinatorRecord> records =
         List.of(
-            ConsumerRecords.current("g", member),
-            ConsumerRecords.target("g", "m", group.targetOf("m")),
-            ConsumerRecords.epoch(group),
-            ConsumerRecords.targetEpoch(group),
-            ConsumerRecords.member("g", member));
+            ConsumerRecords.FORMAT.current("g", member),
+            ConsumerRecords.FORMAT.target("g", "m", group.targetOf("m")),
+            ConsumerRecords.FORMAT.epoch(group),
+            ConsumerRecords.FORMAT.targetEpoch(group),
+            ConsumerRecords.FORMAT.member("g", member));
     GroupMachine machine =
         new GroupMachine(
             new GroupLimits(6_000, 60_000, 0, 3, 10, 1_000, 1_000),
@@ -191,8 +193,8 @@ class ConsumerRecordsTest {
       for (CoordinatorRecord record : order) {
         state = machine.replay(state, record);
       }
-      assertThat(state.consumers("g")).contains(group);
-      for (CoordinatorRecord record : ConsumerRecords.gone(group)) {
+      assertThat(state.group("g", ConsumerGroup.class)).contains(group);
+      for (CoordinatorRecord record : group.tombstones()) {
         state = machine.replay(state, record);
       }
       assertThat(state.groups()).isEmpty();

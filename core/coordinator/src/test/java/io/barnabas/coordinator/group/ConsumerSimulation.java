@@ -175,10 +175,10 @@ final class ConsumerSimulation {
 
   private void check() {
     Map<PartitionId, String> holders = new HashMap<>();
-    Map<String, CurrentAssignment> current = new HashMap<>();
+    Map<String, CurrentAssignment<PartitionId>> current = new HashMap<>();
     driver
         .state()
-        .consumers(Commands.GROUP)
+        .group(Commands.GROUP, ConsumerGroup.class)
         .ifPresent(
             group ->
                 group
@@ -190,8 +190,8 @@ final class ConsumerSimulation {
                           hold(holders, id, member.current().revoking().keySet());
                         }));
     for (SimulatedConsumer member : members) {
-      CurrentAssignment known = current.get(member.id());
-      if (known != null && known.epoch() != CurrentAssignment.AWAY) {
+      CurrentAssignment<PartitionId> known = current.get(member.id());
+      if (known != null && known.epoch() != EpochMember.AWAY) {
         assertThat(member.owned()).as(member.id()).allMatch(known::holds);
       }
     }
@@ -228,7 +228,7 @@ final class ConsumerSimulation {
     for (TopicImage topic : image.topics().values()) {
       topic.partitions().keySet().forEach(n -> all.add(new PartitionId(topic.id(), n)));
     }
-    assertThat(driver.consumers(Commands.GROUP).state()).isEqualTo(ConsumerGroup.State.STABLE);
+    assertThat(driver.consumers(Commands.GROUP).stateText()).isEqualTo("Stable");
     assertThat(owned).containsExactlyInAnyOrderElementsOf(all);
   }
 }

@@ -236,11 +236,12 @@ final class MachineDriver {
           }
         }
         case ConsumerGroup consumer ->
-            assertThat(lasting(replayed.consumers(group.id()).orElseThrow()))
+            assertThat(lasting(replayed.group(group.id(), ConsumerGroup.class).orElseThrow()))
                 .isEqualTo(lasting(consumer));
         case StreamsGroup streams ->
-            assertThat(replayed.streams(group.id()))
+            assertThat(replayed.group(group.id(), StreamsGroup.class))
                 .contains(streams.with(StreamsGroup.Passing.NONE));
+        default -> throw new AssertionError("no comparison for " + group.type());
       }
     }
   }
@@ -251,11 +252,11 @@ final class MachineDriver {
             group.epoch(),
             group.metadataHash(),
             group.assignmentEpoch(),
-            group.assignedMs(),
+            group.core().assignedMs(),
             group.members().values().stream()
                 .map(member -> member.with(OwnedPartitions.NONE))
                 .toList(),
-            new TreeMap<>(group.targets()),
+            new TreeMap<>(group.core().targets()),
             new TreeMap<>(group.regexes()));
   }
 
@@ -277,7 +278,7 @@ final class MachineDriver {
   }
 
   ConsumerGroup consumers(String id) {
-    return state.consumers(id).orElseThrow();
+    return state.group(id, ConsumerGroup.class).orElseThrow();
   }
 
   Optional<CommittedOffset> offset(String group, TopicPartition partition) {

@@ -165,7 +165,7 @@ class MixedGroupTest {
     assertThat(old.owned).hasSize(2).doesNotContainAnyElementsOf(named(newer.owned()));
     assertThat(newer.owned()).hasSize(2);
     assertThat(old.heartbeat()).isEqualTo(Errors.NONE);
-    assertThat(driver.consumers(GROUP).state()).isEqualTo(ConsumerGroup.State.STABLE);
+    assertThat(driver.consumers(GROUP).stateText()).isEqualTo("Stable");
 
     newer.leave(IMAGE);
     assertThat(driver.group(GROUP).members()).containsOnlyKeys(old.id);
@@ -203,7 +203,7 @@ class MixedGroupTest {
       int generation,
       PartitionId partition,
       Optional<OpenTransaction> transaction) {
-    return CommitChecks.of(
+    return Offsets.checkMember(
             new Step(driver.state(), driver.nowMs()),
             new GroupCommand.Commit(
                 new OffsetCommitRequestData()
@@ -249,9 +249,9 @@ class MixedGroupTest {
     SimulatedConsumer newer = new SimulatedConsumer(driver, "n", null).reading("a");
     turn(newer);
     newer.leave(IMAGE);
-    assertThat(driver.consumers(GROUP).state()).isEqualTo(ConsumerGroup.State.EMPTY);
+    assertThat(driver.consumers(GROUP).stateText()).isEqualTo("Empty");
     alone();
-    assertThat(driver.state().consumers(GROUP)).isEmpty();
+    assertThat(driver.state().group(GROUP, ConsumerGroup.class)).isEmpty();
     assertThat(Map.of("type", driver.group(GROUP).type())).containsEntry("type", "classic");
     assertThat(driver.group(GROUP).members().values())
         .allMatch(member -> !member.assignment().equals(Bytes.EMPTY));

@@ -97,7 +97,7 @@ class RecordsTest {
       assertThat(RecordKey.decode(key.encode())).isEqualTo(key);
     }
     Bytes later = Bytes.of(new byte[] {0, 99, 1});
-    assertThat(RecordKey.decode(later)).isEqualTo(new RecordKey.Unknown(99, later));
+    assertThat(RecordKey.decode(later)).isEqualTo(new RecordKey.Other(99, later));
   }
 
   @Test

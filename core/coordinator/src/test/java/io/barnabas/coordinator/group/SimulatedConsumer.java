@@ -304,7 +304,7 @@ final class SimulatedConsumer {
   /** Leaves; a static member for a while only. */
   void leave(ClusterImage image) {
     if (epoch > 0) {
-      int last = instanceId == null ? HeartbeatChecks.LEAVES : CurrentAssignment.AWAY;
+      int last = instanceId == null ? EpochMember.LEAVES : EpochMember.AWAY;
       ask(request().setMemberEpoch(last), image);
     }
     forgetAll();

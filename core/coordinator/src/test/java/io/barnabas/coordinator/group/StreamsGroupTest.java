@@ -57,7 +57,7 @@ class StreamsGroupTest {
   }
 
   private StreamsGroup group() {
-    return driver.state().streams(GROUP).orElseThrow();
+    return driver.state().group(GROUP, StreamsGroup.class).orElseThrow();
   }
 
   /** Lets a first member get both tasks, and returns its epoch. */

@@ -136,20 +136,20 @@ class StreamsRecordsTest {
       records.add(topology());
       Collections.shuffle(records, new Random(seed));
       GroupsState state = replay(MACHINE.initial(), records);
-      StreamsGroup group = state.streams("g").orElseThrow();
+      StreamsGroup group = state.group("g", StreamsGroup.class).orElseThrow();
       StreamsMember member = group.member("m").orElseThrow();
       assertThat(member.current().state()).isEqualTo(CurrentAssignment.State.UNREVOKED);
       assertThat(member.current().since(new Task(Task.Role.ACTIVE, "0", 2))).contains(5);
       assertThat(group.readers()).containsOnlyKeys("in");
       assertThat(
               List.of(
-                  StreamsRecords.epoch(group),
-                  StreamsRecords.targetEpoch(group),
-                  StreamsRecords.member("g", member),
-                  StreamsRecords.target(group, "m"),
-                  StreamsRecords.current("g", member)))
+                  StreamsRecords.FORMAT.epoch(group),
+                  StreamsRecords.FORMAT.targetEpoch(group),
+                  StreamsRecords.FORMAT.member("g", member),
+                  StreamsRecords.FORMAT.target("g", "m", group.targetOf("m")),
+                  StreamsRecords.FORMAT.current("g", member)))
           .isEqualTo(kafkas());
-      List<CoordinatorRecord> gone = StreamsRecords.gone(group);
+      List<CoordinatorRecord> gone = group.tombstones();
       assertThat(gone)
           .extracting(CoordinatorRecord::key)
           .containsExactlyInAnyOrderElementsOf(

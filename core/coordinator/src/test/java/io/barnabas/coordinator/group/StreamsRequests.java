@@ -58,7 +58,7 @@ final class StreamsRequests {
   }
 
   private static List<TaskIds> listed(Set<Task> tasks, Task.Role role) {
-    return StreamsRecords.bySubtopology(tasks, role).entrySet().stream()
+    return Task.bySubtopology(tasks, role).entrySet().stream()
         .map(each -> new TaskIds().setSubtopologyId(each.getKey()).setPartitions(each.getValue()))
         .toList();
   }

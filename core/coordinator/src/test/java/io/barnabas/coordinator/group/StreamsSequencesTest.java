@@ -119,7 +119,7 @@ class StreamsSequencesTest {
       checkOnce(driver, members);
       driver.advance(MachineDriver.STREAMS.heartbeatIntervalMs());
     }
-    StreamsGroup group = driver.state().streams(GROUP).orElseThrow();
+    StreamsGroup group = driver.state().group(GROUP, StreamsGroup.class).orElseThrow();
     assertThat(group.stateText()).isEqualTo("Stable");
     members.forEach(member -> assertThat(member.running).isEqualTo(group.targetOf(member.id)));
     assertThat(members.stream().flatMap(member -> member.running.stream()))
@@ -145,7 +145,11 @@ class StreamsSequencesTest {
     List<Task> active = new ArrayList<>();
     List<String> inProcesses = new ArrayList<>();
     for (Member member : members) {
-      if (driver.state().streams(GROUP).flatMap(group -> group.member(member.id)).isPresent()) {
+      if (driver
+          .state()
+          .group(GROUP, StreamsGroup.class)
+          .flatMap(group -> group.member(member.id))
+          .isPresent()) {
         for (Task task : member.running) {
           inProcesses.add(member.id.charAt(0) + " " + task.as(Task.Role.ACTIVE));
           if (task.role() == Task.Role.ACTIVE) {
