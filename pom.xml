@@ -23,6 +23,7 @@
     <module>core/control</module>
     <module>broker/settings</module>
     <module>broker/server</module>
+    <module>apps/admin</module>
     <module>apps/console</module>
     <module>apps/cli</module>
     <module>packaging</module>
@@ -136,6 +137,11 @@
       </dependency>
       <dependency>
         <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
         <artifactId>barnabas-console</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -188,6 +194,11 @@
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
         <version>${re2j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

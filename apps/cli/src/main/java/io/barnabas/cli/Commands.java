@@ -1,5 +1,8 @@
 package io.barnabas.cli;
 
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.json.Json;
 import io.barnabas.cli.client.AclsCommand;
 import io.barnabas.cli.client.ClusterInfoCommand;
 import io.barnabas.cli.client.ConsumeCommand;
@@ -13,9 +16,9 @@ import io.barnabas.cli.client.UsersCommand;
 import io.barnabas.cli.config.ConfigCommand;
 import io.barnabas.cli.dev.DevCommand;
 import io.barnabas.cli.files.LogCommand;
+import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.restore.RestoreCommand;
 import io.barnabas.cli.restore.StraysCommand;
-import io.barnabas.cli.text.Json;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Collections;
@@ -159,10 +162,10 @@ final class Commands implements Callable<Integer> {
       Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
     PrintWriter err = command.getErr();
     String sentence =
-        Sentences.of(failure) + MissingRights.advice(command.getCommandSpec(), failure);
+        ErrorMessages.of(failure) + MissingRights.advice(command.getCommandSpec(), failure);
     boolean isForPrograms = command.getParseResult().hasMatchedOption("--json");
     err.println(isForPrograms ? Json.of(Map.of("error", sentence)) : sentence);
-    boolean isWrongUsage = failure instanceof WrongUsageException;
+    boolean isWrongUsage = failure instanceof InvalidArgumentException;
     if (isWrongUsage && !isForPrograms) {
       err.println(whereToLook(command));
     }

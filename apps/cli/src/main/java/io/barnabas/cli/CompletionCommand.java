@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import io.barnabas.cli.options.HelpOption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,5 +1,7 @@
 package io.barnabas.cli;
 
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.cli.config.StartSettings;
 import io.barnabas.console.Console;
 import io.barnabas.console.jmx.KafkaBeans;
@@ -33,7 +35,7 @@ final class ForegroundNode {
    * Starts a node, says when it is ready, and waits for its end.
    *
    * @return the exit code; the process may also end before this method returns
-   * @throws CliException if the node cannot start
+   * @throws AdminException if the node cannot start
    */
   static int run(StartArguments arguments) {
     NodeSettings all = settings(arguments);
@@ -88,7 +90,7 @@ final class ForegroundNode {
         }
       }
     } catch (StartupException e) {
-      throw new CliException(Sentences.sentence(String.valueOf(e.getMessage())), e);
+      throw new AdminException(ErrorMessages.sentence(String.valueOf(e.getMessage())), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import io.barnabas.admin.ErrorMessages;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -30,7 +31,7 @@ public final class Main {
     try {
       return ForegroundNode.run(arguments);
     } catch (RuntimeException e) {
-      System.err.println(Sentences.of(e));
+      System.err.println(ErrorMessages.of(e));
       return FAILURE;
     }
   }

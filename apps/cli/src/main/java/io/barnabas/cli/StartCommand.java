@@ -1,5 +1,7 @@
 package io.barnabas.cli;
 
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.cli.options.HelpOption;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -52,7 +54,7 @@ final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (file != null && plainFile != null) {
-      throw new WrongUsageException("Name one file with settings, not two.");
+      throw new InvalidArgumentException("Name one file with settings, not two.");
     }
     return ForegroundNode.run(
         new StartArguments(Optional.ofNullable(file == null ? plainFile : file), settings));

@@ -2,6 +2,7 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.settings.GivenSetting;
 import io.barnabas.settings.NodeSettings;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Sentences;
+import io.barnabas.admin.ErrorMessages;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +28,8 @@ final class Acknowledgements {
     /** The failure as a sentence. */
     String sentence() {
       return "Line %s was not %s: %s"
-          .formatted(line, isRefusal(reason) ? "written" : "acknowledged", Sentences.of(reason));
+          .formatted(
+              line, isRefusal(reason) ? "written" : "acknowledged", ErrorMessages.of(reason));
     }
   }
 

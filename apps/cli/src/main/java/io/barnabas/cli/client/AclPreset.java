@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -179,7 +179,7 @@ enum AclPreset {
         .findFirst()
         .orElseThrow(
             () ->
-                new WrongUsageException(
+                new InvalidArgumentException(
                     "There is no preset for %s, only for %s.".formatted(program, programs())
                         + " For other programs use 'barnabas acls create'."));
   }
@@ -199,7 +199,9 @@ enum AclPreset {
     String used =
         name.or(() -> Optional.ofNullable(usualName))
             .orElseThrow(
-                () -> new WrongUsageException("Give the %s after %s.".formatted(meaning, program)));
+                () ->
+                    new InvalidArgumentException(
+                        "Give the %s after %s.".formatted(meaning, program)));
     Rules rules = new Rules(principal, host, new ArrayList<>());
     addTo(rules, used);
     return rules.all();

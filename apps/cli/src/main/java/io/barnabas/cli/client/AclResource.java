@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
 import java.util.Locale;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
@@ -69,7 +69,7 @@ final class AclResource {
       }
     }
     if (count > 1) {
-      throw new WrongUsageException("A rule is about one resource: name only one.");
+      throw new InvalidArgumentException("A rule is about one resource: name only one.");
     }
     return found;
   }
@@ -96,7 +96,7 @@ final class AclResource {
     return find()
         .orElseThrow(
             () ->
-                new WrongUsageException(
+                new InvalidArgumentException(
                     "Name a resource: --topic, --group, --transactional-id, --cluster,"
                         + " --token-owner or --delegation-token."));
   }
@@ -119,13 +119,13 @@ final class AclResource {
   /**
    * Refuses a topic such as ord*. An ACL takes the star literally, and no topic's name has one.
    *
-   * @throws WrongUsageException if the ACL could cover no topic for that reason
+   * @throws InvalidArgumentException if the ACL could cover no topic for that reason
    */
   static void refuseWildcard(ResourcePattern pattern) {
     String name = pattern.name();
     boolean isAll = name.equals("*") && pattern.patternType() == PatternType.LITERAL;
     if (pattern.resourceType() == ResourceType.TOPIC && name.contains("*") && !isAll) {
-      throw new WrongUsageException(
+      throw new InvalidArgumentException(
           ("No topic's name contains a star, so an ACL for '%s' would cover none. For all topics"
                + " that begin with a text, use --topic TEXT --prefix; for all, --topic '*' alone.")
               .formatted(name));
@@ -142,7 +142,7 @@ final class AclResource {
     AclOperation operation =
         AclOperation.fromString(text.toUpperCase(Locale.ROOT).replace('-', '_'));
     if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
-      throw new WrongUsageException(
+      throw new InvalidArgumentException(
           ("There is no operation %s. Use read, write, create, delete, alter, describe,"
                   + " describe-configs, alter-configs, cluster-action, idempotent-write,"
                   + " create-tokens, describe-tokens or all.")

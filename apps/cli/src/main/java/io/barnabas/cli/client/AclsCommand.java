@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code barnabas acls}. */
@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
       AclsDelete.class,
       AclsTest.class
     })
-public final class AclsCommand extends Group {
+public final class AclsCommand extends CommandGroup {
   /**
    * An admin client with this id may manage the rules even where they are not enforced. Kafka's
    * tools may not.

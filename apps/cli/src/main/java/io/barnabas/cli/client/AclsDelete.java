@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.text.Output;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +41,7 @@ final class AclsDelete extends ClusterCommand {
   void run(Cluster cluster, Output out) {
     Optional<ResourcePattern> pattern = resource.find();
     if (user == null && pattern.isEmpty()) {
-      throw new WrongUsageException("Name a user or a resource: --user, --topic, …");
+      throw new InvalidArgumentException("Name a user or a resource: --user, --topic, …");
     }
     List<AclOperation> wanted =
         operations.isEmpty()

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -37,7 +37,7 @@ record Addresses(List<String> all) {
    * PLAINTEXT://host:9092.
    *
    * @param protocol the security protocol of the clients
-   * @throws WrongUsageException if an address asks for a protection that the protocol lacks
+   * @throws InvalidArgumentException if an address asks for a protection that the protocol lacks
    */
   static Addresses parse(String text, String protocol) {
     return new Addresses(
@@ -55,7 +55,7 @@ record Addresses(List<String> all) {
     boolean lacksTls = named.matches("(SASL_)?SSL") && !protocol.endsWith("SSL");
     boolean lacksSasl = named.matches("SASL_(SSL|PLAINTEXT)") && !protocol.startsWith("SASL");
     if (lacksTls || lacksSasl) {
-      throw new WrongUsageException(
+      throw new InvalidArgumentException(
           "The address '%s' needs a file with security.protocol=%s in --client-config."
               .formatted(address, named));
     }
@@ -66,8 +66,8 @@ record Addresses(List<String> all) {
    * Asks all addresses at the same time, and returns the first that a client can use.
    *
    * @param speaksTls whether the clients use TLS: then only they can recognise a broker
-   * @throws CliException if no address has a broker; it says why for each address
-   * @throws WrongUsageException if an address is malformed
+   * @throws AdminException if no address has a broker; it says why for each address
+   * @throws InvalidArgumentException if an address is malformed
    */
   Found awaitBroker(boolean speaksTls) {
     List<InetSocketAddress> targets = all.stream().map(Addresses::address).toList();
@@ -87,11 +87,11 @@ record Addresses(List<String> all) {
       isSomethingThere |= found.port().isPresent();
     }
     if (isSomethingThere) {
-      throw new CliException(
+      throw new AdminException(
           "No broker answers at %s. Say where one is with --bootstrap."
               .formatted(String.join("; ", problems.values())));
     }
-    throw new CliException(
+    throw new AdminException(
         "No node can be reached: %s. Start one with 'barnabas start', or say where it is with"
                 .formatted(String.join("; ", problems.values()))
             + " --bootstrap.");
@@ -123,7 +123,7 @@ record Addresses(List<String> all) {
       String host = text.substring(0, colon).replace("[", "").replace("]", "");
       return new InetSocketAddress(host, Integer.parseInt(text.substring(colon + 1)));
     } catch (RuntimeException e) {
-      throw new WrongUsageException("The address '%s' is not like host:port.".formatted(text));
+      throw new InvalidArgumentException("The address '%s' is not like host:port.".formatted(text));
     }
   }
 }

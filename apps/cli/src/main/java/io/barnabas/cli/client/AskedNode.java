@@ -2,7 +2,7 @@ package io.barnabas.cli.client;
 
 import static org.apache.kafka.clients.CommonClientConfigs.SECURITY_PROTOCOL_CONFIG;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -75,7 +75,7 @@ final class AskedNode implements Closeable {
   /**
    * The state of the controllers, as this node tells it.
    *
-   * @throws CliException if the node has sent nothing by the deadline
+   * @throws AdminException if the node has sent nothing by the deadline
    */
   QuorumView quorum() {
     // On a listener with logins, a starting node also looks like a broker.
@@ -168,9 +168,9 @@ final class AskedNode implements Closeable {
     }
   }
 
-  private CliException silence() {
+  private AdminException silence() {
     String how = port == Port.UNASKED ? " over TLS" : "";
-    return new CliException(
+    return new AdminException(
         "%s takes connections, but does not answer%s.".formatted(address(), how)
             + " If it is a node's port, the node is starting or hangs: see its log output.");
   }

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Sentences;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.metadata.balance.BalancePlan.Move;
 import java.util.ArrayList;
@@ -163,6 +163,6 @@ final class BalanceExecution {
             (id, reason) ->
                 progress.accept(
                     "%s is not led by its preferred leader: %s"
-                        .formatted(id, Sentences.of(reason))));
+                        .formatted(id, ErrorMessages.of(reason))));
   }
 }

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -27,9 +27,9 @@ final class Brokers {
   static void requireRunning(Admin admin, int id) {
     Node broker =
         find(admin, id)
-            .orElseThrow(() -> new CliException("The cluster has no broker %s.".formatted(id)));
+            .orElseThrow(() -> new AdminException("The cluster has no broker %s.".formatted(id)));
     if (broker.isFenced()) {
-      throw new CliException("Node %s is away. Start it first.".formatted(id));
+      throw new AdminException("Node %s is away. Start it first.".formatted(id));
     }
   }
 }

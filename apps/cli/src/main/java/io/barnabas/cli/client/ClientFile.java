@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.PropertiesFile;
+import io.barnabas.admin.AdminException;
+import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.metadata.settings.SimilarName;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
   /**
    * Reads a file for Kafka's Java clients or for librdkafka.
    *
-   * @throws CliException if the file asks for a protection that the clients would not give
+   * @throws AdminException if the file asks for a protection that the clients would not give
    */
   static ClientFile read(Path file) {
     Map<String, String> given = new HashMap<>();
@@ -85,7 +85,7 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
         String sentence =
             "%s: there is no setting named %s. Did you mean %s?".formatted(file, name, meant.get());
         if (PROTECTING.contains(meant.get())) {
-          throw new CliException(sentence);
+          throw new AdminException(sentence);
         }
         warnings.add(sentence);
       }

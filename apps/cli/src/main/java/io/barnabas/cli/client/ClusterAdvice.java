@@ -1,8 +1,8 @@
 package io.barnabas.cli.client;
 
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClusterView.Member;
 import io.barnabas.cli.client.QuorumView.Controller;
-import io.barnabas.cli.text.Amounts;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.metadata.balance.BalancePlan;
@@ -50,7 +50,7 @@ final class ClusterBalance extends ClusterCommand.WithAdmin {
   @Override
   void run(Admin admin, Output out) {
     if (atOnce < 1 || most < 1) {
-      throw new WrongUsageException("The options --at-once and --most must be 1 or more.");
+      throw new InvalidArgumentException("The options --at-once and --most must be 1 or more.");
     }
     long bytesPerSecond = throttle == null ? 0 : Throttle.parse(throttle);
     BalanceInput input = BalanceInput.read(admin);

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.Group;
+import io.barnabas.admin.AdminException;
+import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
       ClusterClientMetrics.Subscribe.class,
       ClusterClientMetrics.Unsubscribe.class
     })
-final class ClusterClientMetrics extends Group {
+final class ClusterClientMetrics extends CommandGroup {
   private static final String METRICS = "metrics";
   private static final String MATCH = "match";
   private static final String INTERVAL = "interval.ms";
@@ -131,7 +131,7 @@ final class ClusterClientMetrics extends Group {
     @Override
     void run(Admin admin, Output out) {
       if (!names(admin).contains(name)) {
-        throw new CliException("There is no subscription %s.".formatted(name));
+        throw new AdminException("There is no subscription %s.".formatted(name));
       }
       subscription(name).alter(admin, Map.of(), List.of(METRICS, MATCH, INTERVAL));
       confirm(out, name, "Deleted the subscription %s.");

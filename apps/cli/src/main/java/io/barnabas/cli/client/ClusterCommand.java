@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.HelpOption;
+import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.text.Output;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;

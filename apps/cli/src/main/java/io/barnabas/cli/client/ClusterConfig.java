@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     name = "config",
     description = "Show and change the settings of all nodes or of one, while they run.",
     subcommands = {ClusterConfig.Get.class, ClusterConfig.Set.class, ClusterConfig.Unset.class})
-final class ClusterConfig extends Group {
+final class ClusterConfig extends CommandGroup {
   /** A command about the values for all nodes, or for one. */
   private abstract static class OfNodes extends ClusterCommand.WithAdmin {
     @Option(

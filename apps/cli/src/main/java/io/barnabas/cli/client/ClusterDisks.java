@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Sentences;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class ClusterDisks extends ClusterCommand.WithAdmin {
   private record Row(int node, String path, LogDirDescription directory) {
     String state() {
       @Nullable ApiException error = directory.error();
-      return error == null ? "ok" : Sentences.of(error);
+      return error == null ? "ok" : ErrorMessages.of(error);
     }
 
     /** JSON has fields for full and cordoned, because programs take other states for failures. */

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Sentences;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,7 +76,7 @@ final class ClusterElectLeaders extends ClusterCommand.WithAdmin {
     KafkaFuture<Collection<Node>> running = admin.describeCluster().nodes();
     failures.forEach(
         (id, reason) -> {
-          Refusal plain = new Refusal(id, Sentences.of(reason), OptionalInt.empty());
+          Refusal plain = new Refusal(id, ErrorMessages.of(reason), OptionalInt.empty());
           refusals.add(
               reason instanceof PreferredLeaderNotAvailableException
                   ? withNode(id, Objects.requireNonNull(topics.get(id.topic())), running)

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.Sentences;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,11 +44,11 @@ final class ClusterElectUnclean extends ClusterCommand.WithAdmin {
           if (failure.isEmpty() || failure.get() instanceof ElectionNotNeededException) {
             print(out, id, failure.isEmpty());
           } else {
-            failures.add(id + ": " + Sentences.of(failure.get()));
+            failures.add(id + ": " + ErrorMessages.of(failure.get()));
           }
         });
     if (!failures.isEmpty()) {
-      throw new CliException(String.join("\n", failures));
+      throw new AdminException(String.join("\n", failures));
     }
   }
 

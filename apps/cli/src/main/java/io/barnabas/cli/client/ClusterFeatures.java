@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
       ClusterFeatures.Upgrade.class,
       ClusterFeatures.Downgrade.class
     })
-final class ClusterFeatures extends Group {
+final class ClusterFeatures extends CommandGroup {
   /** {@code barnabas cluster features list}. */
   @Command(
       name = "list",
@@ -79,7 +79,7 @@ final class ClusterFeatures extends Group {
       levels.forEach(
           (name, level) -> {
             if (name.isBlank() || level < lowest) {
-              throw new WrongUsageException(
+              throw new InvalidArgumentException(
                   "Name a feature and a level of %s or more.".formatted(lowest));
             }
             updates.put(name, new FeatureUpdate(level, direction));

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.quorum.RecoverCommand;
 import picocli.CommandLine.Command;
 
@@ -28,4 +28,4 @@ import picocli.CommandLine.Command;
       ClusterUnregister.class,
       RecoverCommand.class
     })
-public final class ClusterInfoCommand extends Group {}
+public final class ClusterInfoCommand extends CommandGroup {}

@@ -1,8 +1,8 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +52,7 @@ final class ClusterMoveToDisk extends ClusterCommand.WithAdmin {
   @Override
   void run(Admin admin, Output out) {
     if (choices.isEmpty() && source == null) {
-      throw new WrongUsageException("Say which replicas, with --topic, --from or both.");
+      throw new InvalidArgumentException("Say which replicas, with --topic, --from or both.");
     }
     Map<TopicPartitionReplica, String> moves = new HashMap<>();
     for (TopicPartition id : chosen(admin)) {
@@ -92,15 +92,15 @@ final class ClusterMoveToDisk extends ClusterCommand.WithAdmin {
   private void requireUsable(Map<String, LogDirDescription> directories, String path) {
     LogDirDescription directory = directories.get(path);
     if (directory == null) {
-      throw new CliException(
+      throw new AdminException(
           "Node %s has no data directory %s, only %s."
               .formatted(node, path, String.join(" and ", directories.keySet())));
     }
     if (directory.error() != null) {
-      throw new CliException("The disk of %s on node %s has failed.".formatted(path, node));
+      throw new AdminException("The disk of %s on node %s has failed.".formatted(path, node));
     }
     if (path.equals(target) && directory.isCordoned()) {
-      throw new CliException(
+      throw new AdminException(
           "%s takes no replicas, because it is in cordoned.log.dirs.".formatted(path));
     }
   }

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import io.barnabas.cli.text.Output;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -63,7 +63,7 @@ final class ClusterReadyToStop extends ClusterCommand {
       view = ClusterView.read(node, quorum);
     }
     if (view.members().stream().noneMatch(each -> each.id() == id)) {
-      throw new CliException("The cluster has no node %s.".formatted(id));
+      throw new AdminException("The cluster has no node %s.".formatted(id));
     }
     try (Admin admin = cluster.admin()) {
       return StopCheck.obstacles(view, id, minInsyncReplicas(admin, view));

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.metadata.balance.BalancePlan.Move;
 import java.util.LinkedHashMap;
@@ -41,7 +41,7 @@ final class ClusterRemoveBroker extends ClusterCommand.WithAdmin {
     List<Move> moves = new ReplicaPlan(input.brokers(), input.partitions()).without(id);
     // Partitions stay assigned to a broker that was unregistered.
     if (!isRegistered && moves.isEmpty()) {
-      throw new CliException("The cluster has no broker %s.".formatted(id));
+      throw new AdminException("The cluster has no broker %s.".formatted(id));
     }
     say(out, "%s to be copied to other brokers.".formatted(are(moves.size())));
     BalanceExecution.of(admin, throttle, out).move(moves, input.moving(), AT_ONCE);

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import io.barnabas.cli.text.Output;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -23,16 +23,16 @@ final class ClusterUnregister extends ClusterCommand.WithAdmin {
   @Override
   void run(Admin admin, Output out) {
     if (Brokers.runs(admin, id)) {
-      throw new CliException(
+      throw new AdminException(
           "Node %s runs. Remove it with 'barnabas cluster remove-broker %s'.".formatted(id, id));
     }
     if (Voters.has(admin, id)) {
-      throw new CliException(
+      throw new AdminException(
           "Node %s has a vote. First take it away: 'barnabas cluster remove-controller %s'."
               .formatted(id, id));
     }
     if (Brokers.find(admin, id).isEmpty() && Voters.observes(admin, id)) {
-      throw new CliException(
+      throw new AdminException(
           "Node %s runs, and would register again. Stop it first.".formatted(id));
     }
     Cluster.await(admin.unregisterBroker(id).all());

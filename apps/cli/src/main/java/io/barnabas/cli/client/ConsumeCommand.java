@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Progress;
 import java.time.Duration;
@@ -102,7 +102,8 @@ public final class ConsumeCommand extends ClusterCommand {
   void run(Cluster cluster, Output out) {
     From start = From.parse(from);
     if (fromBeginning && !(start instanceof From.Beginning)) {
-      throw new WrongUsageException("Say where to begin either with --from or --from-beginning.");
+      throw new InvalidArgumentException(
+          "Say where to begin either with --from or --from-beginning.");
     }
     Map<String, String> settings = settings();
     if (group != null) {
@@ -123,7 +124,8 @@ public final class ConsumeCommand extends ClusterCommand {
       }
       print(consumer, ends, printer, progress);
     } catch (OffsetOutOfRangeException e) {
-      throw new CliException("There is no such offset: " + e.offsetOutOfRangePartitions() + ".", e);
+      throw new AdminException(
+          "There is no such offset: " + e.offsetOutOfRangePartitions() + ".", e);
     } finally {
       progress.end();
       consumer.close(CloseOptions.timeout(Cluster.closeLimit()));
@@ -150,7 +152,7 @@ public final class ConsumeCommand extends ClusterCommand {
           default -> "";
         };
     if (otherwise.isEmpty() || !partitions.isEmpty()) {
-      throw new WrongUsageException(
+      throw new InvalidArgumentException(
           "With --group, --from is beginning, end or a duration, and the group chooses the"
               + " partitions. To have it read elsewhere, see 'barnabas groups reset --help'.");
     }
@@ -180,11 +182,11 @@ public final class ConsumeCommand extends ClusterCommand {
     List<Integer> there =
         consumer.partitionsFor(topic).stream().map(PartitionInfo::partition).sorted().toList();
     if (there.isEmpty()) {
-      throw new CliException("There is no topic " + topic + ".");
+      throw new AdminException("There is no topic " + topic + ".");
     }
     for (int partition : partitions) {
       if (!there.contains(partition)) {
-        throw new CliException("%s has no partition %s.".formatted(topic, partition));
+        throw new AdminException("%s has no partition %s.".formatted(topic, partition));
       }
     }
     return (partitions.isEmpty() ? there : partitions)
@@ -217,7 +219,7 @@ public final class ConsumeCommand extends ClusterCommand {
       consumer.seek(id, nearest);
     }
     if (!isThere) {
-      throw new CliException(
+      throw new AdminException(
           "There is no such offset: the records are %s."
               .formatted(
                   ends.keySet().stream()

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Times;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Times;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -42,7 +42,7 @@ sealed interface From {
    * Parses the user's text: {@code beginning}, {@code end}, an offset, a negative number of
    * records, a date or time (of this machine's zone if it names none), or a duration.
    *
-   * @throws WrongUsageException if it is none of these
+   * @throws InvalidArgumentException if it is none of these
    */
   static From parse(String text) {
     if (text.equals("beginning")) {
@@ -60,7 +60,7 @@ sealed interface From {
         .or(() -> Times.duration(text).map(Since::new))
         .orElseThrow(
             () ->
-                new WrongUsageException(
+                new InvalidArgumentException(
                     "'%s' is no place to begin: say beginning, end, an offset, -N for the last N"
                             .formatted(text)
                         + " records, a time such as 2026-11-21T13:00:00Z, or a duration such as"

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -13,7 +13,8 @@ final class GroupErrors {
   /**
    * Waits for the answer to a request about a group.
    *
-   * @throws CliException if there is no such group, or if the request needs a group without members
+   * @throws AdminException if there is no such group, or if the request needs a group without
+   *     members
    */
   static <T> T await(String group, KafkaFuture<T> answer) {
     return about(group, () -> Cluster.await(answer));
@@ -24,12 +25,12 @@ final class GroupErrors {
     try {
       return result.get();
     } catch (GroupIdNotFoundException e) {
-      throw new CliException(unknown(group), e);
+      throw new AdminException(unknown(group), e);
     } catch (GroupNotEmptyException e) {
-      throw new CliException(hasMembers(group), e);
+      throw new AdminException(hasMembers(group), e);
     } catch (IllegalArgumentException e) {
       // Kafka's client has no exception class of its own for this case.
-      throw new CliException("The members of " + group + " are no consumers.", e);
+      throw new AdminException("The members of " + group + " are no consumers.", e);
     }
   }
 

@@ -49,7 +49,7 @@ record GroupView(ConsumerGroupDescription group, List<MemberDescription> members
   /**
    * Asks the cluster for a group.
    *
-   * @throws io.barnabas.cli.CliException if there is no such group
+   * @throws io.barnabas.admin.AdminException if there is no such group
    */
   static GroupView read(Admin admin, NodeClient client, String name) {
     ConsumerGroupDescription group =

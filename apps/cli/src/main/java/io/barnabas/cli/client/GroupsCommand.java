@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code barnabas groups}. */
@@ -14,4 +14,4 @@ import picocli.CommandLine.Command;
       GroupsConfig.class,
       GroupsDelete.class
     })
-public final class GroupsCommand extends Group {}
+public final class GroupsCommand extends CommandGroup {}

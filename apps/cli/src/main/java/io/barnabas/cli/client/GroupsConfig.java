@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "config",
     description = "Show and change the settings of a group.",
     subcommands = {GroupsConfig.Get.class, GroupsConfig.Set.class, GroupsConfig.Unset.class})
-final class GroupsConfig extends Group {
+final class GroupsConfig extends CommandGroup {
   /** {@code barnabas groups config get}. */
   @Command(name = "get", description = "Show the settings of a group.")
   static final class Get extends ClusterCommand.WithAdmin {

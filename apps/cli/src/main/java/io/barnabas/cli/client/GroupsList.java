@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import java.util.Arrays;
@@ -97,7 +97,7 @@ final class GroupsList extends ClusterCommand.WithAdmin {
         .findFirst()
         .orElseThrow(
             () ->
-                new WrongUsageException(
+                new InvalidArgumentException(
                     "'%s' is no %s of a group: say one of %s."
                         .formatted(
                             text,

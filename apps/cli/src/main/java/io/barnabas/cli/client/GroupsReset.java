@@ -1,8 +1,8 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
   @Override
   void run(Admin admin, Output out) {
     if ((where == null) == (shift == null)) {
-      throw new WrongUsageException("Say where to, either with --to or with --shift-by.");
+      throw new InvalidArgumentException("Say where to, either with --to or with --shift-by.");
     }
     OffsetReset reset =
         where == null
@@ -89,7 +89,7 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
     try {
       GroupState state = GroupDescriptions.of(admin, group).groupState();
       if (state != GroupState.EMPTY && state != GroupState.DEAD) {
-        throw new CliException(GroupErrors.hasMembers(group));
+        throw new AdminException(GroupErrors.hasMembers(group));
       }
     } catch (GroupIdNotFoundException e) {
       // Setting the offsets creates the group.
@@ -101,7 +101,7 @@ final class GroupsReset extends ClusterCommand.WithAdmin {
       return PartitionChoice.read(admin, topics);
     }
     if (committed.isEmpty()) {
-      throw new CliException(
+      throw new AdminException(
           "The group %s has committed nothing: say which topics with --topic.".formatted(group));
     }
     return committed.keySet();

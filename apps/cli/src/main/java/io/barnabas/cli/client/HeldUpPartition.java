@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.units.Amounts;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;

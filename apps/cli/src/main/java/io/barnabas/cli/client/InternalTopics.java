@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.internals.Topic;
@@ -12,12 +12,12 @@ final class InternalTopics {
   /**
    * Returns if none of these topics is internal.
    *
-   * @throws CliException if one is
+   * @throws AdminException if one is
    */
   static void refuse(Collection<String> topics) {
     List<String> internal = topics.stream().filter(Topic::isInternal).distinct().sorted().toList();
     if (!internal.isEmpty()) {
-      throw new CliException(
+      throw new AdminException(
           ("Internal topics hold the groups, their committed offsets and the transactions: %s."
                   + " Nothing was deleted. To delete anyway, add --force.")
               .formatted(String.join(", ", internal)));

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.text.Json;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -56,16 +56,16 @@ final class JsonLines implements LineFormat {
       require(json.nextToken() == null, "it has more than one JSON value");
       return Optional.of(record);
     } catch (CharacterCodingException e) {
-      throw new CliException("Line %s has text that is not UTF-8.".formatted(number), e);
+      throw new AdminException("Line %s has text that is not UTF-8.".formatted(number), e);
     } catch (JsonProcessingException e) {
       // The parser's own message quotes the input, control characters included.
       String where = e.getLocation() == null ? "" : " near column " + e.getLocation().getColumnNr();
-      throw new CliException(
+      throw new AdminException(
           "Line %s is malformed%s: it must be one JSON object, with each field once."
               .formatted(number, where),
           e);
     } catch (IllegalArgumentException e) {
-      throw new CliException("Line %s is no record: %s.".formatted(number, e.getMessage()), e);
+      throw new AdminException("Line %s is no record: %s.".formatted(number, e.getMessage()), e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

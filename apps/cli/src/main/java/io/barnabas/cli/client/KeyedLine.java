@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ final class KeyedLine {
             Arrays.copyOf(line, i), Arrays.copyOfRange(line, i + separator.length, line.length));
       }
     }
-    throw new CliException(
+    throw new AdminException(
         "Line %s has no key: it does not contain '%s'."
             .formatted(lineNumber, new String(separator, StandardCharsets.UTF_8)));
   }

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ final class LibrdkafkaSettings {
   /**
    * The settings in Java's form.
    *
-   * @throws CliException if they are incomplete, or ask for what the Java clients cannot do
+   * @throws AdminException if they are incomplete, or ask for what the Java clients cannot do
    */
   static Map<String, String> translate(Map<String, String> given) {
     return new LibrdkafkaSettings(given).translate();
@@ -93,7 +93,7 @@ final class LibrdkafkaSettings {
           case "PLAIN" -> PlainLoginModule.class;
           case "SCRAM-SHA-256", "SCRAM-SHA-512" -> ScramLoginModule.class;
           default ->
-              throw new CliException(
+              throw new AdminException(
                   "For SASL the client's file needs sasl.jaas.config, or sasl.username and"
                       + " sasl.password with sasl.mechanism=PLAIN, SCRAM-SHA-256 or"
                       + " SCRAM-SHA-512.");
@@ -109,7 +109,7 @@ final class LibrdkafkaSettings {
         get(name)
             .orElseThrow(
                 () ->
-                    new CliException(
+                    new AdminException(
                         "For SASL the client's file needs %s, or sasl.jaas.config."
                             .formatted(name)));
     return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
@@ -118,7 +118,7 @@ final class LibrdkafkaSettings {
   private void translateTrust() {
     for (String name : UNSUPPORTED) {
       if (get(name).isPresent()) {
-        throw new CliException(
+        throw new AdminException(
             "These commands cannot enforce %s. Use a client's file without it.".formatted(name));
       }
     }
@@ -145,12 +145,12 @@ final class LibrdkafkaSettings {
       return;
     }
     if (chain.isEmpty() || key.isEmpty()) {
-      throw new CliException(
+      throw new AdminException(
           "The client's file needs both ssl.certificate.location and ssl.key.location.");
     }
     if (!key.get().contains("BEGIN ENCRYPTED PRIVATE KEY")) {
       if (!key.get().contains("BEGIN PRIVATE KEY")) {
-        throw new CliException(
+        throw new AdminException(
             "The key of ssl.key.location is not in PKCS#8 form. Convert it with 'openssl pkcs8"
                 + " -topk8 -nocrypt'.");
       }
@@ -172,7 +172,7 @@ final class LibrdkafkaSettings {
     try {
       return Files.readString(Path.of(file), StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
-      throw new CliException(
+      throw new AdminException(
           "%s must name a PEM file that this user may read, and %s is none.".formatted(name, file),
           e);
     }

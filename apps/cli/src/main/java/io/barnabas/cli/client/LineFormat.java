@@ -10,7 +10,7 @@ sealed interface LineFormat permits PlainLines, JsonLines {
    * The record of a line; empty if the line stands for none.
    *
    * @param number of the line, from 1
-   * @throws io.barnabas.cli.CliException if the line is malformed
+   * @throws io.barnabas.admin.AdminException if the line is malformed
    */
   Optional<ProducerRecord<byte[], byte[]>> record(byte[] line, long number);
 

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -38,7 +38,7 @@ final class LineReader {
   /**
    * The next line without its end, or null after the last one.
    *
-   * @throws CliException when it is too long
+   * @throws AdminException when it is too long
    */
   byte @Nullable [] next() throws IOException {
     int scanned = start;
@@ -60,7 +60,8 @@ final class LineReader {
 
   private void checkLength(int bytes) {
     if (bytes > maxLineBytes) {
-      throw new CliException("Line %s is longer than %s bytes.".formatted(lines + 1, maxLineBytes));
+      throw new AdminException(
+          "Line %s is longer than %s bytes.".formatted(lines + 1, maxLineBytes));
     }
   }
 

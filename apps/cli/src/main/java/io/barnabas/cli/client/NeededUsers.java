@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import io.barnabas.metadata.security.UserRole;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -39,7 +39,8 @@ record NeededUsers(Map<String, Set<UserRole>> roles) {
                 LIMIT_MS)
             .values();
     if (responses.isEmpty()) {
-      throw new CliException("No broker says which users it needs. See 'barnabas cluster status'.");
+      throw new AdminException(
+          "No broker says which users it needs. See 'barnabas cluster status'.");
     }
     Map<String, Set<UserRole>> roles = new HashMap<>();
     for (AbstractResponse response : responses) {
@@ -57,7 +58,7 @@ record NeededUsers(Map<String, Set<UserRole>> roles) {
   /**
    * Returns if all these users may be deleted.
    *
-   * @throws CliException with a line for each user that is needed
+   * @throws AdminException with a line for each user that is needed
    */
   void checkDeletion(List<String> users) {
     boolean leavesSuperUser =
@@ -68,7 +69,7 @@ record NeededUsers(Map<String, Set<UserRole>> roles) {
             .flatMap(user -> reason(user, leavesSuperUser).stream())
             .collect(Collectors.joining("\n"));
     if (!reasons.isEmpty()) {
-      throw new CliException(reasons + "\nNo user was deleted. To delete anyway, add --force.");
+      throw new AdminException(reasons + "\nNo user was deleted. To delete anyway, add --force.");
     }
   }
 

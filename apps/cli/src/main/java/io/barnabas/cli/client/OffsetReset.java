@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
@@ -34,7 +34,7 @@ sealed interface OffsetReset {
   /**
    * The new offset for a partition, between its first offset and its end.
    *
-   * @throws CliException if a shift finds no committed offset
+   * @throws AdminException if a shift finds no committed offset
    */
   default long offset(TopicPartition id, Known known) {
     long wanted =
@@ -55,7 +55,7 @@ sealed interface OffsetReset {
     return known
         .committed()
         .orElseThrow(
-            () -> new CliException("Nothing is committed for %s to be moved.".formatted(id)));
+            () -> new AdminException("Nothing is committed for %s to be moved.".formatted(id)));
   }
 
   private static long atTime(Known known) {

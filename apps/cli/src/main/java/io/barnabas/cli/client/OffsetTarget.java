@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ record OffsetTarget(TopicPartition id, OptionalLong committed, long start, long 
   /**
    * Asks the leaders, and returns the targets by topic and partition.
    *
-   * @throws CliException if a partition has no leader
+   * @throws AdminException if a partition has no leader
    */
   static List<OffsetTarget> read(
       Admin admin,
@@ -39,7 +39,7 @@ record OffsetTarget(TopicPartition id, OptionalLong committed, long start, long 
       Long start = starts.get(id);
       Long end = ends.get(id);
       if (start == null || end == null || (time.isPresent() && !found.containsKey(id))) {
-        throw new CliException(
+        throw new AdminException(
             "The offsets of %s are unknown: it is deleted, or has no leader.".formatted(id));
       }
       OptionalLong before = PartitionOffsets.of(id, committed);

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -31,12 +31,12 @@ record PartitionChoice(String topic, List<Integer> partitions) {
   /**
    * Parses a choice.
    *
-   * @throws WrongUsageException if the text has another form
+   * @throws InvalidArgumentException if the text has another form
    */
   static PartitionChoice parse(String text) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {
-      throw new WrongUsageException("'%s' is not like TOPIC or TOPIC:0,3.".formatted(text));
+      throw new InvalidArgumentException("'%s' is not like TOPIC or TOPIC:0,3.".formatted(text));
     }
     List<Integer> partitions = new ArrayList<>();
     if (matcher.group(2) != null) {
@@ -50,7 +50,7 @@ record PartitionChoice(String topic, List<Integer> partitions) {
   /**
    * All partitions of several choices.
    *
-   * @throws CliException if there is no such topic or partition
+   * @throws AdminException if there is no such topic or partition
    */
   static Set<TopicPartition> read(Admin admin, List<String> texts) {
     List<PartitionChoice> choices = texts.stream().map(PartitionChoice::parse).toList();
@@ -65,7 +65,7 @@ record PartitionChoice(String topic, List<Integer> partitions) {
           Objects.requireNonNull(
               admin.describeTopics(List.of(topic)).topicNameValues().get(topic)));
     } catch (UnknownTopicOrPartitionException e) {
-      throw new CliException("There is no topic " + topic + ".", e);
+      throw new AdminException("There is no topic " + topic + ".", e);
     }
   }
 
@@ -78,7 +78,7 @@ record PartitionChoice(String topic, List<Integer> partitions) {
     }
     for (int partition : partitions) {
       if (!chosen.contains(new TopicPartition(topic, partition))) {
-        throw new CliException("%s has no partition %s.".formatted(topic, partition));
+        throw new AdminException("%s has no partition %s.".formatted(topic, partition));
       }
     }
     return chosen;

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.Sentences;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -18,7 +18,7 @@ final class PerName {
   /**
    * Runs the action for each name.
    *
-   * @throws CliException at the end, with a sentence for each name that failed
+   * @throws AdminException at the end, with a sentence for each name that failed
    */
   static void run(List<String> names, Consumer<String> action) {
     run(names, action, () -> {});
@@ -27,7 +27,7 @@ final class PerName {
   /**
    * Runs the action for each name, and then a last step, even after failures.
    *
-   * @throws CliException at the end, with a sentence for each name that failed
+   * @throws AdminException at the end, with a sentence for each name that failed
    */
   static void run(List<String> names, Consumer<String> action, Runnable then) {
     List<String> failures = new ArrayList<>();
@@ -35,12 +35,12 @@ final class PerName {
     for (String name : names) {
       try {
         action.accept(name);
-      } catch (CliException e) {
-        failures.add(Sentences.of(e));
+      } catch (AdminException e) {
+        failures.add(ErrorMessages.of(e));
       } catch (UnknownTopicOrPartitionException e) {
         failures.add("There is no topic " + name + ".");
       } catch (RuntimeException e) {
-        failures.add(name + ": " + Sentences.of(e));
+        failures.add(name + ": " + ErrorMessages.of(e));
         if (e instanceof AuthorizationException refusal) {
           refusals.add(refusal);
         }
@@ -51,8 +51,8 @@ final class PerName {
       String lines = String.join("\n", failures);
       // The advice about missing rights follows from the cause.
       throw refusals.isEmpty()
-          ? new CliException(lines)
-          : new CliException(lines, refusals.getFirst());
+          ? new AdminException(lines)
+          : new AdminException(lines, refusals.getFirst());
     }
   }
 }

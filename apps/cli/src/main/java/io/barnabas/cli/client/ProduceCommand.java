@@ -1,9 +1,9 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.Sentences;
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Progress;
 import java.io.FileInputStream;
@@ -140,12 +140,13 @@ public final class ProduceCommand extends ClusterCommand {
   @Override
   void run(Cluster cluster, Output out) {
     if (format == Format.json && keySeparator != null) {
-      throw new WrongUsageException("With --format json the lines name their keys: leave out -k.");
+      throw new InvalidArgumentException(
+          "With --format json the lines name their keys: leave out -k.");
     }
     Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
     WritableTopic target = new WritableTopic(cluster, topic);
     Progress progress;
-    Optional<CliException> found;
+    Optional<AdminException> found;
     try (InputStream in = open()) {
       Producer<byte[], byte[]> producer = cluster.producer(settings());
       progress = Progress.onTerminal();
@@ -155,14 +156,14 @@ public final class ProduceCommand extends ClusterCommand {
       end.now();
       input.format().warnings().forEach(warning -> Warning.print(out, warning));
     } catch (IOException e) {
-      throw new CliException(unreadable(e), e);
+      throw new AdminException(unreadable(e), e);
     }
-    Optional<CliException> problem =
+    Optional<AdminException> problem =
         done.failure()
-            .map(line -> new CliException(target.sentence(line), line.reason()))
+            .map(line -> new AdminException(target.sentence(line), line.reason()))
             .or(() -> found);
     if (problem.isPresent()) {
-      throw new CliException(problem.get().getMessage() + " " + done.sentence(), problem.get());
+      throw new AdminException(problem.get().getMessage() + " " + done.sentence(), problem.get());
     }
     if (!quiet) {
       print(out, progress, done);
@@ -176,7 +177,7 @@ public final class ProduceCommand extends ClusterCommand {
     try {
       return new FileInputStream(file.toString());
     } catch (FileNotFoundException e) {
-      throw new CliException("The file cannot be read: " + e.getMessage() + ".", e);
+      throw new AdminException("The file cannot be read: " + e.getMessage() + ".", e);
     }
   }
 
@@ -225,19 +226,19 @@ public final class ProduceCommand extends ClusterCommand {
   }
 
   /** Writes the lines. Returns the reason if a line or the topic cannot be used. */
-  private Optional<CliException> write(
+  private Optional<AdminException> write(
       Producer<byte[], byte[]> producer,
       Input input,
       IntSupplier partitions,
       Progress progress,
       Acknowledgements done) {
-    Optional<CliException> problem = Optional.empty();
+    Optional<AdminException> problem = Optional.empty();
     try {
       send(producer, input, partitions.getAsInt(), progress, done);
     } catch (IOException e) {
-      problem = Optional.of(new CliException(unreadable(e), e));
+      problem = Optional.of(new AdminException(unreadable(e), e));
     } catch (RuntimeException e) {
-      problem = Optional.of(new CliException(Sentences.of(e), e));
+      problem = Optional.of(new AdminException(ErrorMessages.of(e), e));
     }
     if (done.failure().isEmpty()) {
       producer.flush();
@@ -296,7 +297,7 @@ public final class ProduceCommand extends ClusterCommand {
       ProducerRecord<byte[], byte[]> record, long number, int partitions) {
     Integer wanted = partition != null || ignoresPartitions ? partition : record.partition();
     if (wanted != null && wanted >= partitions) {
-      throw new CliException(
+      throw new AdminException(
           "Line %s is for partition %s, but %s has %s: add partitions, or use --ignore-partitions."
               .formatted(number, wanted, topic, Amounts.count(partitions, "partition")));
     }

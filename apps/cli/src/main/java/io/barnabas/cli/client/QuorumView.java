@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.metadata.cluster.UpgradeProgress;
 import java.util.ArrayList;
@@ -84,11 +84,11 @@ record QuorumView(
   /**
    * Reads an answer.
    *
-   * @throws CliException if the access rules do not let this client ask
+   * @throws AdminException if the access rules do not let this client ask
    */
   static QuorumView of(DescribeQuorumResponseData answer) {
     if (answer.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
-      throw new CliException(
+      throw new AdminException(
           "The access rules do not let this user describe the cluster. Log in as one that may, with"
               + " --client-config.",
           Errors.CLUSTER_AUTHORIZATION_FAILED.exception());

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ final class QuotaEntity {
   /**
    * The entity that the options name.
    *
-   * @throws WrongUsageException if they name none, or contradict each other
+   * @throws InvalidArgumentException if they name none, or contradict each other
    */
   ClientQuotaEntity chosen() {
     Map<String, @Nullable String> parts = new HashMap<>();
@@ -50,7 +50,8 @@ final class QuotaEntity {
     add(parts, ClientQuotaEntity.CLIENT_ID, clientId, isDefaultClientId);
     add(parts, ClientQuotaEntity.IP, ip, isDefaultIp);
     if (parts.isEmpty()) {
-      throw new WrongUsageException("Say for which clients, such as with --user or --client-id.");
+      throw new InvalidArgumentException(
+          "Say for which clients, such as with --user or --client-id.");
     }
     return new ClientQuotaEntity(parts);
   }
@@ -59,7 +60,8 @@ final class QuotaEntity {
   private static void add(
       Map<String, @Nullable String> parts, String type, @Nullable String name, boolean isDefault) {
     if (name != null && isDefault) {
-      throw new WrongUsageException("Give --%s or --default-%s, not both.".formatted(type, type));
+      throw new InvalidArgumentException(
+          "Give --%s or --default-%s, not both.".formatted(type, type));
     }
     if (name != null || isDefault) {
       parts.put(type, name);

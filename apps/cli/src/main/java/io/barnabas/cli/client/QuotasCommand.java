@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     name = "quotas",
     description = "List, set and remove the quotas of users, clients and addresses.",
     subcommands = {QuotasCommand.Show.class, QuotasCommand.Set.class, QuotasCommand.Unset.class})
-public final class QuotasCommand extends Group {
+public final class QuotasCommand extends CommandGroup {
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}(\\.[0-9]{1,9})?");
 
   /** A quota's value as people write it. */
@@ -36,7 +36,7 @@ public final class QuotasCommand extends Group {
     if (name.endsWith("_byte_rate")) {
       return (double) Throttle.parse(value);
     }
-    throw new WrongUsageException(
+    throw new InvalidArgumentException(
         ("The value of %s is no number: '%s'." + " Only quotas named like *_byte_rate take a unit.")
             .formatted(name, value));
   }

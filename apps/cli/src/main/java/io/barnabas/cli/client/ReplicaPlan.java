@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import io.barnabas.metadata.balance.BalancePlan.Broker;
 import io.barnabas.metadata.balance.BalancePlan.Move;
 import io.barnabas.metadata.balance.BalancePlan.Partition;
@@ -41,7 +41,7 @@ final class ReplicaPlan {
   /**
    * The moves that leave a broker without replicas.
    *
-   * @throws CliException if a partition has replicas on all brokers
+   * @throws AdminException if a partition has replicas on all brokers
    */
   List<Move> without(int broker) {
     List<Move> moves = new ArrayList<>();
@@ -63,7 +63,7 @@ final class ReplicaPlan {
    * brokers are removed first, because the move would wait for them. Otherwise preferred leaders
    * stay.
    *
-   * @throws CliException if there are too few brokers
+   * @throws AdminException if there are too few brokers
    */
   List<Move> withCount(String topic, int count) {
     List<Move> moves = new ArrayList<>();
@@ -100,7 +100,7 @@ final class ReplicaPlan {
                 .thenComparingInt(each -> counts.getOrDefault(each.id(), 0)))
         .orElseThrow(
             () ->
-                new CliException(
+                new AdminException(
                     "There is no other broker for a replica of %s. Start another broker, or give"
                             .formatted(partition.id())
                         + " the topic fewer replicas: 'barnabas topics replicas'."))

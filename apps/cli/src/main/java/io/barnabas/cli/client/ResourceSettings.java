@@ -1,10 +1,10 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.units.Sizes;
+import io.barnabas.admin.units.Times;
 import io.barnabas.cli.text.Output;
-import io.barnabas.cli.text.Sizes;
 import io.barnabas.cli.text.Table;
-import io.barnabas.cli.text.Times;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -41,7 +41,7 @@ record ResourceSettings(ConfigResource resource, String owner) {
   /**
    * The settings or the loggers of one node.
    *
-   * @throws CliException if the node does not run. Kafka's client would wait for it
+   * @throws AdminException if the node does not run. Kafka's client would wait for it
    */
   static ResourceSettings ofNode(Admin admin, ConfigResource.Type type, int id) {
     Brokers.requireRunning(admin, id);
@@ -162,7 +162,7 @@ record ResourceSettings(ConfigResource resource, String owner) {
     Map<String, ConfigEntry> all = entries(admin);
     for (String name : wanted) {
       if (!all.containsKey(name)) {
-        throw new CliException(missing(name));
+        throw new AdminException(missing(name));
       }
     }
     List<ConfigEntry> entries =

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Sizes;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Sizes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ final class Throttle {
     if (rate > 0) {
       return rate;
     }
-    throw new WrongUsageException(
+    throw new InvalidArgumentException(
         "The rate '%s' is not like 1000000, 500KiB or 20MiB.".formatted(text));
   }
 

@@ -1,12 +1,12 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.Group;
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
+import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
-import io.barnabas.cli.text.Times;
 import io.barnabas.metadata.security.ExpireDelegationToken;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
       TokensCommand.Renew.class,
       TokensCommand.Expire.class
     })
-public final class TokensCommand extends Group {
+public final class TokensCommand extends CommandGroup {
   private static KafkaPrincipal user(String name) {
     return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name);
   }
@@ -84,7 +84,8 @@ public final class TokensCommand extends Group {
       if (lifetime != null) {
         options.maxLifetimeMs(
             Times.duration(lifetime)
-                .orElseThrow(() -> new WrongUsageException("--lifetime is not like 12h or 2d."))
+                .orElseThrow(
+                    () -> new InvalidArgumentException("--lifetime is not like 12h or 2d."))
                 .toMillis());
       }
       DelegationToken token = Cluster.await(admin.createDelegationToken(options).delegationToken());
@@ -137,7 +138,8 @@ public final class TokensCommand extends Group {
           .filter(token -> token.tokenInfo().tokenId().equals(id))
           .findFirst()
           .orElseThrow(
-              () -> new CliException("There is no token %s that this user may see.".formatted(id)))
+              () ->
+                  new AdminException("There is no token %s that this user may see.".formatted(id)))
           .hmac();
     }
 

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code barnabas topics}. */
@@ -17,4 +17,4 @@ import picocli.CommandLine.Command;
       TopicsDelete.class,
       TopicsConfig.class
     })
-public final class TopicsCommand extends Group {}
+public final class TopicsCommand extends CommandGroup {}

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "config",
     description = "Show and change the settings of a topic.",
     subcommands = {TopicsConfig.Get.class, TopicsConfig.Set.class, TopicsConfig.Unset.class})
-final class TopicsConfig extends Group {
+final class TopicsConfig extends CommandGroup {
   private static void printOwn(Admin admin, String topic, Output out) {
     Map<String, String> own = ResourceSettings.ofTopic(topic).own(admin);
     if (out.isJson()) {

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +62,7 @@ final class TopicsCreate extends ClusterCommand.WithAdmin {
             ResourceSettings.remarkOnRetention(settings, out);
           } catch (TopicExistsException e) {
             if (!ifNotExists) {
-              throw new CliException("The topic " + name + " exists already.", e);
+              throw new AdminException("The topic " + name + " exists already.", e);
             }
           }
         });

@@ -1,8 +1,8 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.metadata.balance.BalancePlan.Move;
 import java.util.LinkedHashMap;
@@ -39,11 +39,11 @@ final class TopicsReplicas extends ClusterCommand.WithAdmin {
   @Override
   void run(Admin admin, Output out) {
     if (count < 1) {
-      throw new WrongUsageException("COUNT must be 1 or more.");
+      throw new InvalidArgumentException("COUNT must be 1 or more.");
     }
     BalanceInput input = BalanceInput.read(admin);
     if (input.partitions().stream().noneMatch(each -> each.id().topic().equals(name))) {
-      throw new CliException("There is no topic %s.".formatted(name));
+      throw new AdminException("There is no topic %s.".formatted(name));
     }
     List<Move> moves = new ReplicaPlan(input.brokers(), input.partitions()).withCount(name, count);
     BalanceExecution.of(admin, throttle, out).move(moves, input.moving(), AT_ONCE);

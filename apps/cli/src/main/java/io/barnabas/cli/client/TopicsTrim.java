@@ -1,8 +1,8 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import java.util.LinkedHashMap;
@@ -54,7 +54,7 @@ final class TopicsTrim extends ClusterCommand.WithAdmin {
   @Override
   void run(Admin admin, Output out) {
     if (before.matches("[0-9]+M")) {
-      throw new WrongUsageException(
+      throw new InvalidArgumentException(
           "'%s' could mean minutes or months: write minutes as in 6m, and months as in 180d."
               .formatted(before));
     }
@@ -84,7 +84,7 @@ final class TopicsTrim extends ClusterCommand.WithAdmin {
   /** A mistyped offset, or a time in milliseconds, must not delete all records. */
   private static void checkWithin(long offset, OffsetTarget target) {
     if (offset > target.end()) {
-      throw new CliException(
+      throw new AdminException(
           "%s ends at offset %s, so nothing is deleted. To delete all records, use --before end."
               .formatted(target.id(), target.end()));
     }

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionDescription;
@@ -14,15 +14,15 @@ final class TransactionErrors {
   /**
    * Asks a transaction's coordinator for it.
    *
-   * @throws CliException if no coordinator knows it, or the cluster has no transactions yet
+   * @throws AdminException if no coordinator knows it, or the cluster has no transactions yet
    */
   static TransactionDescription describe(Admin admin, String id) {
     try {
       return Cluster.await(admin.describeTransactions(List.of(id)).description(id));
     } catch (TransactionalIdNotFoundException e) {
-      throw new CliException("There is no transactional id " + id + ".", e);
+      throw new AdminException("There is no transactional id " + id + ".", e);
     } catch (UnsupportedVersionException e) {
-      throw new CliException(
+      throw new AdminException(
           "Transactions begin when the cluster's upgrade is finished: barnabas cluster status says"
               + " when that is.",
           e);

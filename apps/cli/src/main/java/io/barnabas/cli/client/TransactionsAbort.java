@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.text.Output;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,7 @@ final class TransactionsAbort extends ClusterCommand.WithAdmin {
   @Override
   void run(Admin admin, Output out) {
     if (ids.isEmpty() && hanging.isEmpty()) {
-      throw new WrongUsageException("Say which transactions, or --hanging TOPIC:PARTITION.");
+      throw new InvalidArgumentException("Say which transactions, or --hanging TOPIC:PARTITION.");
     }
     PerName.run(ids, id -> abort(admin, id, out));
     PerName.run(hanging, partition -> abortHanging(admin, partition, out));
@@ -48,7 +48,7 @@ final class TransactionsAbort extends ClusterCommand.WithAdmin {
     // This also checks that the id exists: Kafka's brokers would create an unknown id.
     TransactionState state = TransactionErrors.describe(admin, id).state();
     if (state == TransactionState.PREPARE_COMMIT) {
-      throw new CliException(
+      throw new AdminException(
           "The transaction of %s is being committed. It can no longer be aborted.".formatted(id));
     }
     Cluster.await(admin.forceTerminateTransaction(id).result());
@@ -65,19 +65,19 @@ final class TransactionsAbort extends ClusterCommand.WithAdmin {
     List<HeldUpPartition> held =
         HeldUpPartition.of(admin, PartitionChoice.read(admin, List.of(partition)));
     if (held.isEmpty()) {
-      throw new CliException("No transaction holds up " + partition + ".");
+      throw new AdminException("No transaction holds up " + partition + ".");
     }
     for (HeldUpPartition each : held) {
       ProducerState producer = each.producer();
       knownTo(admin, each)
           .ifPresent(
               id -> {
-                throw new CliException(
+                throw new AdminException(
                     "%s is held up by %s, which its coordinator knows: abort that by its name."
                         .formatted(each.id(), id));
               });
       if (HeldUpPartition.stillHeld(admin, List.of(each)).isEmpty()) {
-        throw new CliException("The transaction in %s has ended meanwhile.".formatted(each.id()));
+        throw new AdminException("The transaction in %s has ended meanwhile.".formatted(each.id()));
       }
       Cluster.await(
           admin

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code barnabas transactions}. */
@@ -8,4 +8,4 @@ import picocli.CommandLine.Command;
     name = "transactions",
     description = "List, describe and abort the transactions of producers.",
     subcommands = {TransactionsList.class, TransactionsDescribe.class, TransactionsAbort.class})
-public final class TransactionsCommand extends Group {}
+public final class TransactionsCommand extends CommandGroup {}

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.cluster.UpgradeProgress;
 import java.util.Map;
 import java.util.Optional;

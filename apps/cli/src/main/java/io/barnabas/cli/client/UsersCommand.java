@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code barnabas users}. */
@@ -8,4 +8,4 @@ import picocli.CommandLine.Command;
     name = "users",
     description = "List, create and delete the users that log in with SCRAM.",
     subcommands = {UsersList.class, UsersCreate.class, UsersDelete.class})
-public final class UsersCommand extends Group {}
+public final class UsersCommand extends CommandGroup {}

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import io.barnabas.cli.text.Output;
 import java.io.BufferedReader;
 import java.io.Console;
@@ -78,7 +78,7 @@ final class UsersCreate extends ClusterCommand {
             ? new String(console.readPassword("Password of %s: ", user))
             : firstLine();
     if (password.isEmpty()) {
-      throw new CliException("The password must not be empty.");
+      throw new AdminException("The password must not be empty.");
     }
     return password;
   }
@@ -91,7 +91,7 @@ final class UsersCreate extends ClusterCommand {
       String line = reader.readLine();
       return line == null ? "" : line;
     } catch (IOException e) {
-      throw new CliException("The password cannot be read: %s.".formatted(e.getMessage()), e);
+      throw new AdminException("The password cannot be read: %s.".formatted(e.getMessage()), e);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import io.barnabas.cli.text.Output;
 import io.barnabas.metadata.security.ExpireDelegationToken;
 import java.util.LinkedHashMap;
@@ -58,7 +58,7 @@ final class UsersDelete extends ClusterCommand {
     Optional<List<String>> ended = UserTokens.end(admin, user);
     List<String> ids = ended.orElse(List.of());
     if (credentials.isEmpty() && ids.isEmpty()) {
-      throw new CliException("There is no user " + user + ".");
+      throw new AdminException("There is no user " + user + ".");
     }
     if (out.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();

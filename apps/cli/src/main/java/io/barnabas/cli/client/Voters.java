@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.units.Amounts;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ final class Voters {
    * Gives a node a vote.
    *
    * @return false if it had one
-   * @throws CliException if the node does not follow the quorum
+   * @throws AdminException if the node does not follow the quorum
    */
   static boolean add(Admin admin, int id) {
     return untilKnown(() -> tryToAdd(admin, id));
@@ -49,7 +49,7 @@ final class Voters {
         withId(quorum.observers(), id)
             .orElseThrow(
                 () ->
-                    new CliException(
+                    new AdminException(
                         ("Node %s does not follow the controllers. Start it with the role"
                                 + " controller and their addresses in controller.quorum.voters.")
                             .formatted(id)));
@@ -62,7 +62,7 @@ final class Voters {
    * Takes a node's vote away.
    *
    * @return false if it had none
-   * @throws CliException if most of the other voters do not run
+   * @throws AdminException if most of the other voters do not run
    */
   static boolean remove(Admin admin, int id) {
     return untilKnown(() -> tryToRemove(admin, id));
@@ -122,7 +122,7 @@ final class Voters {
     quorum.voters().forEach(each -> heardMs.put(each.replicaId(), heardMs(each)));
     List<Integer> missed = missedWithout(leaving, quorum.leaderId(), heardMs);
     if (!missed.isEmpty()) {
-      throw new CliException(
+      throw new AdminException(
           "Without node %s too few controllers would run. First start or remove %s."
               .formatted(leaving, ClusterAdvice.named(missed)));
     }

@@ -1,6 +1,6 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.text.Json;
+import io.barnabas.admin.json.Json;
 import io.barnabas.cli.text.Output;
 import java.util.Map;
 

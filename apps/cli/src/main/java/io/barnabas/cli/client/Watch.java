@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.Sentences;
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.text.Output;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -29,7 +29,7 @@ final class Watch {
    */
   void run(Output out, Runnable view) {
     if (seconds < 1) {
-      throw new WrongUsageException("The option --interval must be 1 or more.");
+      throw new InvalidArgumentException("The option --interval must be 1 or more.");
     }
     if (!isWanted) {
       view.run();
@@ -57,7 +57,7 @@ final class Watch {
     try {
       view.run();
     } catch (RuntimeException e) {
-      String sentence = Sentences.of(e);
+      String sentence = ErrorMessages.of(e);
       if (out.isJson()) {
         out.json(Map.of("error", sentence));
       } else {

@@ -1,7 +1,7 @@
 package io.barnabas.cli.client;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.units.Amounts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -45,14 +45,14 @@ final class WritableTopic {
    * @param partition where all records go; null for any
    * @param isKeyed whether a record may have to go to a certain partition
    * @return the number of partitions
-   * @throws CliException if records cannot be written
+   * @throws AdminException if records cannot be written
    */
   int check(Producer<byte[], byte[]> producer, @Nullable Integer partition, boolean isKeyed) {
     boolean wasMissing = isMissing();
     List<PartitionInfo> all = partitions(producer);
     isNew = wasMissing;
     if (partition != null && (partition < 0 || partition >= all.size())) {
-      throw new CliException(
+      throw new AdminException(
           "%s has %s, %s."
               .formatted(
                   topic,
@@ -98,7 +98,7 @@ final class WritableTopic {
       try (Admin admin = cluster.admin()) {
         describe(admin);
       } catch (UnknownTopicOrPartitionException unknown) {
-        throw new CliException(
+        throw new AdminException(
             "There is no topic %s: create it with 'barnabas topics create %s'."
                 .formatted(topic, topic),
             unknown);
@@ -121,7 +121,7 @@ final class WritableTopic {
       while (!hasLeader(admin, partition)) {
         long waitedNanos = System.nanoTime() - began;
         if (waitedNanos >= LEADER_LIMIT_NANOS) {
-          throw new CliException(leaderless(partition));
+          throw new AdminException(leaderless(partition));
         }
         if (!isTold && waitedNanos >= USUAL_LIMIT_NANOS) {
           System.err.printf("%s-%s has no leader yet: waiting for one.%n", topic, partition);
@@ -151,7 +151,7 @@ final class WritableTopic {
           return "Line %s was not acknowledged: %s"
               .formatted(failure.line(), leaderless(failure.partition()));
         }
-      } catch (ApiException | CliException e) {
+      } catch (ApiException | AdminException e) {
         // The cluster does not answer now, so the producer's error is the only explanation.
         return failure.sentence();
       }

@@ -1,8 +1,8 @@
 package io.barnabas.cli.config;
 
-import io.barnabas.cli.HelpOption;
-import io.barnabas.cli.PropertiesFile;
-import io.barnabas.cli.PropertiesFile.Entry;
+import io.barnabas.cli.options.HelpOption;
+import io.barnabas.cli.options.PropertiesFile;
+import io.barnabas.cli.options.PropertiesFile.Entry;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.settings.GivenSetting;

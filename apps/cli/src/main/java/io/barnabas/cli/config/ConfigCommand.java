@@ -1,6 +1,6 @@
 package io.barnabas.cli.config;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code barnabas config}. */
@@ -8,4 +8,4 @@ import picocli.CommandLine.Command;
     name = "config",
     description = "Look at a file with settings: no node is needed, and nothing is changed.",
     subcommands = ConfigCheck.class)
-public final class ConfigCommand extends Group {}
+public final class ConfigCommand extends CommandGroup {}

@@ -1,8 +1,8 @@
 package io.barnabas.cli.config;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.PropertiesFile;
-import io.barnabas.cli.PropertiesFile.Entry;
+import io.barnabas.admin.AdminException;
+import io.barnabas.cli.options.PropertiesFile;
+import io.barnabas.cli.options.PropertiesFile.Entry;
 import io.barnabas.settings.GivenSetting;
 import io.barnabas.settings.GivenSetting.Use;
 import io.barnabas.settings.NodeSettings;
@@ -40,7 +40,7 @@ public final class StartSettings {
    * Reads the file.
    *
    * @param prompt the settings of the command line, which override the file
-   * @throws CliException if the file cannot be read
+   * @throws AdminException if the file cannot be read
    */
   public static StartSettings of(Optional<Path> file, Map<String, String> prompt) {
     StartSettings all = new StartSettings(file);
@@ -60,7 +60,7 @@ public final class StartSettings {
    * The settings for the node. Logs one warning about all unknown settings and those without
    * effect.
    *
-   * @throws CliException with a line for each invalid setting
+   * @throws AdminException with a line for each invalid setting
    */
   public NodeSettings read() {
     try {
@@ -68,7 +68,7 @@ public final class StartSettings {
       warning(read.given()).ifPresent(LOG::warn);
       return read;
     } catch (SettingsException e) {
-      throw new CliException(refusal(e), e);
+      throw new AdminException(refusal(e), e);
     }
   }
 

@@ -1,8 +1,8 @@
 package io.barnabas.cli.dev;
 
-import io.barnabas.cli.HelpOption;
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.options.HelpOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ public final class DevCommand implements Callable<Integer> {
     OptionalInt first = port == null ? OptionalInt.empty() : OptionalInt.of(port);
     Path given = directory;
     if (given != null && Files.exists(given) && !Files.isDirectory(given)) {
-      throw new WrongUsageException(given + " is not a directory.");
+      throw new InvalidArgumentException(given + " is not a directory.");
     }
     boolean isTemporary = given == null;
     Path place =
@@ -83,7 +83,7 @@ public final class DevCommand implements Callable<Integer> {
       Path place, OptionalInt count, OptionalInt first, boolean isTemporary) throws IOException {
     try {
       return DevLayout.open(place, count, first);
-    } catch (WrongUsageException e) {
+    } catch (InvalidArgumentException e) {
       if (isTemporary) {
         Files.delete(place);
       }

@@ -1,6 +1,6 @@
 package io.barnabas.cli.dev;
 
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ final class DevLayout {
     int existing = existing(directory);
     if (existing == 0) {
       if (Files.exists(directory.resolve(DATA_MARK))) {
-        throw new WrongUsageException(
+        throw new InvalidArgumentException(
             "%s is the data directory of a node: give the cluster a directory of its own."
                 .formatted(directory));
       }
@@ -51,12 +51,12 @@ final class DevLayout {
     List<DevMember> members = members(directory, existing);
     String first = members.getFirst().address();
     if (port.isPresent() && !first.equals(HOST + ":" + port.getAsInt())) {
-      throw new WrongUsageException(
+      throw new InvalidArgumentException(
           "The cluster in %s has its ports already, from %s on: leave --port away."
               .formatted(directory, first));
     }
     if (nodes.orElse(existing) != existing) {
-      throw new WrongUsageException(
+      throw new InvalidArgumentException(
           "The cluster in %s has %s nodes: leave --nodes away.".formatted(directory, existing));
     }
     return members;
@@ -113,7 +113,7 @@ final class DevLayout {
   private static List<Integer> ports(int count, OptionalInt first) throws IOException {
     if (first.isPresent()) {
       if (first.getAsInt() < 1 || first.getAsInt() + count - 1 > MAX_PORT) {
-        throw new WrongUsageException(
+        throw new InvalidArgumentException(
             "The option --port must leave room for %s ports below %s."
                 .formatted(count, MAX_PORT + 1));
       }

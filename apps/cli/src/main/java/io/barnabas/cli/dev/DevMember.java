@@ -1,7 +1,7 @@
 package io.barnabas.cli.dev;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.PropertiesFile;
+import io.barnabas.admin.AdminException;
+import io.barnabas.cli.options.PropertiesFile;
 import java.nio.file.Path;
 
 /**
@@ -21,7 +21,7 @@ record DevMember(int id, Path settings, Path log, String address) {
     String first = listeners.split(",", -1)[0].strip();
     int scheme = first.indexOf(SCHEME);
     if (scheme < 0) {
-      throw new CliException(
+      throw new AdminException(
           "The file %s does not say in listeners where the node listens.".formatted(settings));
     }
     return new DevMember(

@@ -1,7 +1,7 @@
 package io.barnabas.cli.files;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.HelpOption;
+import io.barnabas.admin.AdminException;
+import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.text.Output;
 import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.FileKind;
@@ -55,11 +55,11 @@ abstract class FilesCommand implements Callable<Integer> {
     try {
       return run(paths, out) ? 0 : DAMAGED;
     } catch (NoSuchFileException e) {
-      throw new CliException("There is no file %s.".formatted(e.getMessage()), e);
+      throw new AdminException("There is no file %s.".formatted(e.getMessage()), e);
     } catch (AccessDeniedException e) {
-      throw new CliException("You may not read %s.".formatted(e.getMessage()), e);
+      throw new AdminException("You may not read %s.".formatted(e.getMessage()), e);
     } catch (IOException e) {
-      throw new CliException("The files cannot be read: %s.".formatted(e.getMessage()), e);
+      throw new AdminException("The files cannot be read: %s.".formatted(e.getMessage()), e);
     } finally {
       out.flush();
     }
@@ -77,7 +77,7 @@ abstract class FilesCommand implements Callable<Integer> {
     return FileKind.of(file)
         .orElseThrow(
             () ->
-                new CliException(
+                new AdminException(
                     "%s is not a file of a log, by its name: those are such as".formatted(file)
                         + " 00000000000000000000.log, .index, .timeindex, .txnindex, .snapshot,"
                         + " leader-epoch-checkpoint, partition.metadata."));
@@ -105,7 +105,7 @@ abstract class FilesCommand implements Callable<Integer> {
         }
       }
       if (all.size() == before) {
-        throw new CliException("There are no files of a log in %s.".formatted(path));
+        throw new AdminException("There are no files of a log in %s.".formatted(path));
       }
     }
     return all;
@@ -129,7 +129,7 @@ abstract class FilesCommand implements Callable<Integer> {
       } else if (wanted.test(kind(path))) {
         files.add(path);
       } else {
-        throw new CliException("%s has no batches: name .log files or folders.".formatted(path));
+        throw new AdminException("%s has no batches: name .log files or folders.".formatted(path));
       }
     }
     return files;

@@ -2,8 +2,8 @@ package io.barnabas.cli.files;
 
 import static java.util.stream.Collectors.joining;
 
-import io.barnabas.cli.text.Amounts;
-import io.barnabas.cli.text.Json;
+import io.barnabas.admin.json.Json;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.log.inspect.InternalRecord;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.barnabas.cli.files;
 
-import io.barnabas.cli.Group;
+import io.barnabas.cli.options.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code barnabas log}. */
@@ -11,4 +11,4 @@ import picocli.CommandLine.Command;
       "While a node runs, its newest file may end in the middle of a batch."
     },
     subcommands = {LogDump.class, LogVerify.class, LogOffsets.class})
-public final class LogCommand extends Group {}
+public final class LogCommand extends CommandGroup {}

@@ -1,11 +1,11 @@
 package io.barnabas.cli.files;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
-import io.barnabas.cli.text.Times;
 import io.barnabas.log.inspect.BatchHeader;
 import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.FileKind;
@@ -68,7 +68,7 @@ final class LogOffsets extends FilesCommand {
   boolean run(List<Path> named, Output out) throws IOException {
     List<Path> files = new ArrayList<>(files(named, kind -> kind == FileKind.BATCHES));
     if (files.isEmpty()) {
-      throw new CliException("There are no .log files there.");
+      throw new AdminException("There are no .log files there.");
     }
     files.sort(BY_OFFSET);
     return wanted == null ? list(files, out) : find(files, wanted, out);
@@ -146,7 +146,7 @@ final class LogOffsets extends FilesCommand {
       }
     }
     if (done == null) {
-      throw new CliException(
+      throw new AdminException(
           wanted.offset == null
               ? "No record in these files has that time or a later one."
               : "No record in these files has that offset or a later one.");
@@ -194,7 +194,7 @@ final class LogOffsets extends FilesCommand {
         .map(Instant::toEpochMilli)
         .orElseThrow(
             () ->
-                new WrongUsageException(
+                new InvalidArgumentException(
                     "'%s' is no time: write it such as 2026-11-21T13:00:00Z.".formatted(text)));
   }
 }

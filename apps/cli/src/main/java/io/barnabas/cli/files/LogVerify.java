@@ -1,6 +1,6 @@
 package io.barnabas.cli.files;
 
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.FileKind;

@@ -1,10 +1,10 @@
 package io.barnabas.cli.quorum;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.HelpOption;
-import io.barnabas.cli.PropertiesFile;
-import io.barnabas.cli.WrongUsageException;
-import io.barnabas.cli.text.Amounts;
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.options.HelpOption;
+import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.server.ClusterRecovery;
@@ -90,7 +90,7 @@ public final class RecoverCommand implements Callable<Integer> {
       }
       return 0;
     } catch (StartupException | IOException e) {
-      throw new CliException(String.valueOf(e.getMessage()), e);
+      throw new AdminException(String.valueOf(e.getMessage()), e);
     } finally {
       out.flush();
     }
@@ -124,19 +124,19 @@ public final class RecoverCommand implements Callable<Integer> {
     try {
       return NodeSettings.parse(all);
     } catch (SettingsException e) {
-      throw new CliException(String.valueOf(e.getMessage()), e);
+      throw new AdminException(String.valueOf(e.getMessage()), e);
     }
   }
 
   private void refuseUnlessLost(Report report) {
     List<Other> running = report.running();
     if (!running.isEmpty()) {
-      throw new CliException(reachable(running));
+      throw new AdminException(reachable(running));
     }
     TreeSet<Integer> others =
         report.others().stream().map(Other::nodeId).collect(Collectors.toCollection(TreeSet::new));
     if (!others.equals(new TreeSet<>(givenUp))) {
-      throw new WrongUsageException(
+      throw new InvalidArgumentException(
           "The other controllers of this cluster are "
               + names(report.others())
               + ": name all of them in --give-up, or none.");

@@ -1,7 +1,7 @@
 package io.barnabas.cli.restore;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.HelpOption;
+import io.barnabas.admin.AdminException;
+import io.barnabas.cli.options.HelpOption;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.world.RealWorld;
 import io.barnabas.world.World;
@@ -71,7 +71,7 @@ public final class RestoreCommand implements Callable<Integer> {
       explain(wanted.values().stream().anyMatch(marks -> marks.contains(RestoreMark.METADATA)));
       return 0;
     } catch (IOException e) {
-      throw new CliException("The directory cannot be marked: %s.".formatted(e.getMessage()), e);
+      throw new AdminException("The directory cannot be marked: %s.".formatted(e.getMessage()), e);
     } finally {
       held.forEach(RestoreCommand::release);
     }
@@ -87,15 +87,15 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private Set<RestoreMark> marksFor(Path directory) {
     if (!world.disk().isDirectory(directory)) {
-      throw new CliException("There is no directory %s.".formatted(directory));
+      throw new AdminException("There is no directory %s.".formatted(directory));
     }
     if (!has(directory, IDENTITY)) {
-      throw new CliException(
+      throw new AdminException(
           "There is nothing to restore in %s: it has no %s, so it is not a node's data directory."
               .formatted(directory, IDENTITY));
     }
     if (has(directory, METADATA_OF_ONE)) {
-      throw new CliException(
+      throw new AdminException(
           ("%s is from a cluster of one node, which has no other copies to compare: start the node"
                   + " with it as it is. If other nodes have joined the cluster since, empty the"
                   + " directory instead, so that the node joins them.")
@@ -109,7 +109,7 @@ public final class RestoreCommand implements Callable<Integer> {
       marks.add(RestoreMark.METADATA);
     }
     if (marks.isEmpty()) {
-      throw new CliException(
+      throw new AdminException(
           "There is nothing to restore in %s: no node of a Barnabas cluster has used it."
               .formatted(directory));
     }
@@ -126,7 +126,7 @@ public final class RestoreCommand implements Callable<Integer> {
         .tryLock(directory.resolve(LOCK))
         .orElseThrow(
             () ->
-                new CliException(
+                new AdminException(
                     "A node uses %s: stop it, put the copy in place, and run this again."
                         .formatted(directory)));
   }
@@ -135,7 +135,7 @@ public final class RestoreCommand implements Callable<Integer> {
     try {
       held.close();
     } catch (IOException e) {
-      throw new CliException("The directory stays locked: %s.".formatted(e.getMessage()), e);
+      throw new AdminException("The directory stays locked: %s.".formatted(e.getMessage()), e);
     }
   }
 

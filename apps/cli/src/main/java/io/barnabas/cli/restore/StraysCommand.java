@@ -1,7 +1,7 @@
 package io.barnabas.cli.restore;
 
-import io.barnabas.cli.CliException;
-import io.barnabas.cli.HelpOption;
+import io.barnabas.admin.AdminException;
+import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.text.Table;
 import io.barnabas.server.StartupException;
 import io.barnabas.server.StrayRecovery;
@@ -68,7 +68,7 @@ public final class StraysCommand implements Callable<Integer> {
       }
       return 0;
     } catch (StartupException e) {
-      throw new CliException(String.valueOf(e.getMessage()), e);
+      throw new AdminException(String.valueOf(e.getMessage()), e);
     }
   }
 

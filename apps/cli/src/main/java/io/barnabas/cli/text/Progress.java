@@ -1,5 +1,6 @@
 package io.barnabas.cli.text;
 
+import io.barnabas.admin.units.Amounts;
 import java.io.PrintStream;
 
 /**

@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.security.Authorizer;
@@ -86,13 +86,13 @@ class AclPresetTest {
   @Test
   void whatIsMissingIsNamed() {
     assertThatThrownBy(() -> AclPreset.of("streams").rules(USER, "*", Optional.empty()))
-        .isInstanceOf(WrongUsageException.class)
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("application.id");
     assertThatThrownBy(() -> AclPreset.of("mirror-source").rules(USER, "*", Optional.empty()))
-        .isInstanceOf(WrongUsageException.class)
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessage("Give the alias of the target cluster after mirror-source.");
     assertThatThrownBy(() -> AclPreset.of("stream"))
-        .isInstanceOf(WrongUsageException.class)
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("schema-registry");
   }
 }

@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -44,7 +44,7 @@ class FromTest {
       strings = {"", "start", "1.5", "--1", "2026-13-01", "99999999999999999999", "PT-1S", "P"})
   void nothingElse(String text) {
     assertThatThrownBy(() -> From.parse(text))
-        .isInstanceOf(WrongUsageException.class)
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("no place to begin");
   }
 }

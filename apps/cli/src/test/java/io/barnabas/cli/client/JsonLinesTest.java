@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.io.ByteArrayInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +39,7 @@ class JsonLinesTest {
           """)
   void aBadLineIsNamedByItsNumber(String line, String reason) {
     assertThatThrownBy(() -> format.record(line.getBytes(ISO_8859_1), 7))
-        .isInstanceOf(CliException.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageStartingWith("Line 7 ")
         .hasMessageContaining(reason);
   }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ class LinesTest {
   @Test
   void aLineWithoutEndIsRefusedBeforeItFillsTheMemory() {
     assertThatThrownBy(() -> lines("ok\n" + "x".repeat(3 << 20)))
-        .isInstanceOf(CliException.class)
+        .isInstanceOf(AdminException.class)
         .hasMessage("Line 2 is longer than 1048576 bytes.");
   }
 
@@ -57,7 +57,7 @@ class LinesTest {
     assertThat(line.value()).isEqualTo(bytes("v::w"));
     assertThat(KeyedLine.split(bytes("k::v"), null, 1).key()).isNull();
     assertThatThrownBy(() -> KeyedLine.split(bytes("k:v"), bytes("::"), 7))
-        .isInstanceOf(CliException.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageContaining("Line 7");
   }
 

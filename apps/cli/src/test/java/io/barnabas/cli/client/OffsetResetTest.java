@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,7 @@ class OffsetResetTest {
     OffsetReset reset = new OffsetReset.By(by);
     assertThat(reset.offset(ID, known(OptionalLong.of(12), -1))).isEqualTo(offset);
     assertThatThrownBy(() -> reset.offset(ID, known(OptionalLong.empty(), -1)))
-        .isInstanceOf(CliException.class)
+        .isInstanceOf(AdminException.class)
         .hasMessage("Nothing is committed for t-0 to be moved.");
   }
 }

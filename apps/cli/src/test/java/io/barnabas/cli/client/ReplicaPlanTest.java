@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import io.barnabas.metadata.balance.BalancePlan.Broker;
 import io.barnabas.metadata.balance.BalancePlan.Move;
 import io.barnabas.metadata.balance.BalancePlan.Partition;
@@ -59,9 +59,9 @@ class ReplicaPlanTest {
   void thereMustBeBrokersEnough() {
     List<Partition> partitions = List.of(partition(0, 1, 2, 3, 4));
     assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).without(3))
-        .isInstanceOf(CliException.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageStartingWith("There is no other broker for a replica of t-0.");
     assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).withCount("t", 5))
-        .isInstanceOf(CliException.class);
+        .isInstanceOf(AdminException.class);
   }
 }

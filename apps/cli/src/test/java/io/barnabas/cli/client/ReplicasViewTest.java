@@ -2,8 +2,8 @@ package io.barnabas.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.admin.json.Json;
 import io.barnabas.cli.client.ReplicaProbe.Progress;
-import io.barnabas.cli.text.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;

@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,7 +35,7 @@ class SilentNodesTest {
       Deadline deadline = new Deadline(() -> 0, () -> 0);
       try (AskedNode node = new AskedNode(found, config(frozen, "SSL"), deadline)) {
         assertThatThrownBy(node::quorum)
-            .isInstanceOf(CliException.class)
+            .isInstanceOf(AdminException.class)
             .hasMessageContaining("takes connections, but does not answer over TLS.");
       }
       assertThat(waitingConnections(frozen)).isEqualTo(1);

@@ -3,7 +3,7 @@ package io.barnabas.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +19,7 @@ class ThrottleTest {
   @ValueSource(strings = {"", "0", "-1", "fast", "20MB", "1.5MiB", "9999999999999999999"})
   void anythingElseIsWrong(String text) {
     assertThatThrownBy(() -> Throttle.parse(text))
-        .isInstanceOf(WrongUsageException.class)
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessage("The rate '%s' is not like 1000000, 500KiB or 20MiB.".formatted(text));
   }
 }

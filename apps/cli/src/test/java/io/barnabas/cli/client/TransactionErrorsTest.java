@@ -2,7 +2,7 @@ package io.barnabas.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import java.lang.reflect.Proxy;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -20,7 +20,7 @@ class TransactionErrorsTest {
                   throw new UnsupportedVersionException("FindCoordinator failed");
                 });
     assertThatThrownBy(() -> TransactionErrors.describe(admin, "orders"))
-        .isInstanceOf(CliException.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageContaining("when the cluster's upgrade is finished");
   }
 }

@@ -2,7 +2,7 @@ package io.barnabas.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.cli.text.Json;
+import io.barnabas.admin.json.Json;
 import io.barnabas.metadata.cluster.UpgradeProgress;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.barnabas.cli.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.CliException;
+import io.barnabas.admin.AdminException;
 import io.barnabas.settings.NodeSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,7 +41,7 @@ class StartSettingsTest {
     StartSettings settings =
         settings("metric.reporters=a.B\nnode.id=x\nnod.id=3\n", Map.of("log.retention.ms", "0"));
     assertThatThrownBy(settings::read)
-        .isInstanceOf(CliException.class)
+        .isInstanceOf(AdminException.class)
         .message()
         .satisfies(
             message ->

@@ -3,8 +3,8 @@ package io.barnabas.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.PropertiesFile;
-import io.barnabas.cli.WrongUsageException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.settings.NodeSettings;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -56,7 +56,7 @@ class DevLayoutTest {
   void theDataDirectoryOfANodeIsLeftAlone() throws Exception {
     Files.createFile(directory.resolve("meta.properties"));
     assertThatThrownBy(() -> DevLayout.open(directory, NONE, NONE))
-        .isInstanceOf(WrongUsageException.class)
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("is the data directory of a node");
     assertThat(directory).isDirectoryNotContaining("glob:**node*");
   }
@@ -67,12 +67,12 @@ class DevLayoutTest {
     assertThat(DevLayout.open(directory, NONE, NONE)).isEqualTo(members);
     assertThat(DevLayout.open(directory, OptionalInt.of(2), NONE)).isEqualTo(members);
     assertThatThrownBy(() -> DevLayout.open(directory, OptionalInt.of(3), NONE))
-        .isInstanceOf(WrongUsageException.class)
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("has 2 nodes");
     int port = Integer.parseInt(members.getFirst().address().split(":", -1)[1]);
     assertThat(DevLayout.open(directory, NONE, OptionalInt.of(port))).isEqualTo(members);
     assertThatThrownBy(() -> DevLayout.open(directory, NONE, OptionalInt.of(port + 1)))
-        .isInstanceOf(WrongUsageException.class)
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("has its ports already, from 127.0.0.1:" + port + " on");
   }
 
@@ -104,7 +104,7 @@ class DevLayoutTest {
   @Test
   void portsThatCannotBeAreRefused() {
     assertThatThrownBy(() -> DevLayout.open(directory, NONE, OptionalInt.of(65_531)))
-        .isInstanceOf(WrongUsageException.class)
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessage("The option --port must leave room for 9 ports below 65536.");
   }
 }

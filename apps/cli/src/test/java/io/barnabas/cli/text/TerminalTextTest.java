@@ -3,7 +3,7 @@ package io.barnabas.cli.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.cli.Sentences;
+import io.barnabas.admin.ErrorMessages;
 import java.io.ByteArrayOutputStream;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
@@ -36,7 +36,7 @@ class TerminalTextTest {
         .asString(UTF_8)
         .isEqualTo("Deleted a\\nb.\n");
     assertThat(printed(out -> out.json(NAME))).asString(UTF_8).isEqualTo("\"" + ESCAPED + "\"\n");
-    assertThat(Sentences.of(new InvalidGroupIdException(NAME))).startsWith(ESCAPED);
+    assertThat(ErrorMessages.of(new InvalidGroupIdException(NAME))).startsWith(ESCAPED);
   }
 
   @Test

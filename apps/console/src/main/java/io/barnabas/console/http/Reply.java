@@ -3,6 +3,7 @@ package io.barnabas.console.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.barnabas.admin.json.Json;
 import io.barnabas.world.Connection;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public final class Reply {
 
   /** Sends numbers, booleans and texts by name. */
   public void json(Map<String, ?> values) throws IOException {
-    whole(OK, "application/json", JsonText.of(values) + "\n");
+    whole(OK, "application/json", Json.of(values) + "\n");
   }
 
   private void whole(String status, String type, String text) throws IOException {

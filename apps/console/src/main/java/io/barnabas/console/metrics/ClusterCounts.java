@@ -10,60 +10,53 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Counts the cluster's brokers and partitions in one pass, because the maps of an image are slow to
- * go through. Each node counts the active brokers and all partitions. Only the active controller
- * fills the other fields.
+ * The cluster's brokers and partitions, counted in one pass, because the maps of an image are slow
+ * to iterate. Each node counts the active brokers and all partitions. Only the active controller
+ * fills the other components.
+ *
+ * @param topics the number of partitions of each topic
+ * @param offline a 1 for each partition without a leader
+ * @param imbalanced the partitions that their preferred replica does not lead
  */
-final class ClusterCounts {
-  final boolean isActive;
-  final List<BrokerImage> brokers = new ArrayList<>();
-  int activeBrokers;
-  int fencedBrokers;
-
-  /** The number of partitions of each topic. */
-  final List<Row> topics = new ArrayList<>();
-
-  /** A 1 for each partition without a leader. */
-  final List<Row> offline = new ArrayList<>();
-
-  long partitions;
-
-  /** The partitions that their preferred replica does not lead. */
-  long imbalanced;
-
-  private ClusterCounts(Controller controller, boolean withTopics) {
-    isActive = controller.isActive();
-    count(controller.image(), withTopics);
-  }
-
+record ClusterCounts(
+    boolean isActive,
+    List<BrokerImage> brokers,
+    int activeBrokers,
+    List<Row> topics,
+    List<Row> offline,
+    long partitions,
+    long imbalanced) {
   static ClusterCounts of(Controller controller) {
-    return new ClusterCounts(controller, true);
+    return of(controller, true);
   }
 
-  /** Does not go through the topics, so their counts are 0. */
+  /** Does not iterate over the topics, so their counts are 0. */
   static ClusterCounts ofBrokers(Controller controller) {
-    return new ClusterCounts(controller, false);
+    return of(controller, false);
   }
 
-  private void count(ClusterImage image, boolean withTopics) {
-    for (BrokerImage broker : image.brokers().values()) {
-      activeBrokers += broker.fenced() ? 0 : 1;
+  private static ClusterCounts of(Controller controller, boolean withTopics) {
+    boolean isActive = controller.isActive();
+    ClusterImage image = controller.image();
+    List<BrokerImage> brokers = List.copyOf(image.brokers().values());
+    List<Row> topics = new ArrayList<>();
+    List<Row> offline = new ArrayList<>();
+    long partitions = 0;
+    long imbalanced = 0;
+    for (TopicImage topic : withTopics ? image.topics().values() : List.<TopicImage>of()) {
+      partitions += topic.partitions().size();
       if (isActive) {
-        brokers.add(broker);
-        fencedBrokers += broker.fenced() ? 1 : 0;
+        imbalanced += count(topic, topics, offline);
       }
     }
-    if (withTopics) {
-      for (TopicImage topic : image.topics().values()) {
-        partitions += topic.partitions().size();
-        if (isActive) {
-          count(topic);
-        }
-      }
-    }
+    int active = (int) brokers.stream().filter(broker -> !broker.fenced()).count();
+    return new ClusterCounts(
+        isActive, isActive ? brokers : List.of(), active, topics, offline, partitions, imbalanced);
   }
 
-  private void count(TopicImage topic) {
+  /** Adds the rows of a topic, and returns its imbalanced partitions. */
+  private static int count(TopicImage topic, List<Row> topics, List<Row> offline) {
+    int imbalanced = 0;
     Labels labels = Labels.NONE.andTopic(topic.name());
     int size = topic.partitions().size();
     topics.add(new Row(labels, size));
@@ -75,5 +68,10 @@ final class ClusterCounts {
         offline.add(new Row(labels.andPartition(number), 1));
       }
     }
+    return imbalanced;
+  }
+
+  long fencedBrokers() {
+    return brokers.stream().filter(BrokerImage::fenced).count();
   }
 }

@@ -85,7 +85,7 @@ public final class Metrics {
     ConnectionMetrics.write(parts.clients(), world.counters(), text);
     QuotaMetrics.write(world.clock(), parts, text);
     disks(parts, text);
-    if (cluster.isActive) {
+    if (cluster.isActive()) {
       cluster(cluster, text);
     }
     GroupMetrics.write(parts, text);
@@ -219,14 +219,17 @@ public final class Metrics {
    */
   private static void cluster(ClusterCounts cluster, MetricText text) throws IOException {
     text.single(
-        "kafka_brokers", MetricType.GAUGE, "Brokers of the cluster.", cluster.brokers.size());
+        "kafka_brokers", MetricType.GAUGE, "Brokers of the cluster.", cluster.brokers().size());
     text.begin("kafka_broker_info", MetricType.GAUGE, "1 for each broker, with its first address.");
-    for (BrokerImage broker : cluster.brokers) {
+    for (BrokerImage broker : cluster.brokers()) {
       text.sample(Labels.of("address", address(broker), "id", String.valueOf(broker.id())), 1);
     }
-    text.gauge("kafka_topic_partitions", "Partitions of a topic.", cluster.topics, 0);
+    text.gauge("kafka_topic_partitions", "Partitions of a topic.", cluster.topics(), 0);
     text.gauge(
-        "barnabas_partition_offline", "1 for each partition without a leader.", cluster.offline, 0);
+        "barnabas_partition_offline",
+        "1 for each partition without a leader.",
+        cluster.offline(),
+        0);
   }
 
   private static String address(BrokerImage broker) {

@@ -151,26 +151,31 @@ public final class NodeMetrics {
   private void replicas(Supplier<ReplicaCounts> counts) {
     String type = "ReplicaManager";
     Replicas replicas = parts.replicas();
-    add("server", type, "PartitionCount", "Replicas here.", () -> counts.get().replicas);
-    add("server", type, "LeaderCount", "Partitions that this node leads.", () -> counts.get().led);
+    add("server", type, "PartitionCount", "Replicas here.", () -> counts.get().replicas());
+    add(
+        "server",
+        type,
+        "LeaderCount",
+        "Partitions that this node leads.",
+        () -> counts.get().led());
     add(
         "server",
         type,
         "UnderReplicatedPartitions",
         "Partitions that this node leads, with replicas out of sync.",
-        () -> counts.get().underReplicated);
+        () -> counts.get().underReplicated());
     add(
         "server",
         type,
         "UnderMinIsrPartitionCount",
         "Partitions that this node leads and that refuse acks=all.",
-        () -> counts.get().underMinimum);
+        () -> counts.get().underMinimum());
     add(
         "server",
         type,
         "AtMinIsrPartitionCount",
         "Partitions that this node leads, without a replica to spare.",
-        () -> counts.get().atMinimum);
+        () -> counts.get().atMinimum());
     add(
         "server",
         type,
@@ -210,13 +215,13 @@ public final class NodeMetrics {
         type,
         "OfflinePartitionsCount",
         "Partitions without a leader.",
-        () -> counts.get().offline.size());
+        () -> counts.get().offline().size());
     add(
         "controller",
         type,
         "PreferredReplicaImbalanceCount",
         "Partitions that another replica than the preferred one leads.",
-        () -> counts.get().imbalanced);
+        () -> counts.get().imbalanced());
     add(
         "controller",
         type,
@@ -228,19 +233,19 @@ public final class NodeMetrics {
         type,
         "GlobalPartitionCount",
         "Partitions of the cluster.",
-        () -> counts.get().partitions);
+        () -> counts.get().partitions());
     add(
         "controller",
         type,
         "ActiveBrokerCount",
         "Brokers that take part.",
-        () -> ClusterCounts.ofBrokers(parts.controller()).activeBrokers);
+        () -> ClusterCounts.ofBrokers(parts.controller()).activeBrokers());
     add(
         "controller",
         type,
         "FencedBrokerCount",
         "Brokers that are away.",
-        () -> ClusterCounts.ofBrokers(parts.controller()).fencedBrokers);
+        () -> ClusterCounts.ofBrokers(parts.controller()).fencedBrokers());
     addCounter(
         new KafkaName("controller", "ControllerStats", "UncleanLeaderElectionsPerSec"),
         "elections",

@@ -41,7 +41,7 @@ final class PartitionMetrics {
   private final int nodeId;
   private final List<Row> replicas;
   private final List<Row> led;
-  private final ReplicaCounts counts = new ReplicaCounts();
+  private final List<ReplicationHealth> redundancies = new ArrayList<>();
 
   /** Reads all replicas. */
   PartitionMetrics(int nodeId, Collection<Replica> all) {
@@ -65,7 +65,6 @@ final class PartitionMetrics {
     Row row = new Row(Labels.NONE.andTopic(id.topic()).andPartition(id.partition()), values);
     replicas.add(row);
     Optional<ReplicationHealth> ofLeader = ReplicationHealth.of(replica);
-    counts.add(ofLeader);
     if (ofLeader.isPresent()) {
       ReplicationHealth redundancy = ofLeader.get();
       values[REPLICAS] = redundancy.replicas();
@@ -77,11 +76,12 @@ final class PartitionMetrics {
       values[LEADER] = nodeId;
       values[IS_PREFERRED] = redundancy.preferred() == nodeId ? 1 : 0;
       led.add(row);
+      redundancies.add(redundancy);
     }
   }
 
   ReplicaCounts counts() {
-    return counts;
+    return ReplicaCounts.of(replicas.size(), redundancies);
   }
 
   void write(MetricText text) throws IOException {

@@ -5,34 +5,20 @@ import io.barnabas.replica.ReplicationHealth;
 import java.util.List;
 import java.util.Optional;
 
-/** Counts the replicas of a node, and the partitions that it leads by their state. */
-final class ReplicaCounts {
-  int replicas;
-  int led;
-  int underReplicated;
-  int underMinimum;
-  int atMinimum;
-
+/** The replicas of a node, and the partitions that it leads by their state. */
+record ReplicaCounts(
+    int replicas, int led, long underReplicated, long underMinimum, long atMinimum) {
   static ReplicaCounts of(List<Replica> all) {
-    ReplicaCounts counts = new ReplicaCounts();
-    for (Replica replica : all) {
-      counts.add(ReplicationHealth.of(replica));
-    }
-    return counts;
+    return of(
+        all.size(), all.stream().map(ReplicationHealth::of).flatMap(Optional::stream).toList());
   }
 
-  /**
-   * Counts one replica.
-   *
-   * @param ofLeader empty if the replica does not lead
-   */
-  void add(Optional<ReplicationHealth> ofLeader) {
-    replicas++;
-    if (ofLeader.isPresent()) {
-      led++;
-      underReplicated += ofLeader.get().isUnderReplicated() ? 1 : 0;
-      underMinimum += ofLeader.get().isUnderMinimum() ? 1 : 0;
-      atMinimum += ofLeader.get().isAtMinimum() ? 1 : 0;
-    }
+  static ReplicaCounts of(int replicas, List<ReplicationHealth> led) {
+    return new ReplicaCounts(
+        replicas,
+        led.size(),
+        led.stream().filter(ReplicationHealth::isUnderReplicated).count(),
+        led.stream().filter(ReplicationHealth::isUnderMinimum).count(),
+        led.stream().filter(ReplicationHealth::isAtMinimum).count());
   }
 }

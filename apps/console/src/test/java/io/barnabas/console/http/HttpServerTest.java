@@ -78,7 +78,7 @@ class HttpServerTest {
         world -> {
           assertThat(Page.get(world, ADDRESS, "/a?b=c")).isEqualTo(new Page(200, "It is /a"));
           assertThat(Page.get(world, ADDRESS, "/json"))
-              .isEqualTo(new Page(200, "{\"text\":\"a \\\"quoted\\\"\\u000a\\\\ text\"}\n"));
+              .isEqualTo(new Page(200, "{\"text\":\"a \\\"quoted\\\"\\n\\\\ text\"}\n"));
           Page longPage = new Page(200, "a\r\n".repeat(LONG_PAGE_PARTS));
           assertThat(Page.get(world, ADDRESS, "/long")).isEqualTo(longPage);
           assertThat(sent(world, "GET /long HTTP/1.0\r\n\r\n")).isEqualTo(longPage);

@@ -2,6 +2,8 @@ package io.barnabas.server.audit;
 
 import io.barnabas.net.Client;
 import io.barnabas.world.Printable;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -30,32 +32,17 @@ public record AuditRecord(
 
   /** The fields as JSON, without the braces around them. */
   String fields() {
-    StringBuilder out = new StringBuilder(200);
-    add(out, "principal", client.principal().toString());
-    add(out.append(','), "address", client.host());
-    add(out.append(','), "api", api.name);
-    add(out.append(','), "operation", operation);
-    add(out.append(','), "resource", resource);
-    add(out.append(','), "outcome", outcome);
+    Map<String, String> fields = new LinkedHashMap<>();
+    fields.put("principal", client.principal().toString());
+    fields.put("address", client.host());
+    fields.put("api", api.name);
+    fields.put("operation", operation);
+    fields.put("resource", resource);
+    fields.put("outcome", outcome);
     if (!detail.isEmpty()) {
-      add(out.append(','), "detail", detail);
+      fields.put("detail", detail);
     }
-    return out.toString();
-  }
-
-  private static void add(StringBuilder out, String name, String value) {
-    out.append('"').append(name).append("\":\"");
-    value.chars().limit(MAX_LENGTH).forEach(letter -> add(out, (char) letter));
-    out.append(value.length() > MAX_LENGTH ? "...\"" : "\"");
-  }
-
-  private static void add(StringBuilder out, char letter) {
-    if (letter == '"' || letter == '\\') {
-      out.append('\\').append(letter);
-    } else if (Printable.needsEscape(letter) || Character.isSurrogate(letter)) {
-      out.append("\\u").append(Integer.toHexString(0x10000 | letter), 1, 5);
-    } else {
-      out.append(letter);
-    }
+    fields.replaceAll((_, value) -> Printable.shortened(value, MAX_LENGTH));
+    return AuditJson.fields(fields);
   }
 }

@@ -1,4 +1,4 @@
-package io.barnabas.cli;
+package io.barnabas.cli.options;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -7,7 +7,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A command that only has subcommands. */
-public abstract class Group implements Runnable {
+public abstract class CommandGroup implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @SuppressWarnings("unused") // The parser acts on it.

@@ -1,5 +1,6 @@
-package io.barnabas.cli;
+package io.barnabas.cli.options;
 
+import io.barnabas.admin.AdminException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -35,7 +36,7 @@ public final class PropertiesFile {
   /**
    * The settings of a file.
    *
-   * @throws CliException if the file cannot be read
+   * @throws AdminException if the file cannot be read
    */
   public static Properties read(Path file) {
     Properties properties = new Properties();
@@ -46,17 +47,18 @@ public final class PropertiesFile {
   /**
    * All settings of a file in their order, including those that a later line overrides.
    *
-   * @throws CliException if the file cannot be read
+   * @throws AdminException if the file cannot be read
    */
   public static List<Entry> entries(Path file) {
     try {
       return parse(file, text(Files.readAllBytes(file)));
     } catch (NoSuchFileException e) {
-      throw new CliException("There is no file " + file + ".", e);
+      throw new AdminException("There is no file " + file + ".", e);
     } catch (AccessDeniedException e) {
-      throw new CliException("This user may not read the file " + file + ".", e);
+      throw new AdminException("This user may not read the file " + file + ".", e);
     } catch (IOException e) {
-      throw new CliException("The file %s cannot be read: %s.".formatted(file, e.getMessage()), e);
+      throw new AdminException(
+          "The file %s cannot be read: %s.".formatted(file, e.getMessage()), e);
     }
   }
 
@@ -94,7 +96,7 @@ public final class PropertiesFile {
       try {
         one.load(new StringReader(whole.toString()));
       } catch (IllegalArgumentException e) {
-        throw new CliException(
+        throw new AdminException(
             "%s:%s: This line cannot be read: %s.".formatted(file, begin + 1, e.getMessage()), e);
       }
       one.forEach(

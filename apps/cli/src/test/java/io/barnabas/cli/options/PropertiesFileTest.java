@@ -1,9 +1,10 @@
-package io.barnabas.cli;
+package io.barnabas.cli.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.cli.PropertiesFile.Entry;
+import io.barnabas.admin.AdminException;
+import io.barnabas.cli.options.PropertiesFile.Entry;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +66,7 @@ class PropertiesFileTest {
   void anUnreadableLineIsNamed() throws IOException {
     Path file = file("node.id=1\nlog.dirs=C:\\users\n", StandardCharsets.UTF_8);
     assertThatThrownBy(() -> PropertiesFile.entries(file))
-        .isInstanceOf(CliException.class)
+        .isInstanceOf(AdminException.class)
         .hasMessageStartingWith(file + ":2: ");
   }
 }

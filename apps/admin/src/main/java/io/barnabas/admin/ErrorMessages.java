@@ -1,4 +1,4 @@
-package io.barnabas.cli;
+package io.barnabas.admin;
 
 import io.barnabas.world.Printable;
 import java.nio.file.AccessDeniedException;
@@ -15,8 +15,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Failures as sentences for people. */
-public final class Sentences {
-  private Sentences() {}
+public final class ErrorMessages {
+  private ErrorMessages() {}
 
   /** One sentence that describes the failure. It may quote a client, so it is escaped. */
   public static String of(Throwable failure) {
@@ -28,7 +28,7 @@ public final class Sentences {
     String text =
         message == null || message.isBlank() ? reason.getClass().getSimpleName() : message;
     return switch (reason) {
-      case CliException e -> text;
+      case AdminException e -> text;
       case UnknownTopicOrPartitionException e -> "There is no such topic or partition.";
       case TimeoutException e ->
           sentence("The cluster did not answer in time: " + text)
@@ -77,7 +77,7 @@ public final class Sentences {
   }
 
   /** The text on one line with a full stop at its end. */
-  static String sentence(String text) {
+  public static String sentence(String text) {
     String oneLine = text.strip().replaceAll("\\s*\\n\\s*", " ");
     return oneLine.endsWith(".") ? oneLine : oneLine + ".";
   }

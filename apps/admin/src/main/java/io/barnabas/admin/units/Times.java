@@ -1,4 +1,4 @@
-package io.barnabas.cli.text;
+package io.barnabas.admin.units;
 
 import java.time.Duration;
 import java.time.Instant;

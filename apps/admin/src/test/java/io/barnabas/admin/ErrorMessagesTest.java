@@ -1,4 +1,4 @@
-package io.barnabas.cli;
+package io.barnabas.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,17 +8,17 @@ import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.Test;
 
-class SentencesTest {
+class ErrorMessagesTest {
   @Test
   void theCodeOfAnErrorIsInsideItsSentence() {
-    assertThat(Sentences.of(new TopicAuthorizationException("Topic authorization failed.")))
+    assertThat(ErrorMessages.of(new TopicAuthorizationException("Topic authorization failed.")))
         .isEqualTo("Topic authorization failed (TOPIC_AUTHORIZATION_FAILED).");
   }
 
   @Test
   void aCertificateThatIsNotTrustedIsNamedWithTheSetting() {
     Exception cause = new SSLHandshakeException("PKIX", new CertPathBuilderException("no path"));
-    assertThat(Sentences.of(new SslAuthenticationException("SSL handshake failed", cause)))
+    assertThat(ErrorMessages.of(new SslAuthenticationException("SSL handshake failed", cause)))
         .startsWith("The TLS handshake failed: no path. Set ssl.truststore.location ");
   }
 }

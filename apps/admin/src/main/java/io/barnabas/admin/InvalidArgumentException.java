@@ -1,11 +1,11 @@
-package io.barnabas.cli;
+package io.barnabas.admin;
 
 /** An argument has a wrong form. The message is one sentence for the user. */
-public final class WrongUsageException extends CliException {
+public final class InvalidArgumentException extends AdminException {
   private static final long serialVersionUID = 1L;
 
   /** Refuses with a sentence. */
-  public WrongUsageException(String sentence) {
+  public InvalidArgumentException(String sentence) {
     super(sentence);
   }
 }

@@ -1,4 +1,4 @@
-package io.barnabas.cli;
+package io.barnabas.cli.options;
 
 import picocli.CommandLine.Option;
 
