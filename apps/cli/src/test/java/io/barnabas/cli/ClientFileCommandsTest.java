@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.barnabas.server.Node;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.RealWorld;
-import io.barnabas.world.simulated.Certificates;
+import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.fixtures.Certificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

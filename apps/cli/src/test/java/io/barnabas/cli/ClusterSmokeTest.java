@@ -2,7 +2,7 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.server.Node;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.server.Node;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

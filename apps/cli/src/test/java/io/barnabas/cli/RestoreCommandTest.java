@@ -2,7 +2,7 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.barnabas.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.Clock;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package io.barnabas.bench;
 
 import io.barnabas.world.Disk;
 import io.barnabas.world.DiskFile;
-import io.barnabas.world.RealWorld;
 import io.barnabas.world.WriteThroughFile;
+import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.barnabas.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;

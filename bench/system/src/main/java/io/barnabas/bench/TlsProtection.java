@@ -1,6 +1,6 @@
 package io.barnabas.bench;
 
-import io.barnabas.world.simulated.Certificates;
+import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.barnabas.server;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
-import io.barnabas.net.ClientServer;
+import io.barnabas.net.server.ClientServer;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;

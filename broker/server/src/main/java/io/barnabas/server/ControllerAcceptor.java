@@ -5,7 +5,7 @@ import io.barnabas.net.NodeConnection;
 import io.barnabas.net.tls.TlsConnection;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsNetwork;
-import io.barnabas.quorum.ratis.RatisStreams;
+import io.barnabas.quorum.ratis.transport.RatisStreams;
 import io.barnabas.settings.ClusterSettings.TlsMode;
 import io.barnabas.settings.ControllerSecurity;
 import io.barnabas.settings.NodeSettings;

@@ -1,7 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.metadata.SecurityImage;
-import io.barnabas.net.ArrivalLimits;
+import io.barnabas.net.ConnectionRateLimits;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -72,11 +72,11 @@ record HostRates(int ofOthers, Map<String, Integer> byHost) {
   }
 
   /** The same limits with these rates. */
-  ArrivalLimits addTo(ArrivalLimits limits) {
-    return new ArrivalLimits(
+  ConnectionRateLimits addTo(ConnectionRateLimits limits) {
+    return new ConnectionRateLimits(
         limits.perSecond(),
         limits.ofListeners(),
-        new ArrivalLimits.OfHosts(
+        new ConnectionRateLimits.OfHosts(
             limits.ofHosts().most(), limits.ofHosts().mostOf(), ofOthers, byHost));
   }
 }

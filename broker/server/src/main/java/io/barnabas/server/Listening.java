@@ -2,10 +2,10 @@ package io.barnabas.server;
 
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.MetadataRecord.Endpoint;
-import io.barnabas.net.BoundListeners;
-import io.barnabas.net.ListenerBinding;
 import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.ScramCredentials;
+import io.barnabas.net.server.BoundListeners;
+import io.barnabas.net.server.ListenerBinding;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.LoneControllerListener;

@@ -1,6 +1,6 @@
 package io.barnabas.server;
 
-import io.barnabas.net.ArrivalLimits;
+import io.barnabas.net.ConnectionRateLimits;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
@@ -30,7 +30,7 @@ final class NamedHosts implements AutoCloseable {
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final World world;
-  private final Consumer<ArrivalLimits> target;
+  private final Consumer<ConnectionRateLimits> target;
   private final Monitor monitor;
 
   // Under the monitor.
@@ -39,7 +39,7 @@ final class NamedHosts implements AutoCloseable {
   /** The names that have no address. */
   private final Set<String> missing = new HashSet<>();
 
-  private ArrivalLimits limits = ArrivalLimits.NONE;
+  private ConnectionRateLimits limits = ConnectionRateLimits.NONE;
   private boolean looking;
   private boolean closed;
   private Clock.@Nullable Timer again;
@@ -49,14 +49,14 @@ final class NamedHosts implements AutoCloseable {
    *
    * @param target gets the limits with addresses in place of names; must not wait
    */
-  NamedHosts(World world, Consumer<ArrivalLimits> target) {
+  NamedHosts(World world, Consumer<ConnectionRateLimits> target) {
     this.world = world;
     this.target = target;
     monitor = world.threads().newMonitor();
   }
 
   /** Passes limits on, at once and again with each address that is found. Never waits. */
-  void limit(ArrivalLimits next) {
+  void limit(ConnectionRateLimits next) {
     monitor.lock();
     try {
       limits = next;
@@ -70,7 +70,7 @@ final class NamedHosts implements AutoCloseable {
   }
 
   private void pass() {
-    ArrivalLimits.OfHosts given = limits.ofHosts();
+    ConnectionRateLimits.OfHosts given = limits.ofHosts();
     Map<String, Integer> mostOf = new HashMap<>(given.mostOf());
     found.forEach(
         (name, addresses) -> {
@@ -79,10 +79,10 @@ final class NamedHosts implements AutoCloseable {
           addresses.forEach(address -> mostOf.putIfAbsent(address, most));
         });
     target.accept(
-        new ArrivalLimits(
+        new ConnectionRateLimits(
             limits.perSecond(),
             limits.ofListeners(),
-            new ArrivalLimits.OfHosts(
+            new ConnectionRateLimits.OfHosts(
                 given.most(), mostOf, given.perSecond(), given.perSecondOf())));
   }
 

@@ -5,7 +5,7 @@ import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
-import io.barnabas.net.ClientServer;
+import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.quotas.Quotas;
 

@@ -4,7 +4,7 @@ import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsFiles;
 import io.barnabas.net.tls.TlsSettings;
-import io.barnabas.quorum.ratis.RatisTls;
+import io.barnabas.quorum.ratis.transport.RatisTls;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.security.GeneralSecurityException;

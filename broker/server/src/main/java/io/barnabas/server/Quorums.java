@@ -6,14 +6,14 @@ import io.barnabas.control.identity.NewIds;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.log.StrayFolders;
 import io.barnabas.log.directory.StoredPartition;
-import io.barnabas.quorum.Origin;
+import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
 import io.barnabas.quorum.SingleNodeQuorum;
-import io.barnabas.quorum.ratis.Heritage;
-import io.barnabas.quorum.ratis.RatisOptions;
 import io.barnabas.quorum.ratis.RatisQuorum;
-import io.barnabas.quorum.ratis.RatisTuning;
+import io.barnabas.quorum.ratis.config.ExistingData;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisTuning;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
@@ -94,7 +94,7 @@ final class Quorums implements QuorumFactory {
     DirectoryIdentity expected =
         new DirectoryIdentity(
             Optional.of(orphans.clusterId()), identity.nodeId(), identity.directoryId());
-    Heritage heritage = heritage(world, settings, expected, false, Set.of());
+    ExistingData heritage = heritage(world, settings, expected, false, Set.of());
     return several(
         world,
         options(world, settings, expected).with(heritage.withOrphansIn(orphans.directory())),
@@ -127,7 +127,7 @@ final class Quorums implements QuorumFactory {
    *
    * @param givenUp the nodes that a new founding leaves out
    */
-  private static Heritage heritage(
+  private static ExistingData heritage(
       World world,
       NodeSettings settings,
       DirectoryIdentity identity,
@@ -135,7 +135,7 @@ final class Quorums implements QuorumFactory {
       Set<Integer> givenUp)
       throws IOException {
     Path path = settings.metadataLogDir();
-    Optional<Origin> alone =
+    Optional<InitialState> alone =
         wasAlone
             ? Optional.of(
                 StoredMetadata.ofNodeAlone(
@@ -144,7 +144,7 @@ final class Quorums implements QuorumFactory {
                     SingleNodeQuorum.stored(world, path.resolve(ALONE_FOLDER))))
             : Optional.empty();
     boolean restored = takeMark(world, path);
-    return new Heritage(
+    return new ExistingData(
         alone,
         stored ->
             StoredMetadata.perhapsIncomplete(

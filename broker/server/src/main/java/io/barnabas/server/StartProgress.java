@@ -1,10 +1,10 @@
 package io.barnabas.server;
 
 import io.barnabas.net.Admission;
-import io.barnabas.net.BoundListeners;
-import io.barnabas.net.ClientServer;
 import io.barnabas.net.ConnectionLimits;
-import io.barnabas.net.EarlyHandlers;
+import io.barnabas.net.server.BoundListeners;
+import io.barnabas.net.server.ClientServer;
+import io.barnabas.net.server.EarlyHandlers;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.api.LeaderlessQuorum;
 import io.barnabas.server.api.LeaderlessQuorum.Known;

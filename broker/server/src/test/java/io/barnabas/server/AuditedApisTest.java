@@ -4,7 +4,7 @@ import static io.barnabas.server.AuditTopicTest.awaitRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.security.CreateDelegationToken;
-import io.barnabas.world.simulated.NodeLanguage;
+import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

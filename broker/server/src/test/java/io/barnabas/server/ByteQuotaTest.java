@@ -3,8 +3,8 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.WorldThread;
-import io.barnabas.world.simulated.NodeLanguage;
 import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

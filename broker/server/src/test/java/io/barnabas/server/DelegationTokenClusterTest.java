@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.security.ExpireDelegationToken;
-import io.barnabas.net.EnclosedRequest;
-import io.barnabas.world.simulated.NodeLanguage;
+import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Base64;

@@ -2,8 +2,8 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.world.simulated.Certificates;
-import io.barnabas.world.simulated.NodeLanguage;
+import io.barnabas.world.simulated.fixtures.Certificates;
+import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.simulated.Certificates;
-import io.barnabas.world.simulated.NodeLanguage;
+import io.barnabas.world.simulated.fixtures.Certificates;
+import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.net.EnclosedRequest;
+import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.net.tls.TlsEngines;
-import io.barnabas.world.simulated.Certificates;
-import io.barnabas.world.simulated.NodeLanguage;
+import io.barnabas.world.simulated.fixtures.Certificates;
+import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.tls.TlsEngines;
-import io.barnabas.quorum.ratis.RatisTls;
+import io.barnabas.quorum.ratis.transport.RatisTls;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.RealWorld;
-import io.barnabas.world.simulated.Certificates;
+import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.fixtures.Certificates;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

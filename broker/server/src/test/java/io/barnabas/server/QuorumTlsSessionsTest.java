@@ -2,14 +2,14 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.quorum.ratis.RatisOptions;
-import io.barnabas.quorum.ratis.RatisOptions.Voter;
 import io.barnabas.quorum.ratis.RatisQuorum;
-import io.barnabas.quorum.ratis.RatisTls;
-import io.barnabas.quorum.ratis.RatisTuning;
-import io.barnabas.world.RealWorld;
-import io.barnabas.world.simulated.Certificates;
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.config.RatisTuning;
+import io.barnabas.quorum.ratis.transport.RatisTls;
+import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.fixtures.Certificates;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,10 +2,10 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.quorum.ratis.RatisTls;
+import io.barnabas.quorum.ratis.transport.RatisTls;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.RealWorld;
-import io.barnabas.world.simulated.Certificates;
+import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.settings.NodeSettings;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
-import io.barnabas.net.ArrivalLimits;
+import io.barnabas.net.ConnectionRateLimits;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -158,15 +158,15 @@ final class ConnectionDefinitions {
    *
    * @param given all given settings, including those of single listeners
    */
-  static ArrivalLimits limits(
+  static ConnectionRateLimits limits(
       Values values, Map<String, String> given, List<ListenerAddress> listeners) {
-    Map<String, ArrivalLimits.OfListener> ofListeners = new HashMap<>();
+    Map<String, ConnectionRateLimits.OfListener> ofListeners = new HashMap<>();
     for (ListenerAddress listener : listeners) {
       String prefix = ListenerSetting.prefix(listener.name());
       Values own = ListenerSetting.values(given, listener.name());
       ofListeners.put(
           listener.name(),
-          new ArrivalLimits.OfListener(
+          new ConnectionRateLimits.OfListener(
               given.containsKey(prefix + MOST) ? own.integer(MOST) : Integer.MAX_VALUE,
               given.containsKey(prefix + CREATION_RATE)
                   ? own.integer(CREATION_RATE)
@@ -175,9 +175,10 @@ final class ConnectionDefinitions {
     Map<String, Integer> mostOf = new HashMap<>();
     hosts(values.text(OF_HOSTS).orElse(""))
         .forEach((host, most) -> mostOf.put(inDigits(host).orElse(host), most));
-    return new ArrivalLimits(
+    return new ConnectionRateLimits(
         values.integer(CREATION_RATE),
         ofListeners,
-        new ArrivalLimits.OfHosts(values.integer(PER_HOST), mostOf, Integer.MAX_VALUE, Map.of()));
+        new ConnectionRateLimits.OfHosts(
+            values.integer(PER_HOST), mostOf, Integer.MAX_VALUE, Map.of()));
   }
 }

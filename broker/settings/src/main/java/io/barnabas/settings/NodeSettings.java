@@ -7,7 +7,7 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.metadata.security.Authorizer;
-import io.barnabas.net.ArrivalLimits;
+import io.barnabas.net.ConnectionRateLimits;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsSettings;
@@ -298,7 +298,7 @@ public final class NodeSettings {
   }
 
   /** The limits for new connections, without those that the cluster keeps for single addresses. */
-  public ArrivalLimits arrivals() {
+  public ConnectionRateLimits arrivals() {
     return ConnectionDefinitions.limits(values, given, listeners.listeners());
   }
 

@@ -8,7 +8,7 @@ import io.barnabas.metadata.cluster.RebootstrappedBrokers;
 import io.barnabas.metadata.cluster.RecoveredTopic;
 import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
 import io.barnabas.metadata.partition.RestoredMetadata;
-import io.barnabas.quorum.Origin;
+import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.SingleNodeOptions;
 import io.barnabas.quorum.SingleNodeQuorum;
@@ -84,7 +84,7 @@ public final class StoredMetadata {
    * then registers anew: a lone node notes no registration in its directories, so a cluster would
    * take them for old copies.
    */
-  public static Origin ofNodeAlone(World world, String clusterId, StoredEntries stored)
+  public static InitialState ofNodeAlone(World world, String clusterId, StoredEntries stored)
       throws IOException {
     ClusterImage alone = read(world, clusterId, stored);
     // A lone node begins an epoch with each start and writes at least one entry in it, so no epoch
@@ -98,7 +98,7 @@ public final class StoredMetadata {
             broker ->
                 facts.add(new MetadataRecord.BrokerUnregistered(broker.id(), broker.epoch())));
     ClusterImage image = alone.apply(facts);
-    return new Origin(image.version(), lastEpoch, ImageCodec.encode(image));
+    return new InitialState(image.version(), lastEpoch, ImageCodec.encode(image));
   }
 
   /**
@@ -108,7 +108,7 @@ public final class StoredMetadata {
    * @param givenUp the other nodes, if the operator has given them up
    * @param restored whether the metadata comes from a backup
    */
-  public static Origin perhapsIncomplete(
+  public static InitialState perhapsIncomplete(
       World world, String clusterId, StoredEntries stored, Set<Integer> givenUp, boolean restored)
       throws IOException {
     ClusterImage image = read(world, clusterId, stored);
@@ -117,6 +117,7 @@ public final class StoredMetadata {
     if (restored) {
       later = later.apply(RestoredMetadata.facts(later));
     }
-    return new Origin(later.version(), later.activeController().epoch(), ImageCodec.encode(later));
+    return new InitialState(
+        later.version(), later.activeController().epoch(), ImageCodec.encode(later));
   }
 }

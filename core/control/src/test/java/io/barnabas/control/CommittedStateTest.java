@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -7,8 +7,8 @@ import io.barnabas.metadata.ImageCodec;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.quorum.Origin;
-import io.barnabas.world.RealWorld;
+import io.barnabas.quorum.InitialState;
+import io.barnabas.world.real.RealWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ class StoredMetadataTest {
     List<Integer> all = List.of(1, 2, 3);
     facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, new PartitionImage(all, all, 2, 5, 7)));
     ClusterImage image = ClusterImage.empty("cluster").apply(facts);
-    Origin origin =
+    InitialState origin =
         StoredMetadata.perhapsIncomplete(
             RealWorld.create(),
             "cluster",

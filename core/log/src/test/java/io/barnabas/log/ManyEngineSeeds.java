@@ -1,6 +1,6 @@
 package io.barnabas.log;
 
-import io.barnabas.world.simulated.SeedRange;
+import io.barnabas.world.simulated.seeds.SeedRange;
 
 /** Runs many seeds of {@link EngineRun}: {@code java ... ManyEngineSeeds first count}. */
 final class ManyEngineSeeds {

@@ -11,7 +11,7 @@ import io.barnabas.log.segment.LogSlice;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.world.FileRegion;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -48,12 +48,12 @@ public record Client(
   }
 
   /** The same client with a proven identity. */
-  Client as(KafkaPrincipal proved) {
+  public Client as(KafkaPrincipal proved) {
     return new Client(connectionId, listenerName, localAddress, remoteAddress, proved, software);
   }
 
   /** The same client after it has named its library. */
-  Client with(ClientSoftware named) {
+  public Client with(ClientSoftware named) {
     return new Client(connectionId, listenerName, localAddress, remoteAddress, principal, named);
   }
 }

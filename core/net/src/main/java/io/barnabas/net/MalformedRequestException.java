@@ -4,18 +4,18 @@ package io.barnabas.net;
  * The client's bytes are not a valid request, or one that is too long for the heap. The message is
  * one sentence for the log.
  */
-final class MalformedRequestException extends Exception {
+public final class MalformedRequestException extends Exception {
   private static final long serialVersionUID = 1;
 
   private final String reason;
 
-  MalformedRequestException(String reason) {
+  public MalformedRequestException(String reason) {
     super(reason, null, false, false);
     this.reason = reason;
   }
 
   /** The message. */
-  String reason() {
+  public String reason() {
     return reason;
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.net;
 
+import io.barnabas.net.server.ClientServer;
 import io.barnabas.world.Connection;
 import io.barnabas.world.DiskFile;
 import java.io.IOException;
@@ -47,17 +48,17 @@ public final class NodeConnection implements Connection {
     this.successor = successor;
   }
 
-  KafkaPrincipal principal() {
+  public KafkaPrincipal principal() {
     return principal;
   }
 
   /** Whether a request asks for a hand-over. */
-  static boolean isHandOver(ByteBuffer frame) {
+  public static boolean isHandOver(ByteBuffer frame) {
     return frame.getShort(frame.position()) == HAND_OVER;
   }
 
   /** From now on {@link #close} does nothing. */
-  void handOver(Client client, ByteBuffer frame) {
+  public void handOver(Client client, ByteBuffer frame) {
     if (over.compareAndSet(false, true)) {
       successor.take(client, frame.position(frame.position() + Short.BYTES), stream);
     }

@@ -5,10 +5,10 @@ import java.util.Arrays;
 import org.apache.kafka.common.protocol.Readable;
 
 /** Reads a value of any kind that messages contain. */
-final class MessageValues {
+public final class MessageValues {
   private MessageValues() {}
 
-  static Object read(Readable source, int kind) {
+  public static Object read(Readable source, int kind) {
     return switch (kind) {
       case 0 -> source.readByte();
       case 1 -> source.readShort();

@@ -40,7 +40,7 @@ final class EntryLog implements Closeable {
    * @throws NotAppendedException if it could not be made, and there is none now
    */
   static EntryLog create(Disk disk, Path directory, long firstIndex) throws IOException {
-    Path path = directory.resolve(Names.entries(firstIndex));
+    Path path = directory.resolve(QuorumFileNames.entries(firstIndex));
     EntryLog log = new EntryLog(path, make(disk, path), firstIndex - 1);
     try {
       disk.forceDirectory(directory);

@@ -42,16 +42,16 @@ final class QuorumDirectory implements Closeable {
   static QuorumDirectory open(Disk disk, Path path) throws IOException {
     disk.createDirectories(path);
     Closeable lock =
-        disk.tryLock(path.resolve(Names.LOCK))
+        disk.tryLock(path.resolve(QuorumFileNames.LOCK))
             .orElseThrow(
                 () ->
                     new IOException(
                         "Another process uses %s; stop it, or set another log.dirs"
                             .formatted(path)));
     try {
-      Names.makePlain(disk, path);
+      QuorumFileNames.makePlain(disk, path);
       forceNames(disk, path);
-      NavigableMap<Long, Path> snapshots = Names.listSnapshots(disk, path);
+      NavigableMap<Long, Path> snapshots = QuorumFileNames.listSnapshots(disk, path);
       long snapshotIndex = snapshots.isEmpty() ? 0 : snapshots.lastKey();
       EntryLog log = openLog(disk, path, snapshotIndex);
       QuorumDirectory opened = new QuorumDirectory(disk, path, lock, log, snapshotIndex);
@@ -73,7 +73,7 @@ final class QuorumDirectory implements Closeable {
   }
 
   private static EntryLog openLog(Disk disk, Path path, long snapshotIndex) throws IOException {
-    Map.Entry<Long, Path> newest = Names.listEntries(disk, path).lastEntry();
+    Map.Entry<Long, Path> newest = QuorumFileNames.listEntries(disk, path).lastEntry();
     if (newest == null && snapshotIndex == 0) {
       return EntryLog.create(disk, path, 1);
     }
@@ -105,7 +105,7 @@ final class QuorumDirectory implements Closeable {
   /** Tells of all that is here. */
   void replay(CommitListener listener) throws IOException {
     if (snapshotIndex > 0) {
-      Path file = path.resolve(Names.snapshot(snapshotIndex));
+      Path file = path.resolve(QuorumFileNames.snapshot(snapshotIndex));
       listener.loadSnapshot(snapshotIndex, SnapshotFile.read(disk, file, snapshotIndex));
     }
     log.replay(snapshotIndex, listener);
@@ -148,7 +148,7 @@ final class QuorumDirectory implements Closeable {
   /** What cannot be removed now is tried again after the next snapshot, and at the next start. */
   private void deleteOld() {
     try {
-      for (Path old : Names.listOld(disk, path)) {
+      for (Path old : QuorumFileNames.listOld(disk, path)) {
         disk.delete(old);
       }
     } catch (IOException e) {

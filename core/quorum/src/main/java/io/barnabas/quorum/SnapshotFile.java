@@ -23,8 +23,8 @@ final class SnapshotFile {
    * @throws NotAppendedException if there was no room, and nothing changed
    */
   static void write(Disk disk, Path directory, long index, byte[] state) throws IOException {
-    Path target = directory.resolve(Names.snapshot(index));
-    Path temporary = directory.resolve(Names.snapshot(index) + Names.TEMPORARY);
+    Path target = directory.resolve(QuorumFileNames.snapshot(index));
+    Path temporary = directory.resolve(QuorumFileNames.snapshot(index) + QuorumFileNames.TEMPORARY);
     disk.delete(temporary);
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     header.putInt(MAGIC).putInt(checksum(ByteBuffer.wrap(state))).putLong(index).flip();

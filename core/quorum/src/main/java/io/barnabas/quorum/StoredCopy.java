@@ -46,7 +46,7 @@ public final class StoredCopy implements StoredEntries {
   public static List<StoredCopy> find(Disk disk, Path folder) throws IOException {
     List<StoredCopy> copies = new ArrayList<>();
     if (disk.isDirectory(folder)) {
-      for (Path file : Names.listEntriesOfAllBeginnings(disk, folder)) {
+      for (Path file : QuorumFileNames.listEntriesOfAllBeginnings(disk, folder)) {
         for (Run run : runs(disk, file)) {
           copies.add(of(disk, folder, run));
         }
@@ -60,22 +60,23 @@ public final class StoredCopy implements StoredEntries {
       return new StoredCopy(0, new byte[0], run);
     }
     Path newest =
-        Names.listSnapshotsInAnyDigits(disk, folder).stream()
-            .filter(file -> Names.index(file) >= run.firstIndex - 1)
-            .filter(file -> Names.index(file) < run.nextIndex())
-            .max(Comparator.comparing(Names::index))
+        QuorumFileNames.listSnapshotsInAnyDigits(disk, folder).stream()
+            .filter(file -> QuorumFileNames.index(file) >= run.firstIndex - 1)
+            .filter(file -> QuorumFileNames.index(file) < run.nextIndex())
+            .max(Comparator.comparing(QuorumFileNames::index))
             .orElseThrow(
                 () ->
                     new IOException(
                         "%s has the entries from %s on, but no snapshot of those before"
                             .formatted(folder, run.firstIndex)));
-    long index = Names.index(newest);
+    long index = QuorumFileNames.index(newest);
     return new StoredCopy(index, SnapshotFile.read(disk, newest, index), run);
   }
 
   /** A new run begins with the first entry again; between them there may be a torn one. */
   private static List<Run> runs(Disk disk, Path file) throws IOException {
-    List<Run> runs = new ArrayList<>(List.of(new Run(Names.index(file), new ArrayList<>())));
+    List<Run> runs =
+        new ArrayList<>(List.of(new Run(QuorumFileNames.index(file), new ArrayList<>())));
     ByteBuffer rest = read(disk, file);
     while (rest.hasRemaining()) {
       Optional<EntryFrame> found = EntryFrame.decode(rest);
@@ -130,7 +131,7 @@ public final class StoredCopy implements StoredEntries {
     if (snapshotIndex > 0) {
       SnapshotFile.write(disk, fresh, snapshotIndex, snapshot);
     }
-    Path entries = fresh.resolve(Names.entries(run.firstIndex));
+    Path entries = fresh.resolve(QuorumFileNames.entries(run.firstIndex));
     disk.delete(entries);
     try (DiskFile file = disk.openForAppend(entries)) {
       for (EntryFrame frame : run.frames) {

@@ -3,11 +3,11 @@ package io.barnabas.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.World;
-import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;

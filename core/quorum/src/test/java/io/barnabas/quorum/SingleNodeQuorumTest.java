@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.DiskFile;
-import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ class SingleNodeQuorumTest {
   private static final QuorumMember SELF = new QuorumMember(1, new UUID(1, 1), "127.0.0.1", 9093);
 
   private static final Path DIRECTORY = Path.of("/data/__quorum");
-  private static final Path FIRST_LOG = DIRECTORY.resolve(Names.entries(1));
+  private static final Path FIRST_LOG = DIRECTORY.resolve(QuorumFileNames.entries(1));
   private static final SingleNodeOptions NO_SNAPSHOTS = new SingleNodeOptions(1 << 20, 1_000, 16);
   private static final long DISK_BYTES = 1 << 20;
 
@@ -167,8 +167,8 @@ class SingleNodeQuorumTest {
   void aCopyIsWholeOrRefused() throws IOException {
     SingleNodeOptions options = new SingleNodeOptions(200, 1_000, 16);
     live(options, (world, quorum) -> proposeAndWait(quorum, 0, 40));
-    Path newest = Names.listEntries(disk, DIRECTORY).lastEntry().getValue();
-    long afterSnapshot = Names.listSnapshots(disk, DIRECTORY).lastKey();
+    Path newest = QuorumFileNames.listEntries(disk, DIRECTORY).lastEntry().getValue();
+    long afterSnapshot = QuorumFileNames.listSnapshots(disk, DIRECTORY).lastKey();
     byte[] entries = disk.content(newest);
     // As after a kill at once behind the snapshot.
     write(newest, new byte[0]);
@@ -272,7 +272,7 @@ class SingleNodeQuorumTest {
   void aDamagedSnapshotIsRefused() throws IOException {
     SingleNodeOptions options = new SingleNodeOptions(200, 1_000, 16);
     live(options, (world, quorum) -> proposeAndWait(quorum, 0, 40));
-    Path snapshot = Names.listSnapshots(disk, DIRECTORY).lastEntry().getValue();
+    Path snapshot = QuorumFileNames.listSnapshots(disk, DIRECTORY).lastEntry().getValue();
     disk.corrupt(snapshot, 20, 4);
     assertThatThrownBy(() -> live(options, (world, quorum) -> {}))
         .rootCause()

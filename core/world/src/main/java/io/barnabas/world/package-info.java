@@ -3,8 +3,8 @@
  *
  * <p>All code of Barnabas that waits, measures time, starts a thread, uses a file or a socket, or
  * draws a random number does so through {@link io.barnabas.world.World}. {@link
- * io.barnabas.world.RealWorld} is the thin layer over the JDK that ships. The simulated world, a
- * test-support module, runs the same code on one thread, from a seed.
+ * io.barnabas.world.real.RealWorld} is the thin layer over the JDK that ships. The simulated world,
+ * a test-support module, runs the same code on one thread, from a seed.
  *
  * <p>Untimed {@code java.util.concurrent} locks, conditions and futures may be used directly: they
  * park virtual threads, which both worlds can run. Timed waits must use {@link

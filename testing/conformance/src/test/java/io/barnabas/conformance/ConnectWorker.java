@@ -1,6 +1,6 @@
 package io.barnabas.conformance;
 
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

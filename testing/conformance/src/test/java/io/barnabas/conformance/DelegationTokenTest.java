@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClassPaths;
-import io.barnabas.world.simulated.NodeLanguage;
+import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

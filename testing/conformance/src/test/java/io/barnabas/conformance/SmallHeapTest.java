@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Named.named;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.RawClient;
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -3,7 +3,7 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;

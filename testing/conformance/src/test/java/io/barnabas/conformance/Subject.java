@@ -3,7 +3,7 @@ package io.barnabas.conformance;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.RawClient;
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.barnabas.harness;
 
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import io.barnabas.cli.text.Output;
 import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.FileKind;
 import io.barnabas.world.Disk;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;

@@ -13,7 +13,7 @@ import io.barnabas.server.ClusterRecovery.Report;
 import io.barnabas.server.StartupException;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.text.Table;
 import io.barnabas.server.StartupException;
 import io.barnabas.server.StrayRecovery;
-import io.barnabas.world.RealWorld;
+import io.barnabas.world.real.RealWorld;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,8 +1,8 @@
 package io.barnabas.console.metrics;
 
 import io.barnabas.net.Client;
-import io.barnabas.net.ClientServer;
 import io.barnabas.net.ClientSoftware;
+import io.barnabas.net.server.ClientServer;
 import io.barnabas.world.Counters;
 import java.io.IOException;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.barnabas.console.metrics;
 
-import io.barnabas.net.ClientServer;
+import io.barnabas.net.server.ClientServer;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.quotas.QuotaKind;
 import io.barnabas.server.quotas.Quotas.Usage;

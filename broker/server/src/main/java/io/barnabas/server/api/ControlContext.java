@@ -13,7 +13,7 @@ import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
-import io.barnabas.net.EnclosedRequest;
+import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.server.forwarding.Forwarder;

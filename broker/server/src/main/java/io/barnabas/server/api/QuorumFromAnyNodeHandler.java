@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.net.Call;
-import io.barnabas.net.EnclosedRequest;
+import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.server.forwarding.Forwarder;

@@ -1,6 +1,6 @@
 package io.barnabas.server.forwarding;
 
-import io.barnabas.net.EnclosedRequest;
+import io.barnabas.net.server.EnclosedRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;

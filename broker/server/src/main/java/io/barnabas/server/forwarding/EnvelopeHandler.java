@@ -6,7 +6,7 @@ import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
-import io.barnabas.net.EnclosedRequest;
+import io.barnabas.net.server.EnclosedRequest;
 import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.EnumMap;

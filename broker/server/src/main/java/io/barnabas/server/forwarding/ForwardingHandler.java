@@ -2,7 +2,7 @@ package io.barnabas.server.forwarding;
 
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
-import io.barnabas.net.EnclosedRequest;
+import io.barnabas.net.server.EnclosedRequest;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;

@@ -1,11 +1,11 @@
 package io.barnabas.server.simulation;
 
-import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.WorldEvent;
 import io.barnabas.world.simulated.WorldEvent.DiskChanged;
 import io.barnabas.world.simulated.WorldEvent.Sent;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.barnabas.server.simulation;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

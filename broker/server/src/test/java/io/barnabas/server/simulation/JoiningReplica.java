@@ -2,8 +2,8 @@ package io.barnabas.server.simulation;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.server.simulation.History.Part;
-import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.WorldEvent.Sent;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.message.AlterPartitionRequestData;

@@ -2,7 +2,7 @@ package io.barnabas.server.simulation;
 
 import io.barnabas.server.simulation.CommittedReader.Response;
 import io.barnabas.server.simulation.TransactionHistory.Transaction;
-import io.barnabas.world.simulated.CrashMode;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;

@@ -1,6 +1,6 @@
 package io.barnabas.server.simulation;
 
-import io.barnabas.world.simulated.SeedRange;
+import io.barnabas.world.simulated.seeds.SeedRange;
 
 /**
  * Runs many seeds: {@code java ... ManySeeds first count}, of the whole cluster, or with {@code

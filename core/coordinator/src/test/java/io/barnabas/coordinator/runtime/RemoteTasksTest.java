@@ -6,10 +6,10 @@ import static io.barnabas.coordinator.runtime.NotesNode.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.coordinator.RemoteTasks;
-import io.barnabas.world.simulated.CrashMode;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

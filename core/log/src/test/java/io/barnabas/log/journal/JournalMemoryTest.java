@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.disk.WatchedDisk;
 import io.barnabas.log.settings.JournalOptions;
-import io.barnabas.world.RealWorld;
 import io.barnabas.world.World;
 import io.barnabas.world.WriteThroughFile;
+import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;

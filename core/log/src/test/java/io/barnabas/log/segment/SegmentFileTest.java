@@ -3,9 +3,9 @@ package io.barnabas.log.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.log.disk.WatchedDisk;
-import io.barnabas.world.RealWorld;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

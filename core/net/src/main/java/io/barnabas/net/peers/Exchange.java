@@ -26,9 +26,9 @@ final class Exchange {
   private volatile ByteBuffer frame;
   private final CompletableFuture<ApiMessage> reply = new CompletableFuture<>();
 
-  int correlationId;
-  long sentNanos;
-  Clock.@Nullable Timer timer;
+  private int correlationId;
+  private long sentNanos;
+  private Clock.@Nullable Timer timer;
 
   private Exchange(ApiKeys api, String clientId, short version, ByteBuffer frame) {
     this.api = api;
@@ -76,6 +76,29 @@ final class Exchange {
       frame = frame(api, known, clientId, request);
       version = known;
     }
+  }
+
+  /** Gives the request its correlation id, before it is sent. */
+  void number(int id) {
+    correlationId = id;
+  }
+
+  /** Whether a response with this correlation id belongs to the request. */
+  boolean hasId(int id) {
+    return correlationId == id;
+  }
+
+  void sentAt(long nanos) {
+    sentNanos = nanos;
+  }
+
+  long sentNanos() {
+    return sentNanos;
+  }
+
+  /** Keeps the timer that {@link #cancelTimer} cancels. */
+  void timedBy(Clock.Timer next) {
+    timer = next;
   }
 
   /** The request with its correlation id, ready to be written. */

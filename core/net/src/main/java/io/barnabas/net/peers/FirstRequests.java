@@ -24,7 +24,7 @@ final class FirstRequests {
       throw new IOException("an answer to %s of %s bytes".formatted(exchange, bytes));
     }
     ByteBuffer body = read(open, bytes);
-    if (body.getInt() != exchange.correlationId) {
+    if (!exchange.hasId(body.getInt())) {
       throw new IOException("an answer to no request");
     }
     return parse(exchange, body);

@@ -93,13 +93,13 @@ final class PeerConnection {
                 new NotSentException("Too many requests to %s wait".formatted(peer)));
         return true;
       }
-      exchange.correlationId = ++lastCorrelationId;
+      exchange.number(++lastCorrelationId);
       queued.add(exchange);
-      exchange.timer =
+      exchange.timedBy(
           world
               .clock()
               .schedule(
-                  TimeUnit.MILLISECONDS.toNanos(timeoutMs), () -> expire(exchange, timeoutMs));
+                  TimeUnit.MILLISECONDS.toNanos(timeoutMs), () -> expire(exchange, timeoutMs)));
       monitor.signalAll();
       return true;
     } finally {
@@ -148,10 +148,10 @@ final class PeerConnection {
       if (!inFlight.contains(late)) {
         return;
       }
-      silentNanos = world.clock().nanoTime() - Math.max(late.sentNanos, lastReplyNanos);
+      silentNanos = world.clock().nanoTime() - Math.max(late.sentNanos(), lastReplyNanos);
       leftNanos = TimeUnit.MILLISECONDS.toNanos(limits.maxSilenceMs()) - silentNanos;
       if (leftNanos > 0) {
-        late.timer = world.clock().schedule(leftNanos, () -> endIfSilent(late));
+        late.timedBy(world.clock().schedule(leftNanos, () -> endIfSilent(late)));
       }
     } finally {
       monitor.unlock();
@@ -259,7 +259,7 @@ final class PeerConnection {
       while (ended == null) {
         Exchange next = queued.poll();
         if (next != null) {
-          next.sentNanos = world.clock().nanoTime();
+          next.sentAt(world.clock().nanoTime());
           inFlight.add(next);
           return next;
         }
@@ -342,7 +342,7 @@ final class PeerConnection {
 
   private void receive(Connection open, int length, int correlationId) throws IOException {
     Exchange exchange = oldest();
-    if (exchange == null || exchange.correlationId != correlationId) {
+    if (exchange == null || !exchange.hasId(correlationId)) {
       throw new IOException("a reply to no request, or not to the oldest");
     }
     int rest = length - Integer.BYTES;

@@ -102,7 +102,7 @@ public final class PeerLine implements AutoCloseable {
       InetSocketAddress to, ApiKeys api, short newest, ApiMessage request, int waitMs)
       throws IOException {
     Exchange exchange = Exchange.of(api, newest, purpose, request);
-    exchange.correlationId = ++lastCorrelationId;
+    exchange.number(++lastCorrelationId);
     boolean replied = false;
     try {
       Connection open = connected(to);
@@ -236,7 +236,7 @@ public final class PeerLine implements AutoCloseable {
           "a reply to %s of %s bytes; at most %s are taken"
               .formatted(exchange, end - Integer.BYTES, limits.maxReplyBytes()));
     }
-    if (bytes.getInt(Integer.BYTES) != exchange.correlationId) {
+    if (!exchange.hasId(bytes.getInt(Integer.BYTES))) {
       throw new IOException("a reply to no request, or not to the last");
     }
     if (bytes.capacity() < end) {

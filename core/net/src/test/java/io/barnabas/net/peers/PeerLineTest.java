@@ -3,7 +3,7 @@ package io.barnabas.net.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.net.OtherNetwork;
+import io.barnabas.net.server.OtherNetwork;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Listener;
 import io.barnabas.world.Network;

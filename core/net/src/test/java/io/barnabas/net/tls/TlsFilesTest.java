@@ -3,7 +3,7 @@ package io.barnabas.net.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.world.simulated.Certificates;
+import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package io.barnabas.quorum.ratis;
 
-import io.barnabas.quorum.ratis.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.storage.ClusterIds;
 import io.barnabas.world.Clock;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,5 +1,7 @@
 package io.barnabas.quorum.ratis;
 
+import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import io.barnabas.world.Clock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * leader although the other voters run. If a restart does not help against that, the next one waits
  * twice as long. For one thread.
  */
-final class HangCheck {
+public final class HangCheck {
   /** Raft finds a leader within a few election time-outs. */
   private static final int HUNG_TIMEOUTS = 20;
 
@@ -53,7 +55,7 @@ final class HangCheck {
    * @param led whether a leader is known
    */
   void look(RatisGroup group, RaftServer.Division division, boolean led) {
-    Gate gate = group.node().gate();
+    RaftRequestAdmission gate = group.node().gate();
     long refusedNanos = gate.entries().refusedNanos(division.getRaftLog().getFlushIndex());
     if (division.getInfo().isLeader()) {
       gate.led();

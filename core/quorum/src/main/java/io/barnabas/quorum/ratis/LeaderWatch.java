@@ -1,9 +1,14 @@
 package io.barnabas.quorum.ratis;
 
+import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.QuorumMember;
-import io.barnabas.quorum.ratis.MembershipMessage.Answer;
-import io.barnabas.quorum.ratis.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.storage.LogEnd;
+import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.world.Clock;
 import java.io.IOException;
 import java.util.Objects;
@@ -110,7 +115,7 @@ final class LeaderWatch {
       begin(kept, division, new Watched(leader, term, now.reached));
     } else if (now.end == End.GONE && !now.stood && isFirst(kept, division, now)) {
       now.stood = true;
-      QuorumLog.LOG.info("Node {} leads no more: it has ended", PeerNames.nodeId(leader));
+      QuorumLogger.LOG.info("Node {} leads no more: it has ended", PeerNames.nodeId(leader));
       kept.call(() -> stand(division, leader));
     }
   }
@@ -225,7 +230,7 @@ final class LeaderWatch {
                           last == null ? TermIndexProto.getDefaultInstance() : last.toProto())
                       .build());
     } catch (IOException e) {
-      QuorumLog.LOG.info("Not elected early: {}", e.getMessage());
+      QuorumLogger.LOG.info("Not elected early: {}", e.getMessage());
     }
   }
 

@@ -1,10 +1,17 @@
 package io.barnabas.quorum.ratis;
 
 import io.barnabas.quorum.StoredEntries;
-import io.barnabas.quorum.ratis.MembershipMessage.Answer;
-import io.barnabas.quorum.ratis.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.MembershipMessage.Question;
-import io.barnabas.quorum.ratis.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.group.NewGroup;
+import io.barnabas.quorum.ratis.group.StoredGroup;
+import io.barnabas.quorum.ratis.rpc.ControllerDiscovery;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.transport.RatisGlobals;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -53,9 +60,9 @@ public final class LostMajority {
    * @throws IOException if it is another node's, or damaged; the message is for the operator
    */
   public static Optional<LostMajority> read(World world, RatisOptions options) throws IOException {
-    RatisSettings.tame();
+    RatisGlobals.configure();
     try (MembershipRpc rpc = new MembershipRpc(options)) {
-      Optional<ClusterFile> known = new Founding(options, options.self(), rpc).remembered();
+      Optional<ClusterFile> known = new Bootstrap(options, options.self(), rpc).remembered();
       if (known.isEmpty() || !known.get().hasState(options.directory())) {
         return Optional.empty();
       }
@@ -81,7 +88,7 @@ public final class LostMajority {
     Map<Voter, Answer> answers;
     try (MembershipRpc rpc = new MembershipRpc(options)) {
       answers =
-          new Greetings(options, rpc)
+          new ControllerDiscovery(options, rpc)
               .greetPatiently(Question.of(Kind.GREET, cluster, options.self()), voters)
               .join();
     }

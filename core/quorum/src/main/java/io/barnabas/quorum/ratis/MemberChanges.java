@@ -4,7 +4,13 @@ import io.barnabas.quorum.MembershipException;
 import io.barnabas.quorum.MembershipException.Reason;
 import io.barnabas.quorum.NotLeadingException;
 import io.barnabas.quorum.Quorum;
+import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.group.PeerAddresses;
+import io.barnabas.quorum.ratis.group.RaftNode;
+import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.group.ReplicationProgress;
+import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.world.Clock;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -46,7 +52,7 @@ import org.slf4j.Logger;
  * so this one hands over, or begins anew if there is no other voter.
  */
 final class MemberChanges {
-  private static final Logger LOG = QuorumLog.LOG;
+  private static final Logger LOG = QuorumLogger.LOG;
 
   /**
    * A new member that restarts while it is brought up may leave the change under way for ever, and
@@ -56,7 +62,7 @@ final class MemberChanges {
 
   private final World world;
   private final RaftNode node;
-  private final Progress progress;
+  private final ReplicationProgress progress;
   private final Supplier<RatisGroup> group;
   private final ClientId clientId = ClientId.randomId();
   private final ReentrantLock changing = new ReentrantLock();
@@ -70,7 +76,8 @@ final class MemberChanges {
    *
    * @param group exists once changes are asked for
    */
-  MemberChanges(World world, RaftNode node, Progress progress, Supplier<RatisGroup> group) {
+  MemberChanges(
+      World world, RaftNode node, ReplicationProgress progress, Supplier<RatisGroup> group) {
     this.world = world;
     this.node = node;
     this.progress = progress;

@@ -1,9 +1,16 @@
 package io.barnabas.quorum.ratis;
 
 import io.barnabas.quorum.QuorumMember;
-import io.barnabas.quorum.ratis.MembershipMessage.Answer;
-import io.barnabas.quorum.ratis.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.group.PeerAddresses;
+import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.Generation;
+import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,7 +44,7 @@ final class MembershipTasks {
   private final RatisOptions options;
   private final QuorumMember self;
   private final MembershipRpc rpc;
-  private final Founding founding;
+  private final Bootstrap founding;
 
   private @Nullable CompletableFuture<Map<RatisOptions.Voter, Answer>> greetings;
   private long greetedNanos;
@@ -49,7 +56,7 @@ final class MembershipTasks {
   private boolean granted;
 
   MembershipTasks(
-      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Founding founding) {
+      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap founding) {
     this.world = world;
     this.options = options;
     this.self = self;
@@ -103,10 +110,10 @@ final class MembershipTasks {
    */
   private void refuseIfOverruled(ClusterFile cluster, Map<RatisOptions.Voter, Answer> answers)
       throws IOException {
-    Optional<Answer> earlier = Founding.overruling(cluster, answers.values());
+    Optional<Answer> earlier = Bootstrap.overruling(cluster, answers.values());
     if (earlier.isPresent()) {
       ClusterFile.declareRestored(options.directory());
-      throw new IOException(Returning.earlierOneServes(earlier.get().self().nodeId()));
+      throw new IOException(Rejoin.earlierOneServes(earlier.get().self().nodeId()));
     }
   }
 
@@ -234,7 +241,7 @@ final class MembershipTasks {
                   "Node %s leads the controllers, but does not reach this node at %s:%s"
                       .formatted(answer.self().nodeId(), self.host(), self.port()));
     }
-    return Founding.isServed(generation, answers, Optional.of(self))
+    return Bootstrap.isServed(generation, answers, Optional.of(self))
         ? Optional.of("Most controllers run, but elect no leader")
         : Optional.empty();
   }

@@ -1,5 +1,7 @@
 package io.barnabas.quorum.ratis;
 
+import io.barnabas.quorum.QuorumLogger;
+import io.barnabas.quorum.ratis.config.RatisOptions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -9,7 +11,7 @@ import org.slf4j.Logger;
  * cluster is founded. For one thread.
  */
 final class NamedVoters {
-  private static final Logger LOG = QuorumLog.LOG;
+  private static final Logger LOG = QuorumLogger.LOG;
 
   /** Empty for bootstrap servers, which need not be the voters. */
   private final List<Integer> named;

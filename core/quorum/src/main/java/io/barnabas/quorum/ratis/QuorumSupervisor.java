@@ -1,10 +1,21 @@
 package io.barnabas.quorum.ratis;
 
 import io.barnabas.quorum.MembershipException;
+import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.QuorumMember;
-import io.barnabas.quorum.ratis.MembershipMessage.Answer;
-import io.barnabas.quorum.ratis.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.group.LeaderSilence;
+import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.group.ReplicationProgress;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.rpc.MembershipStatus;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.ClusterIds;
+import io.barnabas.quorum.ratis.storage.LogEnd;
+import io.barnabas.quorum.ratis.transport.PeerNames;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
@@ -29,7 +40,7 @@ import org.slf4j.Logger;
  * and that Ratis has stopped.
  */
 final class QuorumSupervisor {
-  private static final Logger LOG = QuorumLog.LOG;
+  private static final Logger LOG = QuorumLogger.LOG;
 
   private static final long ROUND_NANOS = 100_000_000L;
 
@@ -45,8 +56,8 @@ final class QuorumSupervisor {
   private final RatisOptions options;
   private final QuorumMember self;
   private final MembershipRpc rpc;
-  private final Founding founding;
-  private final Returning returning;
+  private final Bootstrap founding;
+  private final Rejoin returning;
   private final MembershipTasks tasks;
   private final LeaderWatch watch;
   private final EarlierCluster earlier;
@@ -61,11 +72,11 @@ final class QuorumSupervisor {
   private boolean heard;
   private final Set<Integer> heardOf = new HashSet<>();
   private @Nullable RatisGroup group;
-  private @Nullable Progress progress;
+  private @Nullable ReplicationProgress progress;
   private @Nullable WorldThread thread;
 
   // For the thread only.
-  private final Obstacles obstacles;
+  private final WaitWarnings obstacles;
   private final NamedVoters named;
   private final LeaderDisk disk = new LeaderDisk();
   private int forgottenRounds;
@@ -74,17 +85,17 @@ final class QuorumSupervisor {
   private final HangCheck hangCheck;
 
   QuorumSupervisor(
-      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Founding founding) {
+      World world, RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap founding) {
     this.world = world;
     this.options = options;
     this.self = self;
     this.rpc = rpc;
     this.founding = founding;
-    returning = new Returning(options, self, rpc, founding);
+    returning = new Rejoin(options, self, rpc, founding);
     tasks = new MembershipTasks(world, options, self, rpc, founding);
     watch = new LeaderWatch(self, rpc, world.clock(), options.tuning().electionTimeoutMinMs());
     earlier = new EarlierCluster(world.clock(), options);
-    obstacles = new Obstacles(world.clock());
+    obstacles = new WaitWarnings(world.clock());
     named = new NamedVoters(options);
     silence = new LeaderSilence(world.clock());
     hangCheck = new HangCheck(world.clock(), options.tuning().electionTimeoutMaxMs());
@@ -119,7 +130,7 @@ final class QuorumSupervisor {
   }
 
   /** Looks after a group that has started. */
-  void keep(RatisGroup started, Progress itsProgress) {
+  void keep(RatisGroup started, ReplicationProgress itsProgress) {
     monitor.lock();
     try {
       group = started;
@@ -186,7 +197,7 @@ final class QuorumSupervisor {
     while (!cluster.isDone()) {
       try {
         remembered = founding.remembered();
-        Founding.Round round =
+        Bootstrap.Round round =
             remembered.isPresent()
                 ? returning.ask(remembered.get())
                 : founding.ask(earlier::objection);
@@ -301,7 +312,8 @@ final class QuorumSupervisor {
    * Gives up leading if Ratis sends nothing to a member any more. The next leader sends to all
    * members.
    */
-  private boolean givesUpLeading(RatisGroup kept, Progress leading, RaftServer.Division division)
+  private boolean givesUpLeading(
+      RatisGroup kept, ReplicationProgress leading, RaftServer.Division division)
       throws IOException {
     forgottenRounds = leading.isMemberForgotten() ? forgottenRounds + 1 : 0;
     if (forgottenRounds < FORGOTTEN_ROUNDS) {
@@ -487,7 +499,7 @@ final class QuorumSupervisor {
         listeners,
         known == null && refusal.isEmpty() ? objection(asksWithCluster) : refusal,
         Optional.ofNullable(known)
-            .map(file -> Standing.of(file, settled, remembered.orElse(file).invited())));
+            .map(file -> MembershipStatus.of(file, settled, remembered.orElse(file).invited())));
   }
 
   /** A node that has a cluster is not about to bootstrap another one. */

@@ -6,11 +6,28 @@ import io.barnabas.quorum.MembershipException;
 import io.barnabas.quorum.NotAppendedException;
 import io.barnabas.quorum.NotLeadingException;
 import io.barnabas.quorum.Quorum;
+import io.barnabas.quorum.QuorumLogger;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.quorum.StoredEntries;
-import io.barnabas.quorum.ratis.MembershipMessage.Answer;
-import io.barnabas.quorum.ratis.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisTuning;
+import io.barnabas.quorum.ratis.group.CommitReporter;
+import io.barnabas.quorum.ratis.group.Proposals;
+import io.barnabas.quorum.ratis.group.RaftNode;
+import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.group.ReplicationProgress;
+import io.barnabas.quorum.ratis.group.StoredGroup;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.transport.LeadershipCheck;
+import io.barnabas.quorum.ratis.transport.PeerNames;
+import io.barnabas.quorum.ratis.transport.PortTraffic;
+import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
+import io.barnabas.quorum.ratis.transport.RatisGlobals;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -42,7 +59,7 @@ public final class RatisQuorum implements Quorum {
   // Set while opening, before other threads see this.
   private @Nullable RaftNode node;
   private @Nullable MemberChanges members;
-  private @Nullable Progress progress;
+  private @Nullable ReplicationProgress progress;
 
   private volatile @Nullable RatisGroup group;
   private volatile boolean closed;
@@ -54,7 +71,7 @@ public final class RatisQuorum implements Quorum {
     rpc = new MembershipRpc(options);
     proposals = new Proposals(world.clock(), RatisGroup.MAX_OPEN_PROPOSALS);
     closing = world.threads().newMonitor();
-    supervisor = new QuorumSupervisor(world, options, self, rpc, new Founding(options, self, rpc));
+    supervisor = new QuorumSupervisor(world, options, self, rpc, new Bootstrap(options, self, rpc));
     check = new LeadershipCheck(world.clock());
     readIndex = new ReadIndex(self, rpc, check);
   }
@@ -88,7 +105,7 @@ public final class RatisQuorum implements Quorum {
 
   /** The entries in the directory of a stopped node; empty if it has got none from a cluster. */
   public static Optional<StoredEntries> storedIn(Path directory) throws IOException {
-    RatisSettings.tame();
+    RatisGlobals.configure();
     Optional<ClusterFile> known = ClusterFile.read(directory);
     return known.isPresent() && known.get().hasState(directory)
         ? Optional.of(StoredGroup.read(known.get(), directory, RatisTuning.defaults()))
@@ -121,7 +138,7 @@ public final class RatisQuorum implements Quorum {
 
   private void listen() throws IOException {
     supervisor.recall();
-    Gate gate = new Gate(world);
+    RaftRequestAdmission gate = new RaftRequestAdmission(world);
     PortTraffic traffic = new PortTraffic(world.counters());
     RaftNode listening =
         RaftNode.listen(
@@ -138,7 +155,7 @@ public final class RatisQuorum implements Quorum {
             () -> existingGroup().newStateMachine());
     node = listening;
     progress =
-        new Progress(
+        new ReplicationProgress(
             listening,
             self,
             rpc.addresses(),
@@ -199,7 +216,7 @@ public final class RatisQuorum implements Quorum {
     }
   }
 
-  RaftNode node() {
+  public RaftNode node() {
     RaftNode listening = node;
     if (listening == null) {
       throw new IllegalStateException("Not open");
@@ -220,8 +237,8 @@ public final class RatisQuorum implements Quorum {
     return current;
   }
 
-  private Progress progress() {
-    Progress current = progress;
+  private ReplicationProgress progress() {
+    ReplicationProgress current = progress;
     if (current == null) {
       throw new IllegalStateException("Not open");
     }
@@ -438,7 +455,7 @@ public final class RatisQuorum implements Quorum {
       node().close();
       rpc.close();
     } catch (IOException | RuntimeException e) {
-      QuorumLog.LOG.warn("Closing the quorum: {}", e.toString());
+      QuorumLogger.LOG.warn("Closing the quorum: {}", e.toString());
     } finally {
       closing.lock();
       try {

@@ -1,8 +1,12 @@
 package io.barnabas.quorum.ratis;
 
 import io.barnabas.quorum.QuorumMember;
-import io.barnabas.quorum.ratis.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.transport.LeadershipCheck;
+import io.barnabas.quorum.ratis.transport.PeerNames;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;

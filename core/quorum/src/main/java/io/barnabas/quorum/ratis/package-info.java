@@ -1,9 +1,9 @@
 /**
- * A quorum of several nodes over Apache Ratis, whose threads, files and sockets do not go through
- * {@code World}; neither does this package where it must meet them. Start at {@link
- * io.barnabas.quorum.ratis.RatisQuorum}. How a cluster comes to be without a format step is in
- * {@code Founding}, what the node hears in {@code CommitReporter}, and what becomes of a proposal
- * in {@code Proposals}.
+ * Owns a quorum of several nodes over Apache Ratis: its bootstrap, changes of the voters, and
+ * recovery from failures. The threads, files and sockets of Ratis do not go through {@code World}.
+ *
+ * <p>Start at {@link io.barnabas.quorum.ratis.RatisQuorum}. {@code Bootstrap} forms a cluster
+ * without a format step, and {@code QuorumSupervisor} keeps a node in it.
  */
 @NullMarked
 package io.barnabas.quorum.ratis;

@@ -3,10 +3,12 @@ package io.barnabas.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.QuorumStatus;
-import io.barnabas.quorum.ratis.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.MembershipMessage.Question;
-import io.barnabas.quorum.ratis.RatisOptions.Roles;
-import io.barnabas.quorum.ratis.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisOptions.Roles;
+import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,7 +80,7 @@ class BootstrapServersTest {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       RatisOptions first = options(nodes, 1, COMBINED, 2);
       try (MembershipRpc rpc = new MembershipRpc(first)) {
-        Founding.Round round = new Founding(first, first.self(), rpc).ask();
+        Bootstrap.Round round = new Bootstrap(first, first.self(), rpc).ask();
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
             .contains("[127.0.0.1:" + nodes.options(2).port() + "] do not answer");
@@ -94,7 +96,7 @@ class BootstrapServersTest {
       EarlierCluster earlier = new EarlierCluster(clock, options);
       earlier.listens();
       try (MembershipRpc rpc = new MembershipRpc(options)) {
-        Founding founding = new Founding(options, options.self(), rpc);
+        Bootstrap founding = new Bootstrap(options, options.self(), rpc);
         assertThat(founding.ask(earlier::objection).obstacle()).contains("listens for brokers");
 
         earlier.heard(
@@ -119,8 +121,8 @@ class BootstrapServersTest {
       nodes.changePort(1);
       RatisOptions behind = nodes.options(1, List.of(balancer)).with(COMBINED);
       try (MembershipRpc rpc = new MembershipRpc(behind)) {
-        Founding founding = new Founding(behind, behind.self(), rpc);
-        Founding.Round round = founding.ask();
+        Bootstrap founding = new Bootstrap(behind, behind.self(), rpc);
+        Bootstrap.Round round = founding.ask();
         while (!founding.greetings().unidentified().isEmpty()) {
           round = founding.ask();
         }

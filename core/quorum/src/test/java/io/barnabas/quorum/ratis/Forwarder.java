@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The only way to a node, which a test can cut and hold up. */
-final class Forwarder implements AutoCloseable {
+public final class Forwarder implements AutoCloseable {
   private static final long CONNECT_NANOS = 60_000_000_000L;
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -29,7 +29,7 @@ final class Forwarder implements AutoCloseable {
   private long movedNanos;
 
   /** Forwards to a port of this machine. */
-  Forwarder(World world, int to) throws IOException {
+  public Forwarder(World world, int to) throws IOException {
     this.world = world;
     this.to = to;
     monitor = world.threads().newMonitor();
@@ -43,7 +43,7 @@ final class Forwarder implements AutoCloseable {
   }
 
   /** Where it listens. */
-  int port() {
+  public int port() {
     return listener.localAddress().getPort();
   }
 
@@ -112,7 +112,7 @@ final class Forwarder implements AutoCloseable {
   }
 
   /** Ends all connections; new ones are taken. */
-  void cut() {
+  public void cut() {
     List<Connection> cut;
     monitor.lock();
     try {

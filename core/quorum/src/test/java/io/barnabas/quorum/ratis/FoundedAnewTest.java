@@ -3,14 +3,19 @@ package io.barnabas.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.Leadership;
-import io.barnabas.quorum.Origin;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.quorum.SingleNodeOptions;
 import io.barnabas.quorum.SingleNodeQuorum;
 import io.barnabas.quorum.StoredEntries;
 import io.barnabas.quorum.ratis.LostMajority.State;
+import io.barnabas.quorum.ratis.config.ExistingData;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.ClusterIds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,19 +39,19 @@ import org.junit.jupiter.api.io.TempDir;
 class FoundedAnewTest {
   @TempDir Path root;
 
-  private static Origin origin(TestNodes nodes, StoredEntries stored) throws IOException {
+  private static InitialState origin(TestNodes nodes, StoredEntries stored) throws IOException {
     Witness witness = new Witness(nodes.world);
     stored.replay(witness);
     int last = witness.seen().entries().size();
-    return new Origin(last, last + 1, witness.snapshot());
+    return new InitialState(last, last + 1, witness.snapshot());
   }
 
-  private static Heritage heritage(TestNodes nodes) {
-    return new Heritage(Optional.empty(), stored -> origin(nodes, stored));
+  private static ExistingData heritage(TestNodes nodes) {
+    return new ExistingData(Optional.empty(), stored -> origin(nodes, stored));
   }
 
   /** A node that was its whole cluster, with some entries. */
-  private Heritage alone(TestNodes nodes, int node, List<String> entries) throws IOException {
+  private ExistingData alone(TestNodes nodes, int node, List<String> entries) throws IOException {
     Path directory = root.resolve("alone" + node);
     QuorumMember self = new QuorumMember(node, nodes.directoryId(node), TestNodes.HOST, 1);
     try (SingleNodeQuorum quorum =
@@ -57,7 +62,7 @@ class FoundedAnewTest {
             .isTrue();
       }
     }
-    return new Heritage(
+    return new ExistingData(
         Optional.of(origin(nodes, SingleNodeQuorum.stored(nodes.world, directory))),
         stored -> origin(nodes, stored));
   }
@@ -79,7 +84,7 @@ class FoundedAnewTest {
     }
   }
 
-  private static void growToThree(TestNodes nodes, UUID clusterId, Heritage alone)
+  private static void growToThree(TestNodes nodes, UUID clusterId, ExistingData alone)
       throws IOException {
     RatisQuorum first = RatisQuorum.open(nodes.world, nodes.options(1, clusterId, alone));
     RatisQuorum second = nodes.open(2);
@@ -93,14 +98,14 @@ class FoundedAnewTest {
   void anOldCopyFromWhenANodeWasAloneDoesNotFoundItsClusterAgain() throws IOException {
     UUID clusterId = new UUID(7, 1);
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0)) {
-      Heritage alone = alone(nodes, 1, List.of("a"));
+      ExistingData alone = alone(nodes, 1, List.of("a"));
       growToThree(nodes, clusterId, alone);
       awaitVoters(nodes, 1, 2, 3);
       nodes.stop(1, 2, 3);
       delete(nodes.directory(1));
       RatisOptions old = nodes.options(1, clusterId, alone);
       try (MembershipRpc rpc = new MembershipRpc(old)) {
-        Founding.Round unheard = new Founding(old, old.self(), rpc).ask();
+        Bootstrap.Round unheard = new Bootstrap(old, old.self(), rpc).ask();
         assertThat(unheard.cluster()).isEmpty();
         assertThat(unheard.obstacle()).contains("2@", "3@", "do not answer");
       }
@@ -165,19 +170,19 @@ class FoundedAnewTest {
   }
 
   /** What comes of it if a node that starts with its directory asks the others once. */
-  private static Founding.Round ask(TestNodes nodes, int node) throws IOException {
+  private static Bootstrap.Round ask(TestNodes nodes, int node) throws IOException {
     RatisOptions options = nodes.options(node).with(heritage(nodes));
     try (MembershipRpc rpc = new MembershipRpc(options)) {
-      Founding founding = new Founding(options, options.self(), rpc);
+      Bootstrap founding = new Bootstrap(options, options.self(), rpc);
       ClusterFile own = founding.remembered().orElseThrow();
-      Returning returning = new Returning(options, options.self(), rpc, founding);
+      Rejoin returning = new Rejoin(options, options.self(), rpc, founding);
       returning.recall(own);
       return returning.ask(own);
     }
   }
 
   private static String obstacle(TestNodes nodes, int node) throws IOException {
-    Founding.Round round = ask(nodes, node);
+    Bootstrap.Round round = ask(nodes, node);
     assertThat(round.cluster()).isEmpty();
     return round.obstacle();
   }

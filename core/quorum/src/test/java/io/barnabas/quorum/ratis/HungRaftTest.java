@@ -2,6 +2,7 @@ package io.barnabas.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.quorum.ratis.group.RatisGroup;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,9 @@
 package io.barnabas.quorum.ratis;
 
-import io.barnabas.quorum.ratis.RatisOptions.Voter;
-import io.barnabas.world.RealWorld;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.config.RatisTuning;
+import io.barnabas.world.real.RealWorld;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -4,6 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisTuning;
+import io.barnabas.quorum.ratis.group.CommitReporter;
+import io.barnabas.quorum.ratis.group.Proposals;
+import io.barnabas.quorum.ratis.group.RaftNode;
+import io.barnabas.quorum.ratis.group.RatisGroup;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.transport.LeadershipCheck;
+import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -180,7 +191,7 @@ class LeaderWatchTest {
               options,
               self,
               (builder, types) -> builder,
-              new Gate(nodes.world),
+              new RaftRequestAdmission(nodes.world),
               new LeadershipCheck(nodes.world.clock()),
               () -> {
                 throw new IllegalStateException("No group is begun");

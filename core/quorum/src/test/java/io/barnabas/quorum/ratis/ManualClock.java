@@ -3,10 +3,10 @@ package io.barnabas.quorum.ratis;
 import io.barnabas.world.Clock;
 
 /** A clock that moves only when the test says so. Its timers never run. */
-final class ManualClock implements Clock {
+public final class ManualClock implements Clock {
   private long nowNanos = 1;
 
-  void advance(long nanos) {
+  public void advance(long nanos) {
     nowNanos += nanos;
   }
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
-import io.barnabas.quorum.ratis.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.VoterAddresses;
+import io.barnabas.quorum.ratis.storage.LogEnd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

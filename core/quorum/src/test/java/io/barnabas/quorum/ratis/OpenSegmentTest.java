@@ -3,6 +3,7 @@ package io.barnabas.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,12 @@ package io.barnabas.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.quorum.Origin;
+import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.quorum.ratis.config.ExistingData;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +25,8 @@ class PromisedVoteTest {
   @TempDir Path root;
 
   private static LostMajority lost(TestNodes nodes, int node) throws IOException {
-    Heritage heritage = new Heritage(Optional.empty(), stored -> new Origin(0, 1, new byte[0]));
+    ExistingData heritage =
+        new ExistingData(Optional.empty(), stored -> new InitialState(0, 1, new byte[0]));
     return LostMajority.read(nodes.world, nodes.options(node).with(heritage)).orElseThrow();
   }
 
@@ -56,9 +61,9 @@ class PromisedVoteTest {
       nodes.awaitActive();
       RatisOptions options = nodes.options(2);
       try (MembershipRpc rpc = new MembershipRpc(options)) {
-        Founding founding = new Founding(options, options.self(), rpc);
+        Bootstrap founding = new Bootstrap(options, options.self(), rpc);
         ClusterFile own = founding.remembered().orElseThrow();
-        Returning returning = new Returning(options, options.self(), rpc, founding);
+        Rejoin returning = new Rejoin(options, options.self(), rpc, founding);
         returning.recall(own);
         assertThat(returning.voters(own)).hasSize(2);
         ClusterFile joined = returning.ask(own).cluster().orElseThrow();
@@ -76,7 +81,7 @@ class PromisedVoteTest {
       RatisOptions options = nodes.options(follower);
       ClusterFile cluster = ClusterFile.read(options.directory()).orElseThrow();
       try (MembershipRpc rpc = new MembershipRpc(options)) {
-        Founding founding = new Founding(options, options.self(), rpc);
+        Bootstrap founding = new Bootstrap(options, options.self(), rpc);
         MembershipTasks tasks =
             new MembershipTasks(nodes.world, options, options.self(), rpc, founding);
         Optional<String> refusal;

@@ -3,11 +3,19 @@ package io.barnabas.quorum.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.quorum.Origin;
+import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.QuorumMember;
-import io.barnabas.quorum.ratis.MembershipMessage.Kind;
-import io.barnabas.quorum.ratis.MembershipMessage.Question;
-import io.barnabas.world.RealWorld;
+import io.barnabas.quorum.ratis.config.ExistingData;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.rpc.MembershipStatus;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.ClusterIds;
+import io.barnabas.quorum.ratis.storage.LogEnd;
+import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,14 +76,14 @@ class RatisFoundingTest {
                   node,
                   clusterId,
                   node == withPartitions
-                      ? Heritage.none().withOrphansIn(Path.of("second"))
-                      : Heritage.none());
+                      ? ExistingData.none().withOrphansIn(Path.of("second"))
+                      : ExistingData.none());
       RatisOptions first = options.apply(1);
       try (RatisQuorum second = RatisQuorum.open(RealWorld.create(), options.apply(2));
           MembershipRpc rpc = new MembershipRpc(first)) {
-        Founding founding = new Founding(first, first.self(), rpc);
+        Bootstrap founding = new Bootstrap(first, first.self(), rpc);
         Question greeting = new Question(Kind.GREET, Optional.empty(), first.self(), false);
-        Founding.Round round =
+        Bootstrap.Round round =
             founding.foundIfAllAgree(
                 founding.greetings().greetPatiently(greeting, first.voters()).join(),
                 Optional.empty());
@@ -96,7 +104,7 @@ class RatisFoundingTest {
         Question ofBroker =
             new Question(Kind.GREET, Optional.of(new UUID(7, 7)), nodes.options(3).self(), false);
         rpc.ask(TestNodes.HOST, nodes.options(2).port(), ofBroker, 60_000).join();
-        Founding.Round round = new Founding(first, first.self(), rpc).ask();
+        Bootstrap.Round round = new Bootstrap(first, first.self(), rpc).ask();
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle()).contains("node 3 belongs to the cluster");
       }
@@ -107,14 +115,15 @@ class RatisFoundingTest {
   void aCopyOfANodeAloneDoesNotGrowWithAVoterThatHasPartitions() throws IOException {
     UUID clusterId = new UUID(7, 7);
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
-      Heritage alone =
-          new Heritage(Optional.of(new Origin(1, 1, new byte[0])), Heritage.none().maker());
+      ExistingData alone =
+          new ExistingData(
+              Optional.of(new InitialState(1, 1, new byte[0])), ExistingData.none().maker());
       RatisOptions first = nodes.options(1, clusterId, alone);
       RatisOptions second =
-          nodes.options(2, clusterId, Heritage.none().withOrphansIn(Path.of("second")));
+          nodes.options(2, clusterId, ExistingData.none().withOrphansIn(Path.of("second")));
       try (RatisQuorum _ = RatisQuorum.open(RealWorld.create(), second);
           MembershipRpc rpc = new MembershipRpc(first)) {
-        assertThat(new Founding(first, first.self(), rpc).ask().obstacle())
+        assertThat(new Bootstrap(first, first.self(), rpc).ask().obstacle())
             .contains("node 2 has partitions");
         assertThat(RatisQuorum.isKnownIn(first.directory())).isFalse();
       }
@@ -176,12 +185,12 @@ class RatisFoundingTest {
       RatisOptions three = nodes.options(1);
       try (RatisQuorum third = RatisQuorum.open(nodes.world, nodes.options(3));
           MembershipRpc rpc = new MembershipRpc(three)) {
-        Founding.Round round = new Founding(three, self(three), rpc).ask();
+        Bootstrap.Round round = new Bootstrap(three, self(three), rpc).ask();
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
             .contains("another controller.quorum.voters ([1, 2]) than this node ([1, 2, 3])");
         assertThat(third.founded()).isNotDone();
-        assertThat(new Founding(alone, self(alone), rpc).ask().cluster()).isPresent();
+        assertThat(new Bootstrap(alone, self(alone), rpc).ask().cluster()).isPresent();
       }
     }
   }
@@ -191,7 +200,7 @@ class RatisFoundingTest {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 3, 0);
         MembershipRpc rpc = new MembershipRpc(nodes.options(1))) {
       RatisOptions options = nodes.options(1);
-      Founding founding = new Founding(options, self(options), rpc);
+      Bootstrap founding = new Bootstrap(options, self(options), rpc);
       ClusterFile own = new ClusterFile(new UUID(1, 1), self(options), List.of(), true);
       RatisOptions.Voter second = options.voters().get(1);
       RatisOptions.Voter third = options.voters().get(2);
@@ -219,7 +228,7 @@ class RatisFoundingTest {
         List.of(),
         List.of(),
         "",
-        Optional.of(Standing.usual(clusterId)));
+        Optional.of(MembershipStatus.usual(clusterId)));
   }
 
   private static QuorumMember self(RatisOptions options) {

@@ -2,6 +2,7 @@ package io.barnabas.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.quorum.ratis.config.RatisTuning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.barnabas.quorum.Quorum;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisTuning;
+import io.barnabas.quorum.ratis.group.RaftNode;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.transport.LeadershipCheck;
+import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import java.io.IOException;
@@ -142,7 +149,7 @@ class ReadIndexTest {
               old,
               old.self(),
               (builder, types) -> builder,
-              new Gate(nodes.world),
+              new RaftRequestAdmission(nodes.world),
               new LeadershipCheck(nodes.world.clock()),
               () -> {
                 throw new IllegalStateException("No group is begun");

@@ -1,9 +1,13 @@
 package io.barnabas.quorum.ratis;
 
 import io.barnabas.quorum.NotLeadingException;
-import io.barnabas.quorum.ratis.RatisOptions.Voter;
-import io.barnabas.world.RealWorld;
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.quorum.ratis.config.ExistingData;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.config.RatisTuning;
+import io.barnabas.quorum.ratis.transport.RatisTls;
+import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -19,13 +23,13 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes of one cluster at 127.0.0.1, each started and stopped by its number. */
-final class TestNodes implements AutoCloseable {
+public final class TestNodes implements AutoCloseable {
   static final String HOST = "127.0.0.1";
 
   /** A node that runs. */
-  record Running(RatisQuorum quorum, Witness witness) {}
+  public record Running(RatisQuorum quorum, Witness witness) {}
 
-  final RealWorld world = RealWorld.create();
+  public final RealWorld world = RealWorld.create();
   private final Path root;
   private final RatisTuning tuning;
   private final Map<Integer, Integer> ports = new TreeMap<>();
@@ -36,7 +40,7 @@ final class TestNodes implements AutoCloseable {
   private final List<Voter> voters = new ArrayList<>();
   private @Nullable RatisTls tls;
 
-  TestNodes(Path root, RatisTuning tuning, int voterCount, int otherCount) {
+  public TestNodes(Path root, RatisTuning tuning, int voterCount, int otherCount) {
     this.root = root;
     this.tuning = tuning;
     for (int node = 1; node <= voterCount + otherCount; node++) {
@@ -48,12 +52,12 @@ final class TestNodes implements AutoCloseable {
   }
 
   /** Election time-outs for a busy machine. */
-  static RatisTuning tuning() {
+  public static RatisTuning tuning() {
     return new RatisTuning(150, 300, 20_000, 20 << 20, 10_000, 1 << 20);
   }
 
   /** Snapshots all the time, and next to nothing kept before them, in small files. */
-  static RatisTuning manySnapshots() {
+  public static RatisTuning manySnapshots() {
     return new RatisTuning(150, 300, 20, 20 << 20, 2, 1 << 10);
   }
 
@@ -80,7 +84,7 @@ final class TestNodes implements AutoCloseable {
   }
 
   /** Others reach a node at another port of this machine than the one that it listens on. */
-  void advertise(int node, int port) {
+  public void advertise(int node, int port) {
     advertised.put(node, port);
     voters.replaceAll(voter -> voter.nodeId() == node ? new Voter(node, HOST, port) : voter);
   }
@@ -96,11 +100,11 @@ final class TestNodes implements AutoCloseable {
     ports.put(node, FreePorts.one());
   }
 
-  void useTls(RatisTls used) {
+  public void useTls(RatisTls used) {
     tls = used;
   }
 
-  Path directory(int node) {
+  public Path directory(int node) {
     return root.resolve(node + "-" + of(directoryIds, node).getLeastSignificantBits());
   }
 
@@ -118,15 +122,15 @@ final class TestNodes implements AutoCloseable {
     directoryIds.put(node, directoryId);
   }
 
-  RatisOptions options(int node) {
+  public RatisOptions options(int node) {
     return options(node, tuning);
   }
 
-  RatisOptions options(int node, RatisTuning itsTuning) {
+  public RatisOptions options(int node, RatisTuning itsTuning) {
     return options(node, itsTuning, voters);
   }
 
-  RatisOptions options(int node, List<Voter> named) {
+  public RatisOptions options(int node, List<Voter> named) {
     return options(node, tuning, named);
   }
 
@@ -147,7 +151,7 @@ final class TestNodes implements AutoCloseable {
   }
 
   /** Those of a node that was alone in a cluster. */
-  RatisOptions options(int node, UUID clusterId, Heritage heritage) {
+  public RatisOptions options(int node, UUID clusterId, ExistingData heritage) {
     RatisOptions plain = options(node);
     return new RatisOptions(
             plain.directory(),
@@ -166,7 +170,7 @@ final class TestNodes implements AutoCloseable {
   }
 
   /** As {@link #open}, of a node that may found its cluster anew. */
-  RatisQuorum openWith(int node, Heritage heritage) throws IOException {
+  RatisQuorum openWith(int node, ExistingData heritage) throws IOException {
     return RatisQuorum.open(world, options(node).with(heritage));
   }
 
@@ -176,7 +180,7 @@ final class TestNodes implements AutoCloseable {
   }
 
   /** Opens these, then starts each. */
-  void start(int... nodes) throws IOException {
+  public void start(int... nodes) throws IOException {
     List<RatisQuorum> opened = new ArrayList<>();
     for (int node : nodes) {
       opened.add(open(node));
@@ -193,11 +197,11 @@ final class TestNodes implements AutoCloseable {
     return started;
   }
 
-  Running get(int node) {
+  public Running get(int node) {
     return of(running, node);
   }
 
-  void stop(int... nodes) throws IOException {
+  public void stop(int... nodes) throws IOException {
     for (int node : nodes) {
       Running stopped = get(node);
       running.remove(node);
@@ -219,7 +223,7 @@ final class TestNodes implements AutoCloseable {
   }
 
   /** Proposes until one active node after the other has taken the entry, and knows it. */
-  void commit(String entry) throws IOException {
+  public void commit(String entry) throws IOException {
     while (true) {
       Running active = get(awaitActive());
       List<String> before = active.witness().seen().entries();
@@ -264,7 +268,7 @@ final class TestNodes implements AutoCloseable {
     }
   }
 
-  List<String> commitAll(String name, int count) throws IOException {
+  public List<String> commitAll(String name, int count) throws IOException {
     List<String> entries = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       entries.add(name + i);

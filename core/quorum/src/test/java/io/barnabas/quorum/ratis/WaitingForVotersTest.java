@@ -2,6 +2,9 @@ package io.barnabas.quorum.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,10 +23,11 @@ class WaitingForVotersTest {
 
   @Test
   void lostDisksAreMentionedOnlyAfterALongWait() throws IOException {
-    Founding.Round round = roundWithoutTheOtherVoter();
+    Bootstrap.Round round = roundWithoutTheOtherVoter();
     ManualClock clock = new ManualClock();
     List<String> lines = new ArrayList<>();
-    Obstacles obstacles = new Obstacles(clock, (level, line) -> lines.add(level + " " + line));
+    WaitWarnings obstacles =
+        new WaitWarnings(clock, (level, line) -> lines.add(level + " " + line));
     for (int second = 0; second <= 60; second++) {
       obstacles.tell("Waiting", round);
       clock.advance(TimeUnit.SECONDS.toNanos(1));
@@ -37,16 +41,16 @@ class WaitingForVotersTest {
     assertThat(lines.getLast()).startsWith("WARN").contains("2@127.0.0.1", "disks are lost");
   }
 
-  private Founding.Round roundWithoutTheOtherVoter() throws IOException {
+  private Bootstrap.Round roundWithoutTheOtherVoter() throws IOException {
     try (TestNodes nodes = new TestNodes(root, TestNodes.tuning(), 2, 0)) {
       nodes.start(1, 2);
       nodes.commit("first");
       nodes.stop(1, 2);
       RatisOptions options = nodes.options(1);
       try (MembershipRpc rpc = new MembershipRpc(options)) {
-        Founding founding = new Founding(options, options.self(), rpc);
+        Bootstrap founding = new Bootstrap(options, options.self(), rpc);
         ClusterFile own = founding.remembered().orElseThrow();
-        Returning returning = new Returning(options, options.self(), rpc, founding);
+        Rejoin returning = new Rejoin(options, options.self(), rpc, founding);
         returning.recall(own);
         return returning.ask(own);
       }

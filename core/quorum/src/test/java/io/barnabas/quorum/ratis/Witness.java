@@ -12,7 +12,7 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /** A listener whose state is the list of all entries, as text; others may wait for what it sees. */
-final class Witness implements CommitListener {
+public final class Witness implements CommitListener {
   private static final long PATIENCE_NANOS = 300_000_000_000L;
 
   private final World world;
@@ -22,7 +22,7 @@ final class Witness implements CommitListener {
   private final List<IOException> failures = new ArrayList<>();
   private int snapshotsLoaded;
 
-  Witness(World world) {
+  public Witness(World world) {
     this.world = world;
     monitor = world.threads().newMonitor();
   }
@@ -91,12 +91,12 @@ final class Witness implements CommitListener {
   }
 
   /** What was seen so far. */
-  record Seen(
+  public record Seen(
       List<String> entries,
       List<Leadership> leaderships,
       List<IOException> failures,
       int snapshotsLoaded) {
-    boolean active() {
+    public boolean active() {
       return !leaderships.isEmpty() && leaderships.getLast().active();
     }
 
@@ -106,7 +106,7 @@ final class Witness implements CommitListener {
     }
   }
 
-  Seen seen() {
+  public Seen seen() {
     monitor.lock();
     try {
       return new Seen(
@@ -117,7 +117,7 @@ final class Witness implements CommitListener {
   }
 
   /** Waits until what was seen is as hoped for; fails after five minutes. */
-  Seen await(Predicate<Seen> hoped) {
+  public Seen await(Predicate<Seen> hoped) {
     long deadlineNanos = world.clock().nanoTime() + PATIENCE_NANOS;
     monitor.lock();
     try {

@@ -5,7 +5,7 @@ import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.TlsStores;
 import io.barnabas.harness.Until;
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;

@@ -2,7 +2,7 @@ package io.barnabas.harness.released;
 
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.NodeHost;
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

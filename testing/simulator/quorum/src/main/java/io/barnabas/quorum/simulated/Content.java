@@ -6,7 +6,7 @@ package io.barnabas.quorum.simulated;
 final class Content {
   private final byte[] bytes;
 
-  Content(byte[] bytes) {
+  public Content(byte[] bytes) {
     this.bytes = bytes.clone();
   }
 

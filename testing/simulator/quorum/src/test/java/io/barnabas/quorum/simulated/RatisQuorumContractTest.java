@@ -2,12 +2,12 @@ package io.barnabas.quorum.simulated;
 
 import io.barnabas.quorum.Quorum;
 import io.barnabas.quorum.QuorumMember;
-import io.barnabas.quorum.ratis.RatisOptions;
 import io.barnabas.quorum.ratis.RatisQuorum;
-import io.barnabas.quorum.ratis.RatisTuning;
-import io.barnabas.world.RealWorld;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisTuning;
 import io.barnabas.world.World;
-import io.barnabas.world.simulated.FreePorts;
+import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.barnabas.world.simulated;
 
+import io.barnabas.world.simulated.seeds.SeededRandom;
+
 /**
  * How long something takes in virtual time: anything from one bound to the other, both included.
  */

@@ -1,5 +1,6 @@
 package io.barnabas.world.simulated;
 
+import io.barnabas.world.simulated.seeds.SeededRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,7 @@
 package io.barnabas.world.simulated;
 
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.simulated.filesystem.FileNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;

@@ -6,6 +6,8 @@ import io.barnabas.world.Network;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.Threads;
 import io.barnabas.world.World;
+import io.barnabas.world.simulated.filesystem.CrashMode;
+import io.barnabas.world.simulated.seeds.SeededRandom;
 import java.net.InetAddress;
 
 /**

@@ -1,5 +1,6 @@
 package io.barnabas.world.simulated;
 
+import io.barnabas.world.simulated.seeds.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.WorldThread;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.Closeable;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import io.barnabas.world.Connection;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.Listener;
 import io.barnabas.world.World;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.io.EOFException;
 import java.io.IOException;

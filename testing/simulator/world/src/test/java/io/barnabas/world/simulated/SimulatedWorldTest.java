@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.world.Monitor;
+import io.barnabas.world.simulated.filesystem.CrashMode;
 import io.barnabas.world.simulated.seeds.Seeds;
 import java.nio.file.Files;
 import java.util.ArrayList;

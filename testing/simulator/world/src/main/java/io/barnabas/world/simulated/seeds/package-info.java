@@ -1,5 +1,5 @@
 /**
- * Owns the choice of seeds: how many a test runs, and which. Start at {@link
+ * Owns seeds: which ones a test runs, and the random numbers that each gives. Start at {@link
  * io.barnabas.world.simulated.seeds.Seeds}.
  */
 @NullMarked

@@ -1,0 +1,60 @@
+package io.barnabas.net;
+
+import java.util.Map;
+
+/**
+ * How fast clients may open connections, and how many a listener or a host may have. The limit of
+ * all connections together is in {@link ConnectionLimits}. {@code Integer.MAX_VALUE} is no limit.
+ *
+ * @param perSecond at all listeners together, except those for other nodes and controllers
+ * @param ofListeners the listeners that have limits of their own, by name
+ */
+public record ConnectionRateLimits(
+    int perSecond, Map<String, OfListener> ofListeners, OfHosts ofHosts) {
+  private static final int ANY = Integer.MAX_VALUE;
+
+  /** No limits. */
+  public static final ConnectionRateLimits NONE =
+      new ConnectionRateLimits(ANY, Map.of(), new OfHosts(ANY, Map.of(), ANY, Map.of()));
+
+  /** Copies the map. */
+  public ConnectionRateLimits {
+    ofListeners = Map.copyOf(ofListeners);
+  }
+
+  /**
+   * The limits of one listener.
+   *
+   * @param most connections at a time
+   */
+  public record OfListener(int most, int perSecond) {}
+
+  /**
+   * The limits of the clients' hosts, by their addresses in digits.
+   *
+   * @param most connections of one host at a time
+   * @param mostOf the same for some hosts
+   * @param perSecond new connections of one host
+   * @param perSecondOf the same for some hosts
+   */
+  public record OfHosts(
+      int most, Map<String, Integer> mostOf, int perSecond, Map<String, Integer> perSecondOf) {
+    /** Copies the maps. */
+    public OfHosts {
+      mostOf = Map.copyOf(mostOf);
+      perSecondOf = Map.copyOf(perSecondOf);
+    }
+
+    public int most(String host) {
+      return mostOf.getOrDefault(host, most);
+    }
+
+    public int perSecond(String host) {
+      return perSecondOf.getOrDefault(host, perSecond);
+    }
+  }
+
+  public OfListener of(String listener) {
+    return ofListeners.getOrDefault(listener, new OfListener(ANY, ANY));
+  }
+}

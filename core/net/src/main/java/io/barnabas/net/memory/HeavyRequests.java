@@ -1,0 +1,139 @@
+package io.barnabas.net.memory;
+
+import io.barnabas.world.Clock;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * Bounds the heap that long requests take while they are parsed and handled. The requests under way
+ * have together at most as many bytes as {@link RequestBytes} allows values in one request, so they
+ * cannot make more objects than one request could. A longer request runs alone.
+ *
+ * <p>Requests that may wait for a disk have a bound of their own. So a hung disk cannot hold up the
+ * cluster's own requests, such as those by which other brokers take over its partitions. The
+ * requests of clients that have not logged in have a third bound, for the same reason. Thread-safe.
+ */
+public final class HeavyRequests {
+  /** Shorter requests take little heap and are not counted. */
+  private static final int LIGHT_BYTES = 64 * 1024;
+
+  /**
+   * The APIs that read partitions, and OffsetFetch, which may wait for other nodes. Produce is not
+   * one: its records stay in the receive buffer.
+   */
+  private static final Set<Short> MAY_WAIT_FOR_DISKS =
+      Set.of(
+          ApiKeys.FETCH.id,
+          ApiKeys.LIST_OFFSETS.id,
+          ApiKeys.OFFSET_FETCH.id,
+          ApiKeys.OFFSET_FOR_LEADER_EPOCH.id,
+          ApiKeys.DELETE_RECORDS.id,
+          ApiKeys.DESCRIBE_PRODUCERS.id,
+          ApiKeys.WRITE_TXN_MARKERS.id,
+          ApiKeys.DESCRIBE_LOG_DIRS.id);
+
+  /** The APIs that a client may use before it has logged in. Refused logins take a while. */
+  private static final Set<Short> OF_LOGINS =
+      Set.of(ApiKeys.API_VERSIONS.id, ApiKeys.SASL_HANDSHAKE.id, ApiKeys.SASL_AUTHENTICATE.id);
+
+  private static final Share NOTHING = new Share(0, () -> {});
+
+  private final Lane withDisks;
+  private final Lane ofLogins;
+  private final Lane others;
+
+  public HeavyRequests(World world) {
+    withDisks = new Lane(world);
+    ofLogins = new Lane(world);
+    others = new Lane(world);
+  }
+
+  /**
+   * One request's part of the bound, until it is closed.
+   *
+   * @param waitedNanos how long the request waited for it
+   */
+  public record Share(long waitedNanos, Runnable leave) implements AutoCloseable {
+    @Override
+    public void close() {
+      leave.run();
+    }
+  }
+
+  /**
+   * Waits until there is room for a request.
+   *
+   * @param frame the request, from its position to its limit
+   */
+  public Share take(ByteBuffer frame) {
+    short api = frame.getShort(frame.position());
+    if (frame.remaining() <= LIGHT_BYTES || api == ApiKeys.PRODUCE.id) {
+      return NOTHING;
+    }
+    Lane lane = lane(api);
+    int bytes = Math.min(frame.remaining(), RequestBytes.MAX_READS);
+    return new Share(lane.enter(bytes), () -> lane.leave(bytes));
+  }
+
+  private Lane lane(short api) {
+    if (MAY_WAIT_FOR_DISKS.contains(api)) {
+      return withDisks;
+    }
+    return OF_LOGINS.contains(api) ? ofLogins : others;
+  }
+
+  /**
+   * A bound whose requests enter in the order of their arrival. The counter {@code queued-requests}
+   * has those that wait in all lanes.
+   */
+  private static final class Lane {
+    private final Clock clock;
+    private final Monitor monitor;
+    private final LongAdder queued;
+
+    // Under the monitor.
+    private long came;
+    private long entered;
+    private int bytesAtWork;
+
+    Lane(World world) {
+      clock = world.clock();
+      monitor = world.threads().newMonitor();
+      queued = world.counters().count("queued-requests");
+    }
+
+    /** Returns the nanoseconds that the request has waited. */
+    long enter(int bytes) {
+      long beganNanos = clock.nanoTime();
+      queued.increment();
+      monitor.lock();
+      try {
+        long turn = came++;
+        while (turn != entered || bytesAtWork + bytes > RequestBytes.MAX_READS) {
+          monitor.await();
+        }
+        entered++;
+        bytesAtWork += bytes;
+        monitor.signalAll();
+      } finally {
+        monitor.unlock();
+        queued.decrement();
+      }
+      return clock.nanoTime() - beganNanos;
+    }
+
+    void leave(int bytes) {
+      monitor.lock();
+      try {
+        bytesAtWork -= bytes;
+        monitor.signalAll();
+      } finally {
+        monitor.unlock();
+      }
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package io.barnabas.net.memory;
+
+import io.barnabas.world.HeapShare;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.apache.kafka.common.protocol.Readable;
+
+/**
+ * A request's bytes for the generated parsers. The byte buffers and records in a parsed message are
+ * slices of the receive buffer.
+ *
+ * <p>Bounds the memory that a request makes the parsers allocate: each object takes at least one
+ * read, and the number of reads is limited. So are the bytes of its texts and arrays, by a share of
+ * the heap. With a heap of 1 GiB, a fetch of 250,000 partitions still passes. Every fault throws a
+ * {@code RuntimeException}. Invalid UTF-8 is a fault, because an answer could not repeat such a
+ * name.
+ */
+public final class RequestBytes implements Readable {
+  private static final long MAX_HEAP_BYTES = HeapShare.REQUEST.bytes();
+
+  /** The most heap for the objects that one read leads to. */
+  private static final int READ_BYTES = 40;
+
+  public static final int MAX_READS = (int) Math.min(2_000_000, MAX_HEAP_BYTES / READ_BYTES);
+
+  private static final int VARINT_BITS = 35;
+  private static final int VARLONG_BITS = 70;
+
+  private final ByteBuffer bytes;
+  private int readsLeft = MAX_READS;
+  private long copiedBytes;
+
+  /**
+   * Reads from the buffer's position to its limit. The caller must not use the buffer meanwhile.
+   */
+  public RequestBytes(ByteBuffer bytes) {
+    this.bytes = bytes;
+  }
+
+  private void count() {
+    if (--readsLeft < 0) {
+      throw new IllegalArgumentException("more than " + MAX_READS + " values");
+    }
+  }
+
+  /** An upper estimate of the heap for all that was parsed. */
+  public long heapBytes() {
+    return (long) (MAX_READS - readsLeft) * READ_BYTES + copiedBytes;
+  }
+
+  private void countCopy(int length) {
+    copiedBytes += length;
+    if (heapBytes() > MAX_HEAP_BYTES) {
+      throw new IllegalArgumentException(
+          "more than the %s MiB of the heap that a request may take"
+              .formatted(MAX_HEAP_BYTES >> 20));
+    }
+  }
+
+  @Override
+  public byte readByte() {
+    count();
+    return bytes.get();
+  }
+
+  @Override
+  public short readShort() {
+    count();
+    return bytes.getShort();
+  }
+
+  @Override
+  public int readInt() {
+    count();
+    return bytes.getInt();
+  }
+
+  @Override
+  public long readLong() {
+    count();
+    return bytes.getLong();
+  }
+
+  @Override
+  public double readDouble() {
+    count();
+    return bytes.getDouble();
+  }
+
+  @Override
+  public byte[] readArray(int length) {
+    count();
+    check(length);
+    countCopy(length);
+    byte[] array = new byte[length];
+    bytes.get(array);
+    return array;
+  }
+
+  @Override
+  public ByteBuffer readByteBuffer(int length) {
+    count();
+    check(length);
+    ByteBuffer slice = bytes.slice(bytes.position(), length);
+    bytes.position(bytes.position() + length);
+    return slice;
+  }
+
+  @Override
+  public String readString(int length) {
+    byte[] utf8 = readArray(length);
+    // A character may take two bytes.
+    countCopy(length);
+    String text = new String(utf8, StandardCharsets.UTF_8);
+    // Decoding replaces invalid bytes by U+FFFD. Searching for that is quick, and valid text rarely
+    // has it.
+    if (text.indexOf('\uFFFD') >= 0
+        && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), utf8)) {
+      throw new IllegalArgumentException("text that is not UTF-8");
+    }
+    return text;
+  }
+
+  public void skip(int length) {
+    count();
+    check(length);
+    bytes.position(bytes.position() + length);
+  }
+
+  private void check(int length) {
+    if (length < 0 || length > bytes.remaining()) {
+      throw new IllegalArgumentException(
+          "a length of %s where %s bytes are left".formatted(length, bytes.remaining()));
+    }
+  }
+
+  @Override
+  public int readUnsignedVarint() {
+    count();
+    byte first = bytes.get();
+    return first >= 0 ? first : (int) readLongVarint(first, VARINT_BITS);
+  }
+
+  @Override
+  public int readVarint() {
+    int value = readUnsignedVarint();
+    return (value >>> 1) ^ -(value & 1);
+  }
+
+  @Override
+  public long readVarlong() {
+    count();
+    byte first = bytes.get();
+    long value = first >= 0 ? first : readLongVarint(first, VARLONG_BITS);
+    return (value >>> 1) ^ -(value & 1);
+  }
+
+  private long readLongVarint(byte first, int maxBits) {
+    long value = first & 0x7f;
+    for (int shift = 7; shift < maxBits; shift += 7) {
+      byte next = bytes.get();
+      value |= (next & 0x7fL) << shift;
+      if (next >= 0) {
+        return value;
+      }
+    }
+    throw new IllegalArgumentException("a number that does not end");
+  }
+
+  /** The parsers refuse arrays with more elements than this. */
+  @Override
+  public int remaining() {
+    return Math.min(bytes.remaining(), readsLeft);
+  }
+
+  @Override
+  public Readable slice() {
+    RequestBytes slice = new RequestBytes(bytes.slice());
+    slice.readsLeft = readsLeft;
+    slice.copiedBytes = copiedBytes;
+    return slice;
+  }
+}

@@ -1,0 +1,320 @@
+package io.barnabas.net.memory;
+
+import io.barnabas.net.ConnectionLimits;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the memory of all requests that are being received. A request that finds no room waits;
+ * the first to wait is the first served.
+ *
+ * <p>Requests of about the same length share one part of the memory, a lane, so large or stuck
+ * requests do not stop small ones. While more than half of its lane is free, a request gets a
+ * buffer for its whole length at once (at most {@link #LARGE_BYTES} at first). Otherwise it gets
+ * the next larger buffer whenever its present one is full. So a client that announces a large
+ * request and sends few bytes cannot hold up the others.
+ *
+ * <p>There is no deadlock. A buffer that is not the largest of its lane is only given if one buffer
+ * of each larger size and the full allowance for resident buffers would still fit. So at least one
+ * of the growing requests can always go on. A request that holds memory of one lane waits only for
+ * that lane or a lane of longer requests. Resident buffers (see {@link #keep}) take at most a
+ * quarter of a lane. The smallest buffers are not counted; each connection has at most one.
+ *
+ * <p>Clients that have not logged in get at most another quarter of a lane: its {@link
+ * UnauthenticatedShare}.
+ */
+public final class RequestMemory {
+  /** Each connection may have one buffer of this size, which is not counted. */
+  public static final int SMALL_BYTES = 4 * 1024;
+
+  /** A producer's largest request by default (1 MiB), with room for its header and metadata. */
+  public static final int LARGE_BYTES = 1024 * 1024 + 64 * 1024;
+
+  private final SlabPool pool;
+  private final Monitor monitor;
+  private final Lane[] lanes;
+  private final List<UnauthenticatedShare> loginShares;
+  private volatile int waiting;
+
+  /** The memory for requests up to one length. */
+  static final class Lane {
+    /** The buffer sizes through which a request grows. The last is the largest that it may take. */
+    final int[] steps;
+
+    private final long limitBytes;
+    private final long maxResidentBytes;
+    private final Queue<Object>[] waiters;
+    private long usedBytes;
+    private long residentBytes;
+
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    Lane(long limitBytes, int... steps) {
+      this.limitBytes = limitBytes;
+      this.steps = steps;
+      maxResidentBytes = steps[steps.length - 1] <= LARGE_BYTES ? limitBytes / 4 : 0;
+      waiters = new Queue[steps.length];
+      Arrays.setAll(waiters, i -> new ArrayDeque<>(1));
+    }
+
+    /** The index of the buffer size. A size between the last two counts as the last. */
+    private int stepOf(int capacity) {
+      int step = 0;
+      while (steps[step] < capacity) {
+        step++;
+      }
+      return step;
+    }
+
+    private boolean fits(int step, int capacity) {
+      if (step == steps.length - 1) {
+        return usedBytes + capacity <= limitBytes;
+      }
+      long needed = usedBytes - residentBytes + capacity + maxResidentBytes;
+      for (int larger = step + 1; larger < steps.length; larger++) {
+        needed += steps[larger];
+      }
+      return needed <= limitBytes;
+    }
+
+    /** How many of the longest requests fit into a quarter of the lane; at least one. */
+    private long loginPlaces() {
+      return Math.max(1, limitBytes / 4 / steps[steps.length - 1]);
+    }
+
+    private boolean isPlentiful(int capacity) {
+      return waiters[steps.length - 1].isEmpty() && usedBytes + capacity <= limitBytes / 2;
+    }
+  }
+
+  public RequestMemory(World world, SlabPool pool, ConnectionLimits limits) {
+    this.pool = pool;
+    monitor = world.threads().newMonitor();
+    int[] steps = {16 * 1024, 64 * 1024, 256 * 1024, LARGE_BYTES, 0};
+    steps[4] =
+        Math.max(LARGE_BYTES + 1, SlabPool.capacityFor(limits.maxRequestBytes() + Integer.BYTES));
+    long one = Arrays.stream(steps).asLongStream().sum();
+    long huge = Math.max(limits.maxQueuedRequestBytes() / 2, one);
+    long rest = Math.max(limits.maxQueuedRequestBytes() - huge, 4L * LARGE_BYTES);
+    lanes =
+        new Lane[] {
+          new Lane(rest / 8, Arrays.copyOf(steps, 1)),
+          new Lane(rest / 8, Arrays.copyOf(steps, 2)),
+          new Lane(rest / 4, Arrays.copyOf(steps, 3)),
+          new Lane(rest / 2, Arrays.copyOf(steps, 4)),
+          new Lane(huge, steps)
+        };
+    loginShares =
+        Arrays.stream(lanes)
+            .map(lane -> new UnauthenticatedShare(world.threads().newMonitor(), lane.loginPlaces()))
+            .toList();
+  }
+
+  /**
+   * Takes a small slab, which is not counted.
+   *
+   * @throws NoMemoryException if the JVM cannot allocate it
+   */
+  public Slab takeSmall() throws NoMemoryException {
+    return pool.take(SMALL_BYTES);
+  }
+
+  /**
+   * Takes a slab of more than {@link #SMALL_BYTES} and waits until there is room for it. The slab
+   * holds the whole request, or at least more than the request has filled so far.
+   *
+   * @param filled the bytes of the request that the caller holds, in a slab that it gives back
+   *     next. The caller passes the same {@code total} for all borrowed slabs of one request.
+   * @param total the length of the request
+   * @param givenUp whether the caller no longer needs the slab; see {@link #wakeWaiters}
+   * @throws ClosedChannelException if the caller has given up
+   * @throws NoMemoryException if the JVM cannot allocate the slab
+   */
+  public Slab take(int filled, int total, BooleanSupplier givenUp)
+      throws ClosedChannelException, NoMemoryException {
+    int whole = SlabPool.capacityFor(total);
+    Lane lane = laneOf(whole);
+    int capacity;
+    monitor.lock();
+    try {
+      int wanted = filled < LARGE_BYTES ? Math.min(whole, LARGE_BYTES) : whole;
+      capacity = lane.isPlentiful(wanted) ? wanted : Math.min(whole, stepAfter(lane, filled));
+      int step = lane.stepOf(capacity);
+      if (!lane.waiters[step].isEmpty() || !lane.fits(step, capacity)) {
+        awaitTurn(lane, step, capacity, givenUp);
+      }
+      lane.usedBytes += capacity;
+    } finally {
+      monitor.unlock();
+    }
+    return takeReserved(lane, capacity, false);
+  }
+
+  /** A request of this length from a client without a login needs a place in this share first. */
+  public UnauthenticatedShare loginShare(int total) {
+    return loginShares.get(indexOfLane(SlabPool.capacityFor(total)));
+  }
+
+  private Lane laneOf(int capacity) {
+    return lanes[indexOfLane(capacity)];
+  }
+
+  private int indexOfLane(int capacity) {
+    int index = 0;
+    while (index < lanes.length - 1 && lanes[index].steps[index] < capacity) {
+      index++;
+    }
+    return index;
+  }
+
+  private static int stepAfter(Lane lane, int filled) {
+    for (int step : lane.steps) {
+      if (step > filled) {
+        return step;
+      }
+    }
+    throw new IllegalArgumentException("%s bytes of a request are too many".formatted(filled));
+  }
+
+  private Slab takeReserved(Lane lane, int capacity, boolean resident) throws NoMemoryException {
+    boolean taken = false;
+    try {
+      Slab slab = pool.take(capacity);
+      slab.chargeTo(lane, resident);
+      taken = true;
+      return slab;
+    } finally {
+      if (!taken) {
+        giveBack(lane, capacity, resident);
+      }
+    }
+  }
+
+  private void awaitTurn(Lane lane, int step, int capacity, BooleanSupplier givenUp)
+      throws ClosedChannelException {
+    Object ticket = new Object();
+    Queue<Object> waiters = lane.waiters[step];
+    waiters.add(ticket);
+    addWaiting(1);
+    try {
+      while (waiters.peek() != ticket || !lane.fits(step, capacity)) {
+        if (givenUp.getAsBoolean()) {
+          throw new ClosedChannelException();
+        }
+        monitor.await();
+      }
+    } finally {
+      waiters.remove(ticket);
+      addWaiting(-1);
+      monitor.signalAll();
+    }
+  }
+
+  private void addWaiting(int count) {
+    int now = waiting + count;
+    waiting = now;
+  }
+
+  /** Takes back a slab. The caller must not use it any more. */
+  public void give(Slab slab) {
+    Lane lane = slab.lane();
+    boolean resident = slab.isResident();
+    int capacity = slab.capacity();
+    slab.chargeTo(null, false);
+    pool.give(slab);
+    if (lane != null) {
+      giveBack(lane, capacity, resident);
+    }
+  }
+
+  private void giveBack(Lane lane, int capacity, boolean resident) {
+    monitor.lock();
+    try {
+      lane.usedBytes -= capacity;
+      if (resident) {
+        lane.residentBytes -= capacity;
+      }
+      if (waiting > 0) {
+        monitor.signalAll();
+      }
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /**
+   * Makes a slab resident if there is room for that: its connection may keep it between requests
+   * and read ahead into it. So a busy connection does not take and give back a slab for each
+   * request.
+   */
+  public void keep(Slab slab) {
+    Lane lane = slab.lane();
+    if (lane == null) {
+      return;
+    }
+    monitor.lock();
+    try {
+      if (!slab.isResident() && mayKeep(lane, slab.capacity())) {
+        lane.residentBytes += slab.capacity();
+        slab.chargeTo(lane, true);
+      }
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /**
+   * Takes a resident slab of more than {@link #SMALL_BYTES} and at most {@link #LARGE_BYTES}; null
+   * if there is no room for it.
+   */
+  public @Nullable Slab takeToKeep(int bytes) throws NoMemoryException {
+    int capacity = SlabPool.capacityFor(bytes);
+    Lane lane = laneOf(capacity);
+    monitor.lock();
+    try {
+      if (!mayKeep(lane, capacity) || !lane.fits(lane.stepOf(capacity), capacity)) {
+        return null;
+      }
+      lane.usedBytes += capacity;
+      lane.residentBytes += capacity;
+    } finally {
+      monitor.unlock();
+    }
+    return takeReserved(lane, capacity, true);
+  }
+
+  private boolean mayKeep(Lane lane, int capacity) {
+    return waiting == 0 && lane.residentBytes + capacity <= lane.maxResidentBytes;
+  }
+
+  /** Whether a request waits for memory. */
+  public boolean isScarce() {
+    return waiting > 0;
+  }
+
+  /**
+   * Whether a request waits for a place in a login share. Only clients without a login have one.
+   */
+  public boolean isScarceForLogins() {
+    return loginShares.stream().anyMatch(UnauthenticatedShare::isScarce);
+  }
+
+  /** Wakes the waiting requests, so that each checks whether it has given up. */
+  public void wakeWaiters() {
+    if (waiting == 0) {
+      return;
+    }
+    monitor.lock();
+    try {
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package io.barnabas.net.server;
+
+import io.barnabas.net.MalformedRequestException;
+import io.barnabas.net.sasl.Delegation;
+import io.barnabas.net.sasl.RefusedLoginException;
+import io.barnabas.net.sasl.SaslExchange;
+import io.barnabas.net.sasl.SaslServers;
+import io.barnabas.world.World;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The login of one connection with SASL. Until the client has proved its identity, the connection
+ * serves only ApiVersions and the requests of the login. A client may log in again while its other
+ * requests are under way: all answers keep their order. For the connection's reading thread, unless
+ * a method says otherwise.
+ */
+final class Authentication {
+  private final World world;
+  private final SaslServers servers;
+  private final LongTokenChecks longTokens;
+  private final FailedAuthenticationDelay refusals;
+
+  /** Hears why a login failed, even if the client hangs up before the response. */
+  private final Consumer<String> failed;
+
+  private volatile boolean hasFailed;
+
+  /** The login under way. */
+  private @Nullable SaslExchange exchange;
+
+  /** Whether the client sends tokens without requests around them, as in handshake version 0. */
+  private boolean bare;
+
+  private volatile boolean isUnjudged;
+
+  /** The length of the request that is being answered. */
+  private int requestBytes;
+
+  private String mechanism = "";
+  private long expiresNanos;
+  private boolean expires;
+  private volatile @Nullable KafkaPrincipal principal;
+
+  /** The delegation token of the last login, if it had one. */
+  private Optional<Delegation> delegation = Optional.empty();
+
+  Authentication(
+      World world,
+      SaslServers servers,
+      LongTokenChecks longTokens,
+      FailedAuthenticationDelay refusals,
+      Consumer<String> failed) {
+    this.world = world;
+    this.servers = servers;
+    this.longTokens = longTokens;
+    this.refusals = refusals;
+    this.failed = failed;
+  }
+
+  /** The identity that the client has proved; empty before its first login. For any thread. */
+  Optional<KafkaPrincipal> principal() {
+    return Optional.ofNullable(principal);
+  }
+
+  /** Whether the next frame is a token without a request around it. */
+  boolean takesBareToken() {
+    return bare;
+  }
+
+  /** Whether a first or a later login has failed. For any thread. */
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  /** Whether the login ended because this node could not judge it. */
+  boolean isUnjudged() {
+    return isUnjudged;
+  }
+
+  /** The longest request of a client that has not logged in. */
+  int maxTokenBytes() {
+    return servers.maxTokenBytes();
+  }
+
+  /**
+   * Refuses a request that must not be parsed, because the client has not logged in. Must be called
+   * before {@link #answers}.
+   *
+   * @param frame the request, from its position to its limit
+   */
+  void check(ByteBuffer frame) throws MalformedRequestException {
+    if (hasFailed) {
+      // The refusal may wait behind an earlier request. Meanwhile the client gets no further try.
+      throw new MalformedRequestException("its login has failed");
+    }
+    requestBytes = frame.remaining();
+    short api = frame.getShort(frame.position());
+    if (api == ApiKeys.SASL_HANDSHAKE.id || api == ApiKeys.SASL_AUTHENTICATE.id) {
+      return;
+    }
+    if (principal == null && api != ApiKeys.API_VERSIONS.id) {
+      throw new MalformedRequestException(
+          "it has not logged in, and this listener expects a login by SASL with "
+              + String.join(" or ", servers.mechanisms()));
+    }
+    if (principal != null && expires && world.clock().nanoTime() - expiresNanos > 0) {
+      throw new MalformedRequestException("its login has expired, and it has not logged in again");
+    }
+    if (delegation.isPresent() && delegation.get().leftMs().getAsLong() <= 0) {
+      throw new MalformedRequestException("its delegation token has ended");
+    }
+  }
+
+  /** Answers a request of the login; false if this is another request. */
+  boolean answers(RequestDispatcher.Incoming incoming) {
+    switch (incoming.request()) {
+      case SaslHandshakeRequestData request -> begin(request, incoming.call());
+      case SaslAuthenticateRequestData request -> goOn(request.authBytes(), incoming.call());
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void begin(SaslHandshakeRequestData request, PendingCall call) {
+    SaslHandshakeResponseData answer =
+        new SaslHandshakeResponseData().setMechanisms(servers.mechanisms());
+    Optional<SaslExchange> begun = servers.begin(request.mechanism());
+    if (begun.isEmpty()) {
+      refuse(
+          call,
+          answer.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()),
+          "it asks for a SASL mechanism that is not enabled; this listener has "
+              + String.join(" and ", servers.mechanisms()));
+      return;
+    }
+    if (!servers.canJudge(request.mechanism())) {
+      // A refusal would tell the client that its password is wrong. Another node may know it.
+      isUnjudged = true;
+      call.close("this node is starting and does not know the users of SCRAM yet");
+      return;
+    }
+    exchange = begun.get();
+    bare = call.version() == 0;
+    call.answer(answer);
+  }
+
+  private void goOn(byte[] token, PendingCall call) {
+    SaslAuthenticateResponseData answer = new SaslAuthenticateResponseData();
+    SaslExchange current = exchange;
+    if (current == null) {
+      call.answer(
+          answer
+              .setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
+              .setErrorMessage("A SaslHandshake request must come before SaslAuthenticate"));
+      return;
+    }
+    try {
+      byte[] reply = answer(current, token);
+      call.answer(
+          answer
+              .setAuthBytes(reply)
+              .setSessionLifetimeMs(current.isComplete() ? current.sessionMs() : 0));
+    } catch (RefusedLoginException e) {
+      refuse(
+          call,
+          answer
+              .setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code())
+              .setErrorMessage(e.getMessage()),
+          sentence(e));
+    }
+  }
+
+  private void refuse(PendingCall call, ApiMessage answer, String reason) {
+    fail(reason);
+    call.answerAndClose(answer, reason);
+  }
+
+  private void fail(String reason) {
+    hasFailed = true;
+    failed.accept(reason);
+    refusals.await(requestBytes);
+  }
+
+  private static String sentence(RefusedLoginException e) {
+    return "it could not log in: " + e.reason();
+  }
+
+  /**
+   * Takes a token that has no request around it.
+   *
+   * @return the answer, which has no response around it either
+   */
+  byte[] answerBare(byte[] token) throws CloseException {
+    requestBytes = token.length;
+    SaslExchange current = exchange;
+    if (current == null) {
+      throw new IllegalStateException("No login is under way");
+    }
+    try {
+      return answer(current, token);
+    } catch (RefusedLoginException e) {
+      fail(sentence(e));
+      throw new CloseException(sentence(e));
+    }
+  }
+
+  private byte[] answer(SaslExchange current, byte[] token) throws RefusedLoginException {
+    if (principal != null && !current.mechanism().equals(mechanism)) {
+      throw refused(
+          "SASL mechanism '%s' requested by client is not supported for re-authentication of"
+              + " mechanism '%s'",
+          current.mechanism(), mechanism);
+    }
+    byte[] reply = longTokens.check(token.length, () -> current.answer(token, requestBytes));
+    if (current.isComplete()) {
+      complete(current);
+    }
+    return reply;
+  }
+
+  private void complete(SaslExchange current) throws RefusedLoginException {
+    KafkaPrincipal proved =
+        new KafkaPrincipal(
+            KafkaPrincipal.USER_TYPE, current.user(), current.delegation().isPresent());
+    KafkaPrincipal before = principal;
+    if (before != null && !before.equals(proved)) {
+      throw refused(
+          "Cannot change principals during re-authentication from %s to %s", before, proved);
+    }
+    expires = current.sessionMs() > 0;
+    expiresNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(current.sessionMs());
+    mechanism = current.mechanism();
+    delegation = current.delegation();
+    principal = proved;
+    exchange = null;
+    bare = false;
+  }
+
+  private static RefusedLoginException refused(String message, Object before, Object now) {
+    String sentence = message.formatted(before, now);
+    return new RefusedLoginException(sentence, sentence);
+  }
+}

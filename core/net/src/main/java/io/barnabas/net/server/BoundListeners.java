@@ -1,0 +1,110 @@
+package io.barnabas.net.server;
+
+import io.barnabas.net.sasl.SaslServers;
+import io.barnabas.world.Listener;
+import io.barnabas.world.World;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Ports that this process has bound. The system keeps early clients waiting until a {@link
+ * ClientServer} accepts them. Thread-safe.
+ */
+public final class BoundListeners implements Closeable {
+  private final List<Bound> all;
+  private final List<Bound> usual;
+
+  /** A listener, its name, and how clients log in there. */
+  record Bound(String name, Listener listener, Optional<SaslServers> sasl) {}
+
+  private BoundListeners(List<Bound> all, int usualCount) {
+    this.all = List.copyOf(all);
+    usual = this.all.subList(0, usualCount);
+  }
+
+  /**
+   * Binds all ports or none.
+   *
+   * @throws BindException if an address is in use or does not belong to this machine; the message
+   *     names it
+   */
+  public static BoundListeners bind(World world, List<ListenerBinding> bindings)
+      throws IOException {
+    return bind(world, bindings, List.of());
+  }
+
+  /**
+   * Also binds listeners that clients are not told of.
+   *
+   * @param ofControllers are served like the others, but are not among the {@link #addresses}
+   */
+  public static BoundListeners bind(
+      World world, List<ListenerBinding> bindings, List<ListenerBinding> ofControllers)
+      throws IOException {
+    List<Bound> bound = new ArrayList<>();
+    boolean done = false;
+    try {
+      for (ListenerBinding binding :
+          Stream.concat(bindings.stream(), ofControllers.stream()).toList()) {
+        bound.add(new Bound(binding.name(), listen(world, binding), binding.sasl()));
+      }
+      done = true;
+      return new BoundListeners(bound, bindings.size());
+    } finally {
+      if (!done) {
+        bound.forEach(each -> each.listener().close());
+      }
+    }
+  }
+
+  private static Listener listen(World world, ListenerBinding binding) throws IOException {
+    try {
+      return binding.network().orElseGet(world::network).listen(binding.address());
+    } catch (BindException e) {
+      BindException clear =
+          new BindException(
+              ("The listener %s cannot have the address %s:%s: %s. Name another in listeners, or"
+                      + " stop the program that has it.")
+                  .formatted(
+                      binding.name(),
+                      binding.address().getHostString(),
+                      binding.address().getPort(),
+                      e.getMessage()));
+      clear.initCause(e);
+      throw clear;
+    }
+  }
+
+  List<Bound> all() {
+    return all;
+  }
+
+  /** Without those of controllers. */
+  List<Bound> usual() {
+    return usual;
+  }
+
+  /** The names of the listeners of controllers. */
+  Set<String> ofControllers() {
+    return all.stream().skip(usual.size()).map(Bound::name).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** The bound addresses with their real ports, in the order of the bindings. */
+  public List<InetSocketAddress> addresses() {
+    return usual.stream().map(each -> each.listener().localAddress()).toList();
+  }
+
+  /** Closes the ports. Safe to repeat. */
+  @Override
+  public void close() {
+    all.forEach(each -> each.listener().close());
+  }
+}

@@ -1,0 +1,511 @@
+package io.barnabas.net.server;
+
+import io.barnabas.net.Client;
+import io.barnabas.net.ClientSoftware;
+import io.barnabas.net.ErrorResponses;
+import io.barnabas.net.MalformedRequestException;
+import io.barnabas.net.NodeConnection;
+import io.barnabas.net.memory.HeavyRequests;
+import io.barnabas.net.memory.NoMemoryException;
+import io.barnabas.net.memory.WaitingMemory;
+import io.barnabas.net.tls.TlsConnection;
+import io.barnabas.net.tls.TlsException;
+import io.barnabas.world.Connection;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client's connection. Its reading thread carries out the requests in order and writes the
+ * answers that are ready at once. Its writing thread, which starts with the first answer that is
+ * not ready, writes the others. Thread-safe.
+ */
+final class ClientConnection {
+  /** Operators configure the logger by this name. */
+  private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.net.ClientConnection");
+
+  private final ServerResources shared;
+  private final ListenerApis serving;
+  private final Connection connection;
+  private final FrameReader frames;
+  private final ResponseWriter writer;
+  private final ResponseQueue answers;
+  private final ReadPauses holds;
+  private final WaitingMemory.Account memory;
+
+  /** Null if the listener expects no login. */
+  private final @Nullable Authentication login;
+
+  private final AtomicInteger threads = new AtomicInteger();
+  private volatile Session session;
+  private volatile boolean draining;
+
+  /** The request whose handler is running on the reading thread. */
+  private volatile RequestDispatcher.@Nullable Incoming underWay;
+
+  /**
+   * Whether this connection has a spare place and may send only the requests that {@link
+   * ConnectionSlots#serves} allows.
+   */
+  private volatile boolean spare;
+
+  /** Whether the reading thread handles a request or has an unsent answer. */
+  private volatile boolean busy;
+
+  ClientConnection(
+      ServerResources shared, ListenerApis serving, Client client, Connection connection) {
+    this.shared = shared;
+    this.serving = serving;
+    this.connection = connection;
+    writer = new ResponseWriter(connection, shared.pool());
+    answers = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Answering());
+    holds = new ReadPauses(shared.world());
+    memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
+    login = serving.newLogin(shared, this::loginFailed).orElse(null);
+    session = new Session(client, answers, holds, shared.admission(), shared.counters());
+    frames =
+        new FrameReader(
+            connection,
+            shared.memory(),
+            shared.limits().maxRequestBytes(),
+            this::beforeWaiting,
+            answers::isEnded);
+    if (login != null) {
+      frames.expect(false, login.maxTokenBytes(), false);
+    }
+  }
+
+  // --- the server's threads
+
+  /** Starts the reading thread, which waits first if the client has to. */
+  void start(ConnectionThrottle.Entry entry) {
+    start(
+        "net-read-",
+        () -> {
+          if (entry.waitNanos() > 0) {
+            holds.forNanos(entry.waitNanos());
+            holds.await();
+          }
+          entry.refusal().ifPresentOrElse(this::refuse, this::readRequests);
+        });
+  }
+
+  private void refuse(String why) {
+    shared.failedHandshakes().line(client(), why).ifPresent(LOG::info);
+    end();
+  }
+
+  private void start(String name, Runnable body) {
+    threads.incrementAndGet();
+    shared.world().threads().startVirtual(name + client().connectionId(), () -> run(body));
+  }
+
+  private void run(Runnable body) {
+    try {
+      runWithin(body);
+    } finally {
+      end();
+      // Waits for the holds: a held request's bytes must stay, because another node's answer may
+      // still refer to them.
+      holds.await();
+      leave();
+    }
+  }
+
+  private void runWithin(Runnable body) {
+    try {
+      body.run();
+    } catch (OutOfMemoryError e) {
+      // Direct memory only: a full heap ends the JVM.
+      broken(new NoMemoryException(e));
+    }
+  }
+
+  private void leave() {
+    if (threads.decrementAndGet() == 0) {
+      frames.close();
+      writer.release();
+      shared.whenGone().accept(this);
+    }
+  }
+
+  /** Reads no more requests, and ends the connection once all requests so far are answered. */
+  void drain() {
+    draining = true;
+    holds.endPauses();
+    answers.drain();
+    endIfDrained();
+  }
+
+  private void endIfDrained() {
+    if (draining && !busy && answers.size() == 0) {
+      end();
+    }
+  }
+
+  /** Ends the connection; its threads return soon. Safe to repeat. */
+  void end() {
+    List<Runnable> actions = answers.end();
+    if (actions == null) {
+      return;
+    }
+    connection.close();
+    memory.close();
+    holds.endPauses();
+    frames.wake();
+    tell(actions);
+  }
+
+  /** Ends the connection and logs the reason. */
+  void end(String reason) {
+    if (answers.isEnded()) {
+      return;
+    }
+    if (login == null || !login.hasFailed()) {
+      if (login == null || isLoggedIn() || login.isUnjudged()) {
+        logEnd(reason);
+      } else {
+        loginFailed(reason);
+      }
+    }
+    end();
+  }
+
+  private void loginFailed(String reason) {
+    logEnd(reason);
+    shared.admission().loginFailed(client(), reason);
+  }
+
+  private void logEnd(String reason) {
+    shared.failedHandshakes().lineForReason(client(), reason).ifPresent(LOG::info);
+  }
+
+  /** Whether the client has proved its identity, if the listener expects that. */
+  boolean isLoggedIn() {
+    return login == null || login.principal().isPresent();
+  }
+
+  /** Ends the connection because no byte has moved for too long. */
+  void endIdle() {
+    LOG.debug("Closing the idle connection of {}", client());
+    end();
+  }
+
+  /** Sets whether the connection has one of the spare places beyond the limit. */
+  void setSpare(boolean isSpare) {
+    spare = isSpare;
+  }
+
+  /** A number that changes whenever bytes are read or written. */
+  long movements() {
+    return frames.readsSeen() + writer.writesSeen();
+  }
+
+  /** The client, with the identity that it has proved so far. */
+  Client client() {
+    return session.client();
+  }
+
+  /** The number of answers that are ready and wait for their turn. */
+  int waitingAnswers() {
+    return answers.count(state -> state == PendingCall.State.DONE);
+  }
+
+  /** Whether the client waits for this node's answer. */
+  boolean isOwing() {
+    return answers.isOwing();
+  }
+
+  /** The request whose handler is running; null if none is. */
+  RequestDispatcher.@Nullable Incoming underWay() {
+    return underWay;
+  }
+
+  /** See {@link FrameReader#frameInWant}. */
+  long frameInWant() {
+    return frames.frameInWant();
+  }
+
+  private void tell(List<Runnable> actions) {
+    for (Runnable action : actions) {
+      try {
+        action.run();
+      } catch (RuntimeException | LinkageError | StackOverflowError e) {
+        LOG.error("A defect: a callback for the connection of {} failed.", client(), e);
+      }
+    }
+  }
+
+  // --- the reading thread
+
+  private void readRequests() {
+    try {
+      readUntilEnd();
+    } catch (CloseException e) {
+      end(e.reason());
+    } catch (IOException e) {
+      broken(e);
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      defect(e);
+    }
+  }
+
+  private void readUntilEnd() throws IOException, CloseException {
+    if (connection instanceof TlsConnection tls) {
+      tls.settle();
+      if (login == null) {
+        session = session.as(tls.principal());
+      }
+    } else if (connection instanceof NodeConnection node && login == null) {
+      session = session.as(node.principal());
+    }
+    try {
+      while (!draining && !answers.isEnded() && frames.next()) {
+        awaitRelease();
+        busy = true;
+        // The draining thread sets draining before it reads busy, and this thread sets busy before
+        // it reads draining: at least one of them sees the other.
+        if (draining || answers.isEnded()) {
+          break;
+        }
+        carryOut();
+      }
+      if (draining) {
+        finishAnswers();
+      }
+    } catch (MalformedRequestException e) {
+      // The requests before the malformed one are answered, as if the client had sent them one at a
+      // time.
+      finishAnswers();
+      end(e.reason());
+    }
+  }
+
+  private void carryOut() throws IOException, MalformedRequestException, CloseException {
+    long receivedNanos = shared.world().clock().nanoTime();
+    ByteBuffer frame = frames.bytes().duplicate().limit(frames.frameEnd());
+    if (login != null) {
+      if (login.takesBareToken()) {
+        answerBareToken(login, frame);
+        return;
+      }
+      login.check(frame);
+    }
+    if (connection instanceof NodeConnection node && NodeConnection.isHandOver(frame)) {
+      answers.flush();
+      answers.awaitEmpty();
+      node.handOver(client(), frame);
+      end();
+      return;
+    }
+    RequestDispatcher requests = serving.forRequest(frame, isLoggedIn());
+    if (requests == null) {
+      LOG.debug("Closing the connection of {}, as this node does not serve yet", client());
+      end();
+      return;
+    }
+    RequestDispatcher.Incoming incoming;
+    boolean handled;
+    try (HeavyRequests.Share share = shared.heavy().take(frame)) {
+      incoming = requests.read(frame, session, receivedNanos);
+      incoming.call().enter(memory, share.waitedNanos());
+      if (incoming.request() instanceof ApiVersionsRequestData about) {
+        ClientSoftware.of(about).ifPresent(software -> session = session.with(software));
+      }
+      handled =
+          isServed(incoming) && (isOfLogin(incoming) || isRefused(incoming) || handle(incoming));
+    }
+    boolean inUse = handled && holds.areBytesInUse();
+    try {
+      if (!handled) {
+        finishAnswers();
+        end();
+      } else if (!inUse) {
+        frames.handled();
+      }
+    } finally {
+      answers.handled(incoming.call());
+    }
+    if (inUse) {
+      beforeWaiting();
+      holds.awaitBytes();
+      frames.handled();
+    }
+  }
+
+  /** Whether the request belongs to the login. If so, it is answered now. */
+  private boolean isOfLogin(RequestDispatcher.Incoming incoming) {
+    if (login == null || !login.answers(incoming)) {
+      return false;
+    }
+    adopt(login);
+    return true;
+  }
+
+  /** Takes over the state of the login after one of its steps. */
+  private void adopt(Authentication changed) {
+    changed.principal().ifPresent(principal -> session = session.as(principal));
+    frames.expect(
+        changed.takesBareToken(),
+        isLoggedIn() ? shared.limits().maxRequestBytes() : changed.maxTokenBytes(),
+        isLoggedIn());
+  }
+
+  private void answerBareToken(Authentication open, ByteBuffer frame)
+      throws IOException, CloseException {
+    byte[] token = new byte[frame.remaining()];
+    frame.get(token);
+    byte[] answer = open.answerBare(token);
+    frames.handled();
+    adopt(open);
+    answers.flush();
+    answers.awaitEmpty();
+    connection.write(
+        ByteBuffer.allocate(Integer.BYTES + answer.length)
+            .putInt(answer.length)
+            .put(answer)
+            .flip());
+  }
+
+  /** Waits until no request holds the connection. Sends the finished answers first. */
+  private void awaitRelease() throws IOException {
+    if (holds.isHeld()) {
+      beforeWaiting();
+      holds.await();
+    }
+  }
+
+  private boolean isServed(RequestDispatcher.Incoming incoming) {
+    return !spare || shared.places().serves(this, incoming.request());
+  }
+
+  /** Refuses a request that the client may not send at all. */
+  private boolean isRefused(RequestDispatcher.Incoming incoming) {
+    PendingCall call = incoming.call();
+    Errors error = shared.admission().admit(client(), call.clientId(), call.api());
+    if (error == Errors.NONE) {
+      return false;
+    }
+    shared.counters().refused(call.api());
+    ByteBuffer request = frames.bytes().duplicate().limit(frames.frameEnd());
+    ErrorResponses.of(request, error)
+        .ifPresentOrElse(call::answer, () -> call.close(error.message()));
+    return true;
+  }
+
+  private boolean handle(RequestDispatcher.Incoming incoming) throws MalformedRequestException {
+    underWay = incoming;
+    try {
+      incoming.handle();
+      incoming.call().handled();
+      return true;
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      LOG.error("A defect in the handler of {}: its connection is closed.", incoming.call(), e);
+    } catch (OutOfMemoryError e) {
+      String reason = new NoMemoryException(e).getMessage();
+      LOG.warn("Closing the connection of {}: {}.", client().remoteAddress(), reason);
+    } finally {
+      underWay = null;
+    }
+    return false;
+  }
+
+  /** Stops reading, then waits until all answers are sent. */
+  private void finishAnswers() throws IOException {
+    answers.flush();
+    holds.await();
+    frames.close();
+    answers.awaitEmpty();
+  }
+
+  private void beforeWaiting() throws IOException {
+    answers.flush();
+    busy = false;
+    endIfDrained();
+  }
+
+  // --- the writing thread
+
+  private interface Writing {
+    void run() throws IOException, CloseException;
+  }
+
+  private void write(Writing answers) {
+    try {
+      answers.run();
+    } catch (CloseException e) {
+      end(e.reason());
+    } catch (IOException e) {
+      broken(e);
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      defect(e);
+    }
+  }
+
+  private void defect(Throwable e) {
+    LOG.error("A defect in serving {}: the connection is closed.", client(), e);
+    end();
+  }
+
+  private void broken(IOException e) {
+    if (answers.isEnded()) {
+      return;
+    }
+    switch (e) {
+      case TlsException why ->
+          shared
+              .failedHandshakes()
+              .line(client(), String.valueOf(why.getMessage()))
+              .ifPresent(LOG::info);
+      case NoMemoryException lack ->
+          LOG.warn(
+              "Closing the connection of {}: {}.", client().remoteAddress(), lack.getMessage());
+      case EOFException damage ->
+          LOG.error(
+              "Records for {} cannot be read to their end; its connection is closed.",
+              client(),
+              damage);
+      default -> LOG.debug("The connection of {} broke", client(), e);
+    }
+    end();
+  }
+
+  /** The answer queue's access to this connection. */
+  private final class Answering implements ResponseQueue.Owner {
+    @Override
+    public void startWriter() {
+      start("net-write-", () -> write(answers::writeLoop));
+    }
+
+    @Override
+    public void guestComes() {
+      threads.incrementAndGet();
+    }
+
+    @Override
+    public void guestWrites(PendingCall call) {
+      try {
+        runWithin(() -> write(() -> answers.writeAsGuest(call)));
+      } finally {
+        leave();
+      }
+    }
+
+    @Override
+    public void drained() {
+      endIfDrained();
+    }
+
+    @Override
+    public void tell(List<Runnable> actions) {
+      ClientConnection.this.tell(actions);
+    }
+  }
+}

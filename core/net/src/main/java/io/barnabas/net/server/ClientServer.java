@@ -1,0 +1,497 @@
+package io.barnabas.net.server;
+
+import io.barnabas.net.Admission;
+import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Client;
+import io.barnabas.net.ConnectionLimits;
+import io.barnabas.net.ConnectionRateLimits;
+import io.barnabas.net.memory.HeavyRequests;
+import io.barnabas.net.memory.RequestMemory;
+import io.barnabas.net.memory.SlabPool;
+import io.barnabas.net.memory.WaitingMemory;
+import io.barnabas.world.Connection;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.RecentValues;
+import io.barnabas.world.TokenBucket;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Accepts clients and serves their requests, each connection on its own threads. A node makes one,
+ * serves little with it at first ({@link #early}) and everything after {@link #open}.
+ */
+public final class ClientServer implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
+  private static final long MILLISECOND_NANOS = 1_000_000;
+
+  /**
+   * The pause after a failed accept: the cause, such as too few file handles, will not end at once.
+   */
+  private static final long ACCEPT_PAUSE_NANOS = 100 * MILLISECOND_NANOS;
+
+  /** The most time for unfinished answers when the server closes. */
+  private static final long DRAIN_NANOS = 2_000 * MILLISECOND_NANOS;
+
+  private static final long MAX_SWEEP_NANOS = 1_000 * MILLISECOND_NANOS;
+
+  private final World world;
+  private final BoundListeners listeners;
+  private final Map<BoundListeners.Bound, ListenerApis> serving = new LinkedHashMap<>();
+  private final Monitor monitor;
+  private final ServerResources shared;
+  private final SlabPool pool = new SlabPool();
+  private final List<WorldThread> threads = new ArrayList<>();
+  private final Map<ClientConnection, ConnectionTimeouts> connections = new LinkedHashMap<>();
+
+  /** The connections that have ended, by the name of their listener. Under the monitor. */
+  private final Map<String, RecentValues> ends = new HashMap<>();
+
+  /** The requests whose handlers were running at the last call of {@link #endStuck}. */
+  private Map<ClientConnection, PendingCall> underWay = Map.of();
+
+  private volatile Consumer<Client> onGone = client -> {};
+  private final ConnectionSlots places;
+  private final ConnectionThrottle arrivals;
+  private long connectionsMade;
+  private boolean closed;
+
+  private ClientServer(
+      World world,
+      ConnectionLimits limits,
+      BoundListeners listeners,
+      ConnectionSlots places,
+      Admission admission,
+      EarlyHandlers early) {
+    this.world = world;
+    this.listeners = listeners;
+    this.places = places;
+    arrivals = new ConnectionThrottle(world, places.ofNodes(), listeners.ofControllers());
+    monitor = world.threads().newMonitor();
+    shared =
+        new ServerResources(
+            world,
+            limits,
+            pool,
+            new RequestMemory(world, pool, limits),
+            new HeavyRequests(world),
+            new WaitingMemory(
+                HeapShare.WAITING_CLIENTS.bytes(),
+                HeapShare.QUEUED_REQUESTS.bytes(),
+                HeapShare.QUEUED_WRITES.bytes()),
+            new LongTokenChecks(world),
+            new FailedAuthenticationDelay(world),
+            new FailedHandshakes(world.clock()),
+            places,
+            admission,
+            new RequestCounters(world),
+            this::gone);
+    ListenerApis.Early first =
+        new ListenerApis.Early(
+            new RequestDispatcher(early.always()), new RequestDispatcher(early.beforeLogin()));
+    listeners.all().forEach(each -> serving.put(each, new ListenerApis(world, first, each.sasl())));
+  }
+
+  /**
+   * Binds ports and serves at once: {@link BoundListeners#bind}, {@link #early} and {@link #open}
+   * in one.
+   *
+   * @param handlers one for each API, the same at all listeners
+   * @throws BindException if an address is in use or does not belong to this machine; the message
+   *     names it
+   */
+  public static ClientServer start(
+      World world,
+      ConnectionLimits limits,
+      List<ListenerBinding> bindings,
+      Map<ApiKeys, ? extends ApiHandler<?>> handlers)
+      throws IOException {
+    ConnectionSlots places =
+        new ConnectionSlots(world, limits.maxConnections(), 0, Optional.empty());
+    ClientServer server =
+        new ClientServer(
+            world,
+            limits,
+            BoundListeners.bind(world, bindings),
+            places,
+            Admission.UNLIMITED,
+            EarlyHandlers.always(List.of()));
+    server.open(name -> handlers, client -> {});
+    server.begin();
+    return server;
+  }
+
+  /**
+   * Accepts connections for a node that cannot serve yet. Carries out requests of the given
+   * handlers' APIs. Other requests wait for {@link #open}, for a limited time.
+   *
+   * @param listeners the bound ports; closed with the server
+   * @param ofNodes the name of the listener for other nodes
+   * @param admission checks each request before its handler runs
+   */
+  public static ClientServer early(
+      World world,
+      ConnectionLimits limits,
+      BoundListeners listeners,
+      String ofNodes,
+      Admission admission,
+      EarlyHandlers handlers) {
+    Optional<String> alone = Optional.of(ofNodes).filter(_ -> listeners.usual().size() > 1);
+    ConnectionSlots places =
+        new ConnectionSlots(world, limits.maxConnections(), ConnectionSlots.SPARE, alone);
+    ClientServer server = new ClientServer(world, limits, listeners, places, admission, handlers);
+    server.begin();
+    return server;
+  }
+
+  /**
+   * Serves all requests from now on, first the waiting ones.
+   *
+   * @param handlers the handlers of a listener, by its name
+   * @param gone called after each connection has ended; must not block
+   */
+  public void open(
+      Function<String, Map<ApiKeys, ? extends ApiHandler<?>>> handlers, Consumer<Client> gone) {
+    onGone = gone;
+    serving.forEach(
+        (bound, each) -> each.open(new RequestDispatcher(handlers.apply(bound.name()).values())));
+  }
+
+  private void begin() {
+    serving.forEach(
+        (bound, each) ->
+            threads.add(
+                world
+                    .threads()
+                    .startVirtual(
+                        "net-accept-" + bound.name(), () -> acceptConnections(bound, each))));
+    threads.add(world.threads().startVirtual("net-sweep", this::sweep));
+  }
+
+  /** The bound addresses with their real ports, in the order of the bindings. */
+  public List<InetSocketAddress> addresses() {
+    return listeners.addresses();
+  }
+
+  /** Changes the limit of connections. Existing connections stay. */
+  public void limitConnections(int most) {
+    places.limit(most);
+  }
+
+  /** Changes how fast clients may open connections, and how many a listener or a host may have. */
+  public void limitArrivals(ConnectionRateLimits limits) {
+    arrivals.limit(limits);
+  }
+
+  /** The new connections of each listener, by name; those of all together have the name "". */
+  public Map<String, TokenBucket> arrivalsOfListeners() {
+    return arrivals.ofListeners();
+  }
+
+  /** The new connections of the hosts that have a limit for them, by address. */
+  public Map<String, TokenBucket> arrivalsOfHosts() {
+    return arrivals.ofHosts();
+  }
+
+  /** The number of open connections. */
+  public int connectionCount() {
+    monitor.lock();
+    try {
+      return connections.size();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** The number of open connections of each listener, by its name. */
+  public Map<String, Integer> connectionsByListener() {
+    Map<String, Integer> counts = new TreeMap<>();
+    listeners.usual().forEach(each -> counts.put(each.name(), 0));
+    open().forEach(each -> counts.merge(each.client().listenerName(), 1, Integer::sum));
+    return counts;
+  }
+
+  /** The clients of the open connections. */
+  public List<Client> clients() {
+    return open().stream().map(ClientConnection::client).toList();
+  }
+
+  /** The connections of a listener that end in a second, averaged over the last ten seconds. */
+  public double endsPerSecond(String listenerName) {
+    monitor.lock();
+    try {
+      RecentValues recent = ends.get(listenerName);
+      return recent == null ? 0 : recent.perSecond(world.clock().nanoTime());
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** The number of answers that are ready and wait for their turn, in all connections. */
+  public int waitingAnswers() {
+    return open().stream().mapToInt(ClientConnection::waitingAnswers).sum();
+  }
+
+  /** The memory in use for requests and answers, in bytes. */
+  public long usedBufferBytes() {
+    return pool.usedBytes();
+  }
+
+  // --- accepting
+
+  private void acceptConnections(BoundListeners.Bound bound, ListenerApis serving) {
+    boolean failing = false;
+    while (!isClosed()) {
+      try {
+        Connection connection = bound.listener().accept();
+        failing = false;
+        arrivals.awaitTurn(bound.name());
+        admit(bound.name(), serving, connection);
+      } catch (ClosedChannelException e) {
+        return;
+      } catch (IOException e) {
+        if (!failing) {
+          LOG.warn(
+              "The listener {} cannot accept connections at the moment: {}. It keeps trying.",
+              bound.name(),
+              e.getMessage());
+        }
+        failing = true;
+        world.threads().sleep(ACCEPT_PAUSE_NANOS);
+      }
+    }
+  }
+
+  private boolean isClosed() {
+    monitor.lock();
+    try {
+      return closed;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private void admit(String listenerName, ListenerApis serving, Connection connection) {
+    ClientConnection added = null;
+    try {
+      added = add(listenerName, serving, connection);
+      if (added != null) {
+        added.start(arrivals.enter(listenerName, added.client().host()));
+        places.surplus().forEach(ClientConnection::end);
+      }
+    } catch (RuntimeException e) {
+      LOG.error("A defect: a connection to the listener {} cannot be served.", listenerName, e);
+      if (added != null) {
+        gone(added);
+        added = null;
+      }
+    } finally {
+      if (added == null) {
+        connection.close();
+      }
+    }
+  }
+
+  private @Nullable ClientConnection add(
+      String listenerName, ListenerApis serving, Connection connection) {
+    monitor.lock();
+    try {
+      if (closed) {
+        return null;
+      }
+      Client client =
+          new Client(
+              connectionsMade++,
+              listenerName,
+              connection.localAddress(),
+              connection.remoteAddress());
+      ClientConnection added = new ClientConnection(shared, serving, client, connection);
+      if (!places.take(added)) {
+        return null;
+      }
+      long maxIdleNanos = saturatedNanos(shared.limits().maxIdleMs());
+      connections.put(added, new ConnectionTimeouts(added, maxIdleNanos, world.clock().nanoTime()));
+      return added;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private void gone(ClientConnection connection) {
+    ConnectionTimeouts watch;
+    monitor.lock();
+    try {
+      watch = connections.remove(connection);
+      if (watch != null) {
+        places.leave(connection);
+        long now = world.clock().nanoTime();
+        ends.computeIfAbsent(connection.client().listenerName(), _ -> new RecentValues(now))
+            .add(now, 1);
+      }
+      if (closed && connections.isEmpty()) {
+        monitor.signalAll();
+      }
+    } finally {
+      monitor.unlock();
+    }
+    if (watch != null) {
+      arrivals.leave(connection.client().listenerName(), connection.client().host());
+      onGone.accept(connection.client());
+    }
+  }
+
+  // --- idle connections
+
+  private void sweep() {
+    long idleNanos = saturatedNanos(shared.limits().maxIdleMs());
+    long periodNanos = Math.clamp(idleNanos / 4, MILLISECOND_NANOS, MAX_SWEEP_NANOS);
+    while (awaitNextSweep(world.clock().nanoTime() + periodNanos)) {
+      boolean memoryScarce = shared.memory().isScarce();
+      boolean placesScarce = shared.memory().isScarceForLogins();
+      for (ConnectionTimeouts watch : watches()) {
+        watch.look(world.clock().nanoTime(), memoryScarce, placesScarce);
+      }
+    }
+  }
+
+  private boolean awaitNextSweep(long deadlineNanos) {
+    monitor.lock();
+    try {
+      boolean waiting = true;
+      while (!closed && waiting) {
+        waiting = monitor.awaitUntil(deadlineNanos);
+      }
+      return !closed;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private List<ConnectionTimeouts> watches() {
+    monitor.lock();
+    try {
+      return List.copyOf(connections.values());
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private static long saturatedNanos(long millis) {
+    return TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+
+  // --- stuck requests
+
+  /**
+   * Ends each connection whose handler works on the same request as at the previous call, so that
+   * its client can turn to another node. The handler itself goes on. For one thread at a time;
+   * never waits.
+   *
+   * @param which selects requests; must not change them
+   * @param reason for the log
+   */
+  public void endStuck(Predicate<ApiMessage> which, String reason) {
+    Map<ClientConnection, PendingCall> now = new HashMap<>();
+    for (ClientConnection connection : open()) {
+      RequestDispatcher.Incoming incoming = connection.underWay();
+      if (incoming != null && which.test(incoming.request())) {
+        now.put(connection, incoming.call());
+        if (incoming.call().equals(underWay.get(connection))) {
+          connection.end(reason);
+        }
+      }
+    }
+    underWay = now;
+  }
+
+  /** Forgets which requests {@link #endStuck} saw last. */
+  public void forgetStuck() {
+    underWay = Map.of();
+  }
+
+  // --- closing
+
+  /**
+   * Accepts no more connections, gives unfinished answers a short time, and ends all connections.
+   * Returns when all threads have ended. Safe to repeat.
+   */
+  @Override
+  public void close() {
+    listeners.close();
+    serving.values().forEach(ListenerApis::close);
+    arrivals.close();
+    if (setClosed()) {
+      open().forEach(ClientConnection::drain);
+      awaitGone(world.clock().nanoTime() + DRAIN_NANOS);
+      open().forEach(ClientConnection::end);
+      awaitAllGone();
+      threads.forEach(WorldThread::join);
+      pool.close();
+    }
+  }
+
+  private boolean setClosed() {
+    monitor.lock();
+    try {
+      boolean first = !closed;
+      closed = true;
+      monitor.signalAll();
+      return first;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private List<ClientConnection> open() {
+    monitor.lock();
+    try {
+      return List.copyOf(connections.keySet());
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private void awaitGone(long deadlineNanos) {
+    monitor.lock();
+    try {
+      boolean waiting = true;
+      while (!connections.isEmpty() && waiting) {
+        waiting = monitor.awaitUntil(deadlineNanos);
+      }
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private void awaitAllGone() {
+    monitor.lock();
+    try {
+      while (!connections.isEmpty()) {
+        monitor.await();
+      }
+    } finally {
+      monitor.unlock();
+    }
+  }
+}

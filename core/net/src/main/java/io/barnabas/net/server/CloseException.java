@@ -1,0 +1,18 @@
+package io.barnabas.net.server;
+
+/** A handler wants its connection closed. The message gives the reason. */
+final class CloseException extends Exception {
+  private static final long serialVersionUID = 1;
+
+  private final String reason;
+
+  CloseException(String reason) {
+    super(reason, null, false, false);
+    this.reason = reason;
+  }
+
+  /** The reason, as a sentence for the log. */
+  String reason() {
+    return reason;
+  }
+}

@@ -1,0 +1,158 @@
+package io.barnabas.net.server;
+
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Enforces the limit of connections. Some spare places beyond it let other nodes and an
+ * administrator connect to a full node, for example to raise the limit. A connection with a spare
+ * place may not produce or consume. As in Kafka, the listener for nodes allows everything there, if
+ * clients have a listener of their own. Thread-safe.
+ */
+final class ConnectionSlots {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionSlots.class);
+
+  /**
+   * Enough for about ten nodes that connect at once, and few compared to the open files of the
+   * logs.
+   */
+  static final int SPARE = 200;
+
+  /** Applications need these APIs to produce and consume. The limit is meant for them. */
+  private static final Set<ApiKeys> OF_PROGRAMS =
+      EnumSet.of(
+          ApiKeys.PRODUCE,
+          ApiKeys.INIT_PRODUCER_ID,
+          ApiKeys.JOIN_GROUP,
+          ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+          ApiKeys.STREAMS_GROUP_HEARTBEAT);
+
+  private final Monitor monitor;
+  private final int mostSpare;
+  private final Optional<String> ofNodes;
+  private int most;
+  private int taken;
+  private boolean full;
+
+  /** The connections with spare places, the least recently used first. */
+  private final Set<ClientConnection> spare = new LinkedHashSet<>();
+
+  /**
+   * All places are free.
+   *
+   * @param most the limit, without the spare places
+   * @param ofNodes the listener that only other nodes use, if there is one
+   */
+  ConnectionSlots(World world, int most, int mostSpare, Optional<String> ofNodes) {
+    monitor = world.threads().newMonitor();
+    this.most = most;
+    this.mostSpare = mostSpare;
+    this.ofNodes = ofNodes;
+  }
+
+  /** The listener that only other nodes use, if there is one. */
+  Optional<String> ofNodes() {
+    return ofNodes;
+  }
+
+  /** Changes the limit. Existing connections keep their places. */
+  void limit(int connections) {
+    monitor.lock();
+    try {
+      most = connections;
+      full = false;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /**
+   * Gives a connection a place, or a spare one if the limit is reached; false if it must be closed.
+   */
+  boolean take(ClientConnection connection) {
+    monitor.lock();
+    try {
+      if (takeOrdinary()) {
+        return true;
+      }
+      if (!full) {
+        LOG.warn(
+            "There are {} connections, the most that max.connections and half of the process's"
+                + " limit of open files allow. Further clients can neither produce nor consume.",
+            taken);
+      }
+      full = true;
+      connection.setSpare(true);
+      return mostSpare > 0 && spare.add(connection);
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private boolean takeOrdinary() {
+    boolean free = taken < most;
+    taken += free ? 1 : 0;
+    return free;
+  }
+
+  /** The connections to end, because others need their spare places. */
+  List<ClientConnection> surplus() {
+    monitor.lock();
+    try {
+      return spare.stream().limit(Math.max(0, spare.size() - mostSpare)).toList();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /**
+   * Whether a connection with a spare place may send this request. Gives it an ordinary place if
+   * one is free.
+   */
+  boolean serves(ClientConnection connection, ApiMessage request) {
+    monitor.lock();
+    try {
+      boolean known = spare.remove(connection);
+      if (known && takeOrdinary()) {
+        connection.setSpare(false);
+        return true;
+      }
+      return known
+          && spare.add(connection)
+          && (ofNodes.filter(connection.client().listenerName()::equals).isPresent()
+              || !isOfProgram(request));
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private static boolean isOfProgram(ApiMessage request) {
+    return request instanceof FetchRequestData fetch
+        ? !FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch))
+        : OF_PROGRAMS.contains(ApiKeys.forId(request.apiKey()));
+  }
+
+  /** Frees the place of a connection that has ended. */
+  void leave(ClientConnection connection) {
+    monitor.lock();
+    try {
+      if (!spare.remove(connection)) {
+        taken--;
+        full = false;
+      }
+    } finally {
+      monitor.unlock();
+    }
+  }
+}

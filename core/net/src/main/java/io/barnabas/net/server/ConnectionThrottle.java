@@ -1,0 +1,211 @@
+package io.barnabas.net.server;
+
+import io.barnabas.net.ConnectionRateLimits;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.TokenBucket;
+import io.barnabas.world.TokenBuckets;
+import io.barnabas.world.World;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Slows down clients that open connections faster than {@link ConnectionRateLimits} allow. A
+ * listener accepts no connection until it may serve one more; the others wait in the system. A
+ * connection of a host that opens too many is served later. Thread-safe.
+ */
+final class ConnectionThrottle {
+  /** As in Kafka, the average of ten seconds must keep to the rate. */
+  private static final TokenBucket.Terms TERMS =
+      new TokenBucket.Terms(TimeUnit.SECONDS.toNanos(10), TimeUnit.MINUTES.toNanos(1));
+
+  /** Kafka's longest pause between two connections of a listener. */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /**
+   * A connection never waits longer for the other connections of its host: some clients give up
+   * after ten seconds.
+   */
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final int MAX_HOSTS = 10_000;
+  private static final String ALL = "";
+
+  private final World world;
+  private final Monitor monitor;
+  private final Optional<String> ofNodes;
+  private final Set<String> ofControllers;
+  private final TokenBuckets<String> listeners;
+  private final TokenBuckets<String> hosts;
+
+  // Under the monitor.
+  private final Map<String, Integer> countOfListener = new HashMap<>();
+  private final Map<Origin, Integer> countOfHost = new HashMap<>();
+  private ConnectionRateLimits limits = ConnectionRateLimits.NONE;
+  private boolean closed;
+
+  /** A host's connections to the listeners of controllers are counted apart from its others. */
+  private record Origin(String host, boolean atController) {}
+
+  /**
+   * Has no limits yet.
+   *
+   * @param ofNodes the listener that only other nodes use, if there is one
+   * @param ofControllers the listeners at which the quorum's connections begin. Only their own
+   *     rates hold there, so that the clients of a broker cannot keep voters out
+   */
+  ConnectionThrottle(World world, Optional<String> ofNodes, Set<String> ofControllers) {
+    this.ofControllers = ofControllers;
+    this.world = world;
+    this.ofNodes = ofNodes;
+    monitor = world.threads().newMonitor();
+    listeners = new TokenBuckets<>(world.clock(), Integer.MAX_VALUE, _ -> TERMS, name -> name);
+    hosts = new TokenBuckets<>(world.clock(), MAX_HOSTS, _ -> TERMS, _ -> ALL);
+  }
+
+  void limit(ConnectionRateLimits newLimits) {
+    monitor.lock();
+    try {
+      limits = newLimits;
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** Ends all waiting. */
+  void close() {
+    monitor.lock();
+    try {
+      closed = true;
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /**
+   * Waits until a listener may serve the connection that it has accepted. Adds the wait to the
+   * counter {@code listener-blocked-nanos[listener]}.
+   */
+  void awaitTurn(String listener) {
+    monitor.lock();
+    try {
+      long pauseNanos = Math.min(MAX_PAUSE_NANOS, takeTurn(listener));
+      long until = world.clock().nanoTime() + pauseNanos;
+      boolean pausing = pauseNanos > 0;
+      if (pausing) {
+        listeners.of(listener).paused(world.clock().nanoTime(), pauseNanos);
+      }
+      while (!closed && (pausing || isFull(listener))) {
+        long beganNanos = world.clock().nanoTime();
+        if (pausing) {
+          pausing = monitor.awaitUntil(until);
+        } else {
+          monitor.await();
+        }
+        long blockedNanos = world.clock().nanoTime() - beganNanos;
+        world.counters().count("listener-blocked-nanos", listener).add(blockedNanos);
+      }
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private long takeTurn(String listener) {
+    long now = world.clock().nanoTime();
+    long owed = listeners.of(listener).take(now, 1, limits.of(listener).perSecond());
+    return ofNodes.filter(listener::equals).isPresent() || ofControllers.contains(listener)
+        ? owed
+        : Math.max(owed, listeners.of(ALL).take(now, 1, limits.perSecond()));
+  }
+
+  private boolean isFull(String listener) {
+    return countOfListener.getOrDefault(listener, 0) >= limits.of(listener).most();
+  }
+
+  /**
+   * Counts a new connection, until {@link #leave}.
+   *
+   * @param host the client's address in digits
+   */
+  Entry enter(String listener, String host) {
+    monitor.lock();
+    try {
+      Origin origin = new Origin(host, ofControllers.contains(listener));
+      int before = countOfHost.getOrDefault(origin, 0);
+      countOfListener.merge(listener, 1, Integer::sum);
+      countOfHost.put(origin, before + 1);
+      if (before >= limits.ofHosts().most(host)) {
+        return Entry.TOO_MANY;
+      }
+      return origin.atController() ? Entry.AT_ONCE : entry(host);
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  private Entry entry(String host) {
+    int perSecond = limits.ofHosts().perSecond(host);
+    if (perSecond == Integer.MAX_VALUE) {
+      return Entry.AT_ONCE;
+    }
+    long now = world.clock().nanoTime();
+    TokenBucket bucket = hosts.of(host);
+    long waitNanos = bucket.take(now, 1, perSecond);
+    if (waitNanos > MAX_WAIT_NANOS) {
+      bucket.take(now, -1, perSecond);
+      bucket.paused(now, MAX_PAUSE_NANOS);
+      return Entry.TOO_FAST;
+    }
+    if (waitNanos > 0) {
+      bucket.paused(now, waitNanos);
+    }
+    return new Entry(waitNanos, Optional.empty());
+  }
+
+  /** Forgets a connection that has ended. */
+  void leave(String listener, String host) {
+    monitor.lock();
+    try {
+      countOfListener.merge(listener, -1, Integer::sum);
+      countOfHost.computeIfPresent(
+          new Origin(host, ofControllers.contains(listener)),
+          (_, count) -> count == 1 ? null : count - 1);
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** The new connections of each listener, by name; those of all together have the name "". */
+  Map<String, TokenBucket> ofListeners() {
+    return listeners.inUse();
+  }
+
+  /** The new connections of the hosts that have a limit, by address. */
+  Map<String, TokenBucket> ofHosts() {
+    return hosts.inUse();
+  }
+
+  /**
+   * The decision about a new connection.
+   *
+   * @param waitNanos the time until it is served or closed
+   * @param refusal why it is closed; empty if it is served
+   */
+  record Entry(long waitNanos, Optional<String> refusal) {
+    static final Entry AT_ONCE = new Entry(0, Optional.empty());
+    static final Entry TOO_MANY =
+        new Entry(
+            0, Optional.of("its host has as many connections as max.connections.per.ip allows"));
+
+    /** As in Kafka, the client has to wait before it can try again. */
+    static final Entry TOO_FAST =
+        new Entry(
+            MAX_PAUSE_NANOS,
+            Optional.of("its host opens far more connections than its connection_creation_rate"));
+  }
+}

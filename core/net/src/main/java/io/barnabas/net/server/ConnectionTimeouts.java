@@ -1,0 +1,67 @@
+package io.barnabas.net.server;
+
+import io.barnabas.net.memory.UnauthenticatedShare;
+
+/**
+ * Ends one connection if it is idle or not logged in for too long, or if its unfinished request
+ * holds memory that others need. The server's sweep calls it at intervals, so a busy connection
+ * need not read the clock or set timers. For one thread.
+ */
+final class ConnectionTimeouts {
+  /** A request may take this long to arrive while other requests wait for memory. */
+  private static final long SCARCE_FRAME_NANOS = 10_000_000_000L;
+
+  /** A client must log in within this time. */
+  private static final long LOGIN_NANOS = 30_000_000_000L;
+
+  private final ClientConnection connection;
+  private final long maxIdleNanos;
+  private final long beganNanos;
+  private long movements;
+  private long movedNanos;
+  private long frameInWant = -1;
+  private long frameNanos;
+
+  ConnectionTimeouts(ClientConnection connection, long maxIdleNanos, long nowNanos) {
+    this.connection = connection;
+    this.maxIdleNanos = maxIdleNanos;
+    beganNanos = nowNanos;
+    movedNanos = nowNanos;
+  }
+
+  /**
+   * Checks the connection, and ends it if a limit has passed.
+   *
+   * @param memoryScarce whether a request waits for memory
+   * @param placesScarce whether a client without a login waits for a place in a {@link
+   *     UnauthenticatedShare}
+   */
+  void look(long nowNanos, boolean memoryScarce, boolean placesScarce) {
+    if (!connection.isLoggedIn() && nowNanos - beganNanos >= LOGIN_NANOS) {
+      connection.end("it has not logged in for too long");
+    }
+    long movementsNow = connection.movements();
+    if (movementsNow != movements || connection.isOwing()) {
+      movements = movementsNow;
+      movedNanos = nowNanos;
+    } else if (nowNanos - movedNanos >= maxIdleNanos) {
+      connection.endIdle();
+    }
+    long frameNow = connection.frameInWant();
+    boolean isInTheWay = memoryScarce || (placesScarce && !connection.isLoggedIn());
+    if (frameNow != frameInWant || !isInTheWay) {
+      frameInWant = frameNow;
+      frameNanos = nowNanos;
+    } else if (frameNow >= 0 && nowNanos - frameNanos >= patienceNanos()) {
+      connection.end(
+          "one of its requests has been incomplete for long, and others need the memory");
+    }
+  }
+
+  /**
+   * The names and proofs of real users are short, so a long request before the login is suspect.
+   */
+  private long patienceNanos() {
+    return connection.isLoggedIn() ? SCARCE_FRAME_NANOS : 0;
+  }
+}

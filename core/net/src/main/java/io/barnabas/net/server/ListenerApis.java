@@ -1,0 +1,108 @@
+package io.barnabas.net.server;
+
+import io.barnabas.net.sasl.SaslServers;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The APIs that one listener serves, and the logins that it expects. A starting node serves only a
+ * few; other requests wait for a limited time, as if the connection had not been accepted yet.
+ * Thread-safe.
+ */
+final class ListenerApis {
+  /** After this time a client should try another node. */
+  private static final long MAX_WAIT_NANOS = 10_000_000_000L;
+
+  private final World world;
+  private final Monitor monitor;
+  private final Early early;
+  private final Optional<SaslServers> sasl;
+  private volatile @Nullable RequestDispatcher all;
+  private boolean closed;
+
+  /** See {@link EarlyHandlers}. */
+  record Early(RequestDispatcher always, RequestDispatcher beforeLogin) {
+    Optional<RequestDispatcher> of(ByteBuffer frame, boolean hasLoggedIn) {
+      if (!hasLoggedIn && beforeLogin.serves(frame)) {
+        return Optional.of(beforeLogin);
+      }
+      return always.serves(frame) ? Optional.of(always) : Optional.empty();
+    }
+  }
+
+  /**
+   * Serves a starting node.
+   *
+   * @param early the few APIs that it can serve already
+   * @param sasl takes the clients' logins; empty if they need none
+   */
+  ListenerApis(World world, Early early, Optional<SaslServers> sasl) {
+    this.world = world;
+    this.early = early;
+    this.sasl = sasl;
+    monitor = world.threads().newMonitor();
+  }
+
+  /** The login of a new connection; empty if the listener expects none. */
+  Optional<Authentication> newLogin(ServerResources shared, Consumer<String> failed) {
+    return sasl.map(
+        servers ->
+            new Authentication(world, servers, shared.longTokens(), shared.refusals(), failed));
+  }
+
+  /** Serves all APIs from now on. */
+  void open(RequestDispatcher everything) {
+    monitor.lock();
+    try {
+      all = everything;
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** Ends all waiting. */
+  void close() {
+    monitor.lock();
+    try {
+      closed = true;
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /**
+   * The handlers for a request. Waits if the node is still starting.
+   *
+   * @param frame the request, from its position to its limit
+   * @param hasLoggedIn true also if the listener expects no login
+   * @return null if the connection must be closed instead
+   */
+  @Nullable RequestDispatcher forRequest(ByteBuffer frame, boolean hasLoggedIn) {
+    RequestDispatcher everything = all;
+    if (everything != null) {
+      return everything;
+    }
+    Optional<RequestDispatcher> now = early.of(frame, hasLoggedIn);
+    return now.isPresent() ? now.get() : await();
+  }
+
+  private @Nullable RequestDispatcher await() {
+    long deadlineNanos = world.clock().nanoTime() + MAX_WAIT_NANOS;
+    monitor.lock();
+    try {
+      boolean waiting = true;
+      while (all == null && !closed && waiting) {
+        waiting = monitor.awaitUntil(deadlineNanos);
+      }
+      return all;
+    } finally {
+      monitor.unlock();
+    }
+  }
+}

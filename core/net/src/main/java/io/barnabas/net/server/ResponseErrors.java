@@ -1,0 +1,115 @@
+package io.barnabas.net.server;
+
+import io.barnabas.world.Counters;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Message;
+
+/**
+ * Counts the error codes in answers as {@code request-errors[API, error]}. An answer has a code for
+ * each of its parts, such as partitions. NONE is not counted. Thread-safe.
+ *
+ * <p>Kafka's messages have no common method for their codes, so reflection finds the fields. The
+ * answers to Produce and Fetch are read directly, because they are frequent.
+ */
+final class ResponseErrors {
+  private static final Set<String> CODES = Set.of("errorCode", "partitionErrorCode");
+
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          return codesAndParts(type);
+        }
+      };
+
+  private final Counters counters;
+  private final ApiKeys api;
+
+  ResponseErrors(Counters counters, ApiKeys api) {
+    this.counters = counters;
+    this.api = api;
+  }
+
+  void count(ApiMessage answer) {
+    if (api == ApiKeys.PRODUCE && answer instanceof ProduceResponseData produce) {
+      countOfProduce(produce);
+    } else if (api == ApiKeys.FETCH && answer instanceof FetchResponseData fetch) {
+      countOfFetch(fetch);
+    } else {
+      countWithin(answer);
+    }
+  }
+
+  private void countOfProduce(ProduceResponseData answer) {
+    for (var topic : answer.responses()) {
+      var partitions = topic.partitionResponses();
+      for (int i = 0; i < partitions.size(); i++) {
+        countCode(partitions.get(i).errorCode());
+      }
+    }
+  }
+
+  private void countOfFetch(FetchResponseData answer) {
+    countCode(answer.errorCode());
+    for (int topic = 0; topic < answer.responses().size(); topic++) {
+      var partitions = answer.responses().get(topic).partitions();
+      for (int i = 0; i < partitions.size(); i++) {
+        countCode(partitions.get(i).errorCode());
+      }
+    }
+  }
+
+  private void countWithin(Message message) {
+    try {
+      for (Field field : FIELDS.get(message.getClass())) {
+        if (field.getType() == short.class) {
+          countCode(field.getShort(message));
+        } else if (field.get(message) instanceof Collection<?> parts) {
+          countOfParts(parts);
+        }
+      }
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException("the fields of " + message.getClass() + " are closed", e);
+    }
+  }
+
+  private void countOfParts(Collection<?> parts) {
+    for (Object each : parts) {
+      if (!(each instanceof Message part)) {
+        // A list of numbers or texts has no codes.
+        return;
+      }
+      countWithin(part);
+    }
+  }
+
+  private void countCode(short code) {
+    if (code != 0) {
+      counters.count("request-errors", api.name, Errors.forCode(code).name()).increment();
+    }
+  }
+
+  private static List<Field> codesAndParts(Class<?> type) {
+    List<Field> found = new ArrayList<>();
+    for (Field field : type.getDeclaredFields()) {
+      boolean isWanted =
+          CODES.contains(field.getName()) || Collection.class.isAssignableFrom(field.getType());
+      // The only private list of a message holds its unknown tagged fields.
+      if (isWanted && !Modifier.isPrivate(field.getModifiers())) {
+        field.setAccessible(true);
+        found.add(field);
+      }
+    }
+    return List.copyOf(found);
+  }
+}

@@ -1,0 +1,311 @@
+package io.barnabas.net.server;
+
+import io.barnabas.net.StoredRecords;
+import io.barnabas.net.memory.NoMemoryException;
+import io.barnabas.net.memory.Slab;
+import io.barnabas.net.memory.SlabPool;
+import io.barnabas.world.Connection;
+import io.barnabas.world.FileRegion;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageSizeAccumulator;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.protocol.Writable;
+import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes answers to a connection through a small buffer. A full buffer is sent at once, so a client
+ * that does not read costs no more memory than that buffer, however long its answer is. Large
+ * records go from their buffers and files to the connection without a copy. For one thread at a
+ * time.
+ */
+final class ResponseWriter implements Writable {
+  /** Most answers are smaller. On the heap, because every connection keeps this buffer. */
+  private static final int FIRST_BYTES = 512;
+
+  private static final int BUFFER_BYTES = 16 * 1024;
+
+  /** Long files are sent in steps of this size, so that the idle check sees each step. */
+  private static final int FILE_STEP_BYTES = 256 * 1024;
+
+  private static final int MAX_COPIED_BYTES = 32 * 1024;
+
+  private final Connection connection;
+  private final SlabPool pool;
+
+  /** The measured answers whose last bytes are in the buffer. */
+  private final List<SampledTimes.Sample> unsent = new ArrayList<>(0);
+
+  private @Nullable ByteBuffer first;
+  private ByteBuffer out = ByteBuffer.allocate(0);
+  private @Nullable Slab slab;
+  private long streamedBytes;
+  private long writes;
+  private volatile long writesSeen;
+
+  ResponseWriter(Connection connection, SlabPool pool) {
+    this.connection = connection;
+    this.pool = pool;
+  }
+
+  /**
+   * Writes an answer. Its last bytes may stay in the buffer until {@link #flush}.
+   *
+   * @throws RuntimeException if the message cannot be written in this version
+   */
+  void write(PendingCall call, ApiMessage message) throws IOException {
+    SampledTimes.Sample sample = call.sample();
+    ObjectSerializationCache cache = new ObjectSerializationCache();
+    MessageSizeAccumulator size = new MessageSizeAccumulator();
+    message.addSize(size, cache, call.version());
+    call.holdResponse(size.sizeExcludingZeroCopy());
+    boolean flexible = call.api().responseHeaderVersion(call.version()) >= 1;
+    int length = Math.addExact(size.totalSize(), flexible ? 5 : 4);
+    long begin = streamedBytes + out.position();
+    try {
+      writeInt(length);
+      writeInt(call.correlationId());
+      if (flexible) {
+        writeByte((byte) 0);
+      }
+      message.write(this, cache, call.version());
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+    call.holdResponse(0);
+    long written = streamedBytes + out.position() - begin;
+    if (written != length + (long) Integer.BYTES) {
+      throw new IllegalStateException(
+          "an answer of %s bytes took %s".formatted(length + Integer.BYTES, written));
+    }
+    if (sample != null) {
+      unsent.add(sample);
+      if (out.position() == 0) {
+        countSent();
+      }
+    }
+  }
+
+  private void countSent() {
+    unsent.forEach(SampledTimes.Sample::sent);
+    unsent.clear();
+  }
+
+  /** The number of bytes that wait for {@link #flush}. */
+  int unflushedBytes() {
+    return out.position();
+  }
+
+  /** Sends the buffer's bytes and gives back its memory. */
+  void flush() throws IOException {
+    if (out.position() > 0) {
+      flushWith();
+    }
+    release();
+  }
+
+  /** Drops the buffer's bytes and gives back its memory. */
+  void release() {
+    Slab old = slab;
+    slab = null;
+    if (old != null) {
+      out = first == null ? ByteBuffer.allocate(0) : first;
+      pool.give(old);
+    }
+    out.clear();
+  }
+
+  /** The number of writes to the connection so far. For any thread. */
+  long writesSeen() {
+    return writesSeen;
+  }
+
+  private void flushWith(ByteBuffer... more) throws IOException {
+    ByteBuffer[] all = new ByteBuffer[more.length + 1];
+    all[0] = out.flip();
+    System.arraycopy(more, 0, all, 1, more.length);
+    long bytes = 0;
+    for (ByteBuffer buffer : all) {
+      bytes += buffer.remaining();
+    }
+    connection.write(all);
+    out.clear();
+    moved(bytes);
+    if (!unsent.isEmpty()) {
+      countSent();
+    }
+  }
+
+  private void moved(long bytes) {
+    streamedBytes += bytes;
+    writes++;
+    writesSeen = writes;
+  }
+
+  private ByteBuffer room(int bytes) {
+    if (out.remaining() < bytes) {
+      makeRoom(bytes);
+    }
+    return out;
+  }
+
+  private void makeRoom(int bytes) {
+    if (first == null && bytes <= FIRST_BYTES) {
+      first = ByteBuffer.allocate(FIRST_BYTES);
+      out = first;
+    } else if (slab == null || slab.capacity() < bytes) {
+      Slab larger = takeSlab(Math.max(BUFFER_BYTES, out.position() + bytes));
+      larger.bytes().put(out.flip());
+      release();
+      slab = larger;
+      out = larger.bytes();
+    }
+    if (out.remaining() < bytes) {
+      stream();
+    }
+  }
+
+  private Slab takeSlab(int bytes) {
+    try {
+      return pool.take(bytes);
+    } catch (NoMemoryException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void stream(ByteBuffer... more) {
+    try {
+      flushWith(more);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void writeByte(byte value) {
+    room(Byte.BYTES).put(value);
+  }
+
+  @Override
+  public void writeShort(short value) {
+    room(Short.BYTES).putShort(value);
+  }
+
+  @Override
+  public void writeInt(int value) {
+    room(Integer.BYTES).putInt(value);
+  }
+
+  @Override
+  public void writeLong(long value) {
+    room(Long.BYTES).putLong(value);
+  }
+
+  @Override
+  public void writeDouble(double value) {
+    room(Double.BYTES).putDouble(value);
+  }
+
+  @Override
+  public void writeByteArray(byte[] bytes) {
+    if (bytes.length <= BUFFER_BYTES) {
+      room(bytes.length).put(bytes);
+    } else {
+      stream(ByteBuffer.wrap(bytes));
+    }
+  }
+
+  @Override
+  public void writeByteBuffer(ByteBuffer bytes) {
+    if (bytes.remaining() <= BUFFER_BYTES) {
+      room(bytes.remaining()).put(bytes.duplicate());
+    } else {
+      stream(bytes.duplicate());
+    }
+  }
+
+  @Override
+  public void writeUnsignedVarint(int value) {
+    writeVarBits(value & 0xffffffffL);
+  }
+
+  @Override
+  public void writeVarint(int value) {
+    writeUnsignedVarint((value << 1) ^ (value >> 31));
+  }
+
+  @Override
+  public void writeVarlong(long value) {
+    writeVarBits((value << 1) ^ (value >> 63));
+  }
+
+  private void writeVarBits(long value) {
+    long rest = value;
+    while ((rest & ~0x7fL) != 0) {
+      writeByte((byte) (rest | 0x80));
+      rest >>>= 7;
+    }
+    writeByte((byte) rest);
+  }
+
+  @Override
+  public void writeRecords(BaseRecords records) {
+    switch (records) {
+      case StoredRecords stored -> stored.regions().forEach(this::writeRegion);
+      case MemoryRecords memory -> writeByteBuffer(memory.buffer());
+      case UnalignedMemoryRecords memory -> writeByteBuffer(memory.buffer());
+      default -> throw new UnsupportedOperationException("records of " + records.getClass());
+    }
+  }
+
+  private void writeRegion(FileRegion region) {
+    try {
+      if (region.length() <= MAX_COPIED_BYTES) {
+        copy(region);
+      } else {
+        transfer(region);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Copies a small region into the buffer, so that the whole answer goes out in one write and wakes
+   * the client once. In measurements this cost a third less than sending the file without a copy,
+   * even at 60 KB.
+   */
+  private void copy(FileRegion region) throws IOException {
+    ByteBuffer target = room(region.length());
+    int limit = target.limit();
+    int end = target.position() + region.length();
+    target.limit(end);
+    while (target.position() < end) {
+      int done = region.length() - target.remaining();
+      if (region.file().read(target, region.position() + done) < 0) {
+        throw new EOFException("the file ends before position " + (region.position() + done));
+      }
+    }
+    target.limit(limit);
+  }
+
+  private void transfer(FileRegion region) throws IOException {
+    stream();
+    release();
+    int step;
+    for (int done = 0; done < region.length(); done += step) {
+      step = Math.min(FILE_STEP_BYTES, region.length() - done);
+      connection.write(region.file(), region.position() + done, step);
+      moved(step);
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.barnabas.net.server;
+
+import io.barnabas.net.Admission;
+import io.barnabas.net.Client;
+import io.barnabas.net.ClientSoftware;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * The state that all calls of one connection share.
+ *
+ * @param client the other end, with the identity that it has proved so far
+ * @param admission decides which requests the client may send, and its rights
+ */
+record Session(
+    Client client,
+    ResponseQueue answers,
+    ReadPauses holds,
+    Admission admission,
+    RequestCounters counters) {
+
+  /** The same session with the client's proven identity. */
+  Session as(KafkaPrincipal principal) {
+    return new Session(client.as(principal), answers, holds, admission, counters);
+  }
+
+  /** The same session after the client has named its library. */
+  Session with(ClientSoftware software) {
+    return new Session(client.with(software), answers, holds, admission, counters);
+  }
+}

@@ -1,0 +1,55 @@
+package io.barnabas.net.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The bounds on the heap for requests and responses that wait. */
+class WaitingMemoryTest {
+  private final WaitingMemory memory = new WaitingMemory(100, 100, 100);
+  private final List<String> evicted = new ArrayList<>();
+
+  private WaitingMemory.Account holding(String name, long bytes) {
+    WaitingMemory.Account account = memory.open(() -> evicted.add(name));
+    account.hold(bytes);
+    return account;
+  }
+
+  @Test
+  void theConnectionsThatHaveWaitedLongestMakeRoom() {
+    WaitingMemory.Account busy = holding("busy", 30);
+    WaitingMemory.Account stuck = holding("stuck", 30);
+    holding("gone", 30).close();
+    busy.hold(-30);
+    busy.hold(30);
+    holding("new", 40);
+    assertThat(evicted).isEmpty();
+
+    holding("newer", 10);
+    assertThat(evicted).containsExactly("stuck");
+
+    stuck.hold(-30);
+    busy.hold(1_000);
+    assertThat(evicted).containsExactly("stuck", "new", "newer");
+  }
+
+  @Test
+  void queuedRequestsCountAlsoWithoutTheirConnection() {
+    WaitingMemory.Account first = holding("first", 0);
+    WaitingMemory.Account second = holding("second", 0);
+    first.requests().enqueue("a", 150);
+    first.close();
+    WaitingMemory.Queued requests = second.requests();
+    assertThat(requests.mayEnqueue()).isFalse();
+    assertThat(second.writes().mayEnqueue()).isTrue();
+
+    first.requests().dequeue("a");
+    first.requests().dequeue("a");
+    requests.enqueue("b", 60);
+    assertThat(requests.mayEnqueue()).isTrue();
+    requests.enqueue("c", 60);
+    assertThat(requests.mayEnqueue()).isFalse();
+  }
+}

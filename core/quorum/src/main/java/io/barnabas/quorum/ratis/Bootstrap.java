@@ -1,0 +1,410 @@
+package io.barnabas.quorum.ratis;
+
+import io.barnabas.quorum.InitialState;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.group.NewGroup;
+import io.barnabas.quorum.ratis.rpc.ControllerDiscovery;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.rpc.MembershipStatus;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.ClusterIds;
+import io.barnabas.quorum.ratis.storage.Generation;
+import io.barnabas.quorum.ratis.transport.PeerNames;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Finds out which cluster an empty directory belongs to, or founds one. A cluster is founded only
+ * by the lowest voter, and only when all voters answer that they belong to none and have no
+ * partitions; it writes down the cluster with all voters, and the others ask again and write down
+ * the same. A voter that finds itself in another one's founding is one of the founders; any other
+ * node begins as an observer. Each step may be the last one before a crash: the written results
+ * stay, and the node asks for the rest again.
+ */
+final class Bootstrap {
+  private final RatisOptions options;
+  private final QuorumMember self;
+  private final ControllerDiscovery greetings;
+
+  Bootstrap(RatisOptions options, QuorumMember self, MembershipRpc rpc) {
+    this.options = options;
+    this.self = self;
+    greetings = new ControllerDiscovery(options, rpc);
+  }
+
+  ControllerDiscovery greetings() {
+    return greetings;
+  }
+
+  /**
+   * What one round of questions brought: a cluster, or why there is none yet.
+   *
+   * @param afterLongWait replaces the obstacle once the wait is longer than a healthy restart
+   */
+  record Round(Optional<ClusterFile> cluster, String obstacle, Optional<String> afterLongWait) {
+    /** A round with the same message after a long wait. */
+    Round(Optional<ClusterFile> cluster, String obstacle) {
+      this(cluster, obstacle, Optional.empty());
+    }
+  }
+
+  /** What is on disk, once it is checked against the settings. */
+  Optional<ClusterFile> remembered() throws IOException {
+    Optional<ClusterFile> file = ClusterFile.read(options.directory());
+    if (file.isPresent()) {
+      ClusterFile cluster = file.get();
+      if (!PeerNames.same(cluster.self(), self)) {
+        throw new IOException(
+            ("The quorum's directory %s belongs to node %s with directory id %s, but this is node"
+                    + " %s with %s; give each node the directories that are its own")
+                .formatted(
+                    options.directory(),
+                    cluster.self().nodeId(),
+                    cluster.self().directoryId(),
+                    self.nodeId(),
+                    self.directoryId()));
+      }
+      checkClusterId(cluster.clusterId());
+    }
+    return file;
+  }
+
+  private void checkClusterId(UUID found) throws IOException {
+    if (options.clusterId().isPresent() && !options.clusterId().get().equals(found)) {
+      throw new IOException(
+          "%s the cluster %s, but the quorum belongs to %s"
+              .formatted(
+                  options
+                      .heritage()
+                      .orphans()
+                      .map("The data in %s is of"::formatted)
+                      .orElse("This node is for"),
+                  ClusterIds.text(options.clusterId().get()),
+                  ClusterIds.text(found)));
+    }
+  }
+
+  /** Asks all voters once. What comes of it is on disk. */
+  Round ask() throws IOException {
+    return ask(Optional::empty);
+  }
+
+  /**
+   * The same.
+   *
+   * @param veto says why this node must not bootstrap a cluster although all voters agree
+   */
+  Round ask(Supplier<Optional<String>> veto) throws IOException {
+    Optional<InitialState> alone = options.heritage().alone();
+    if (alone.isPresent()) {
+      return grow(alone.get());
+    }
+    Question question = new Question(Kind.GREET, Optional.empty(), self, false);
+    Map<Voter, Answer> answers = greetings.greet(question, greetings.named()).join();
+    List<UUID> clusters =
+        answers.values().stream()
+            .flatMap(answer -> answer.clusterId().stream())
+            .distinct()
+            .toList();
+    if (clusters.size() > 1) {
+      throw new IOException(
+          "The voters of %s belong to different clusters: %s"
+              .formatted(options.votersSetting(), describe(answers)));
+    }
+    if (clusters.size() == 1) {
+      checkClusterId(clusters.get(0));
+      return join(clusters.get(0), newest(answers.values()).orElseThrow());
+    }
+    return foundIfAllAgree(answers, veto.get());
+  }
+
+  /**
+   * Why no new cluster may begin with this node; empty if one may. A voter says that in its answer
+   * to a greeting.
+   */
+  String objection() {
+    return options
+        .heritage()
+        .orphans()
+        .map(
+            directory ->
+                ("node %s has partitions of the cluster %s in %s, and no controller that answers"
+                     + " has that cluster's metadata. Start a controller with its metadata"
+                     + " directory, mounted or restored from a backup. A new cluster begins only if"
+                     + " all data directories are empty")
+                    .formatted(
+                        self.nodeId(),
+                        ClusterIds.text(options.clusterId().orElseThrow()),
+                        directory))
+        .orElse("");
+  }
+
+  private Optional<String> objection(Map<Voter, Answer> answers) {
+    return Stream.concat(Stream.of(objection()), answers.values().stream().map(Answer::refusal))
+        .filter(text -> !text.isEmpty())
+        .findFirst();
+  }
+
+  /** Goes on with the answers of voters of which none belongs to a cluster. */
+  Round foundIfAllAgree(Map<Voter, Answer> answers, Optional<String> veto) throws IOException {
+    Optional<String> objection = objection(answers);
+    if (objection.isPresent()) {
+      return new Round(Optional.empty(), objection.get());
+    }
+    List<Voter> missing = missing(answers);
+    if (!missing.isEmpty()) {
+      return new Round(
+          Optional.empty(),
+          "the voters " + missing + " do not answer yet. A new cluster begins once all voters run");
+    }
+    Optional<Voter> differing =
+        answers.entrySet().stream()
+            .filter(answer -> !namesSameVoters(answer.getValue()))
+            .map(Map.Entry::getKey)
+            .findFirst();
+    if (differing.isPresent()) {
+      return new Round(
+          Optional.empty(),
+          ("voter %s has another %s (%s) than this node (%s); it has to be" + " the same for all")
+              .formatted(
+                  differing.get(),
+                  options.votersSetting(),
+                  ids(Objects.requireNonNull(answers.get(differing.get())).voters()),
+                  ids(greetings.namedMembers())));
+    }
+    if (greetings.named().isEmpty()) {
+      return new Round(Optional.empty(), "no bootstrap server is a controller");
+    }
+    int lowest = greetings.named().getFirst().nodeId();
+    if (lowest != self.nodeId()) {
+      return new Round(Optional.empty(), "voter %s founds the cluster".formatted(lowest));
+    }
+    Optional<Voter> shared = answers.isEmpty() ? greetings.sharedServer() : Optional.empty();
+    if (shared.isPresent()) {
+      return new Round(
+          Optional.empty(),
+          ("the bootstrap server %s may lead to other controllers, too, and each would bootstrap"
+                  + " its own cluster. Name each controller by the address that it advertises")
+              .formatted(shared.get()));
+    }
+    if (veto.isPresent()) {
+      return new Round(Optional.empty(), veto.get());
+    }
+    List<QuorumMember> founders = new ArrayList<>();
+    founders.add(self);
+    answers.values().forEach(answer -> founders.add(answer.self()));
+    founders.sort(Comparator.comparingInt(QuorumMember::nodeId));
+    UUID clusterId = options.clusterId().orElseGet(options.newClusterId());
+    return written(new ClusterFile(clusterId, self, founders, false));
+  }
+
+  /** The other voters that have not answered. */
+  private List<Voter> missing(Map<Voter, Answer> answers) {
+    return Stream.concat(greetings.named().stream(), greetings.unidentified().stream())
+        .filter(voter -> voter.nodeId() != self.nodeId() && !answers.containsKey(voter))
+        .toList();
+  }
+
+  /**
+   * Founds the quorum of a cluster that was this node alone until now. The others join it. Each of
+   * them has to say first that it belongs to no cluster: if this node's files are an old copy, the
+   * others may have gone on with the cluster.
+   */
+  private Round grow(InitialState alone) throws IOException {
+    UUID clusterId = options.clusterId().orElseThrow();
+    if (!options.roles().isController()) {
+      throw new IOException(
+          "The cluster's metadata is on node "
+              + self.nodeId()
+              + ", so controller.quorum.voters has to name it as well");
+    }
+    Question question = new Question(Kind.GREET, Optional.of(clusterId), self, false);
+    Map<Voter, Answer> answers = greetings.greetPatiently(question, greetings.named()).join();
+    for (var answer : answers.entrySet()) {
+      if (answer.getValue().clusterId().isPresent()) {
+        UUID other = answer.getValue().clusterId().get();
+        throw new IOException(
+            other.equals(clusterId)
+                ? "Voter "
+                    + answer.getKey()
+                    + " belongs to this cluster already, so this node's metadata is an old copy,"
+                    + " from when it was alone; to have it join the others, empty its data"
+                    + " directory"
+                : "This node has the data of the cluster "
+                    + ClusterIds.text(clusterId)
+                    + ", but voter "
+                    + answer.getKey()
+                    + " that of "
+                    + ClusterIds.text(other)
+                    + "; two clusters cannot become one: a node that is to join another one's"
+                    + " cluster needs an empty data directory");
+      }
+    }
+    Optional<String> objection = objection(answers);
+    if (objection.isPresent()) {
+      return new Round(Optional.empty(), objection.get());
+    }
+    List<Voter> missing = missing(answers);
+    if (!missing.isEmpty()) {
+      return new Round(
+          Optional.empty(),
+          "this node was alone until now, and the voters "
+              + missing
+              + " do not answer; start them, new ones with empty data directories. One that belongs"
+              + " to this cluster already would say that this node's metadata is an old copy");
+    }
+    List<Integer> invited =
+        greetings.named().stream().map(Voter::nodeId).filter(id -> id != self.nodeId()).toList();
+    ClusterFile founded =
+        new ClusterFile(
+            clusterId, self, List.of(self), true, Generation.first(clusterId), 0, invited, false);
+    NewGroup.found(options.directory(), founded, alone, alone.epoch());
+    return new Round(Optional.of(founded), "");
+  }
+
+  /**
+   * Founders are in what the others wrote down. Another node waits until one of these takes part,
+   * as they may be about to found the cluster anew.
+   */
+  private Round join(UUID clusterId, Answer member) throws IOException {
+    MembershipStatus standing =
+        member.standing().orElseGet(() -> MembershipStatus.usual(clusterId));
+    boolean founder = member.voters().stream().anyMatch(voter -> PeerNames.same(voter, self));
+    if (!founder && !standing.settled()) {
+      return new Round(
+          Optional.empty(), "the voters with the cluster's metadata have not agreed yet");
+    }
+    return written(
+        new ClusterFile(
+            clusterId,
+            self,
+            member.voters(),
+            false,
+            standing.generation(),
+            0,
+            standing.invited(),
+            false));
+  }
+
+  private boolean namesSameVoters(Answer answer) {
+    return ids(answer.voters()).equals(ids(greetings.namedMembers()));
+  }
+
+  /** Not the addresses: one node may well reach another in its own way. */
+  private static List<Integer> ids(List<QuorumMember> voters) {
+    return voters.stream().map(QuorumMember::nodeId).sorted().toList();
+  }
+
+  private Round written(ClusterFile file) throws IOException {
+    file.write(options.directory());
+    return new Round(Optional.of(file), "");
+  }
+
+  /**
+   * The one that knows best: of the latest founding that any node takes part in, and the leader if
+   * it is there. A founding that only waits does not count yet: it may have been made by mistake,
+   * while the other controllers could not be reached and went on.
+   */
+  static Optional<Answer> newest(Collection<Answer> answers) {
+    return answers.stream()
+        .filter(answer -> answer.standing().isPresent())
+        .max(
+            Comparator.comparing(Answer::isSettled)
+                .thenComparingInt(Bootstrap::number)
+                .thenComparing(Answer::leads));
+  }
+
+  /**
+   * Whether most voters of a founding take part in it. It is served then, or is about to be, so no
+   * later one overrules it.
+   *
+   * @param more one that takes part besides those that answer
+   */
+  static boolean isServed(
+      Generation founding, Collection<Answer> answers, Optional<QuorumMember> more) {
+    List<Answer> there =
+        answers.stream().filter(answer -> answer.isSettled() && answer.isOf(founding)).toList();
+    List<QuorumMember> members =
+        Stream.concat(there.stream().map(Answer::self), more.stream()).toList();
+    return there.stream()
+        .map(Answer::voters)
+        .anyMatch(
+            voters ->
+                2 * voters.stream().filter(voter -> PeerNames.isIn(members, voter)).count()
+                    > voters.size());
+  }
+
+  /**
+   * A controller that goes on with an earlier founding than this node's, as most of its voters do.
+   * They could not be reached when this node founded the cluster anew, which was a mistake.
+   */
+  static Optional<Answer> overruling(ClusterFile own, Collection<Answer> answers) {
+    return answers.stream()
+        .filter(answer -> answer.clusterId().equals(Optional.of(own.clusterId())))
+        .filter(Answer::isSettled)
+        .filter(
+            answer -> {
+              Generation other = answer.standing().orElseThrow().generation();
+              return own.generation().isLaterThan(other)
+                  && isServed(other, answers, Optional.empty());
+            })
+        .findFirst();
+  }
+
+  private static int number(Answer answer) {
+    return answer.standing().orElseThrow().generation().number();
+  }
+
+  /**
+   * Whether voters belong to another cluster than this node's directory.
+   *
+   * @return what they say, if any does
+   * @throws IOException if most of all voters do
+   */
+  Optional<String> disagreement(ClusterFile cluster, Map<Voter, Answer> answers)
+      throws IOException {
+    long others =
+        answers.values().stream()
+            .flatMap(answer -> answer.clusterId().stream())
+            .filter(id -> !id.equals(cluster.clusterId()))
+            .count();
+    if (others == 0) {
+      return Optional.empty();
+    }
+    String text =
+        "The quorum's directory %s is of the cluster %s, but voters belong to another one: %s"
+            .formatted(
+                options.directory(), ClusterIds.text(cluster.clusterId()), describe(answers));
+    if (2 * others > options.voters().size()) {
+      throw new IOException(
+          text
+              + "; correct "
+              + options.votersSetting()
+              + ", or, if this node is to join them without its"
+              + " data, give it a data directory that is empty as a whole");
+    }
+    return Optional.of(text);
+  }
+
+  private static String describe(Map<Voter, Answer> answers) {
+    List<String> texts = new ArrayList<>();
+    answers.forEach(
+        (voter, answer) ->
+            texts.add(voter + " to " + answer.clusterId().map(ClusterIds::text).orElse("none")));
+    return String.join(", ", texts);
+  }
+}

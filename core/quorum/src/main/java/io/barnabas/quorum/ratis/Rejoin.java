@@ -1,0 +1,305 @@
+package io.barnabas.quorum.ratis;
+
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.Bootstrap.Round;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.group.NewGroup;
+import io.barnabas.quorum.ratis.group.StoredGroup;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.rpc.MembershipRpc;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.Generation;
+import io.barnabas.quorum.ratis.storage.LogEnd;
+import io.barnabas.quorum.ratis.transport.PeerNames;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A node that starts with a directory of its cluster asks the others before it votes or follows.
+ * Only with a majority could it do either, so it waits until it has heard one, and learns on the
+ * way whether the cluster was founded anew without it. Then it sets its own files aside and joins
+ * as a new member.
+ *
+ * <p>Voters whose directories are copies from a backup may have forgotten what they promised, and
+ * two older copies would overrule the newest. So they do not vote: if enough others go on, they
+ * join these as new members. Else the one with the newest entries founds the cluster anew, as soon
+ * as each voter was heard. Of the supervisor's thread, but for {@link #end} and {@link #voters}.
+ */
+final class Rejoin {
+  private static final long ASK_TIMEOUT_MS = 8_000;
+
+  private final RatisOptions options;
+  private final QuorumMember self;
+  private final MembershipRpc rpc;
+  private final Bootstrap founding;
+
+  /** Nothing if Ratis has no files in the directory. */
+  private volatile Optional<StoredGroup> stored = Optional.empty();
+
+  Rejoin(RatisOptions options, QuorumMember self, MembershipRpc rpc, Bootstrap founding) {
+    this.options = options;
+    this.self = self;
+    this.rpc = rpc;
+    this.founding = founding;
+  }
+
+  /**
+   * Reads how far the directory's log goes. Before the others can ask for that: they would take an
+   * older copy for the newest.
+   */
+  void recall(ClusterFile own) throws IOException {
+    if (own.hasState(options.directory())) {
+      stored = Optional.of(StoredGroup.read(own, options.directory(), options.tuning()));
+    }
+  }
+
+  /** The last entry on disk. */
+  LogEnd end() {
+    return stored.map(StoredGroup::end).orElse(LogEnd.NONE);
+  }
+
+  /** The voters as far as this node's files say. */
+  List<QuorumMember> voters(ClusterFile own) {
+    // Before it begins, what is stored is of the founding that it was in until now.
+    return own.begun() ? stored.map(StoredGroup::voters).orElse(own.voters()) : own.voters();
+  }
+
+  /**
+   * Asks the others once.
+   *
+   * @param own what the directory says
+   * @return the cluster as the node takes part in it, on disk; or why it has to wait
+   */
+  Round ask(ClusterFile own) throws IOException {
+    if (own.begun() && stored.isEmpty()) {
+      // The start refuses: what this node promised is gone.
+      return new Round(Optional.of(own), "");
+    }
+    Map<Voter, Answer> answers = hear(own);
+    Optional<String> disagreement = founding.disagreement(own, answers);
+    List<Answer> ours =
+        answers.values().stream()
+            .filter(answer -> answer.clusterId().equals(Optional.of(own.clusterId())))
+            .filter(answer -> answer.standing().isPresent())
+            .toList();
+    Optional<Answer> newest = Bootstrap.newest(ours);
+    if (newest.isPresent() && !newest.get().isOf(own.generation())) {
+      Generation other = newest.get().standing().orElseThrow().generation();
+      if (other.isLaterThan(own.generation()) && mayOverrule(newest.get(), own, ours)) {
+        // One that only waits may never begin: this node would be missed where it was.
+        return newest.get().isSettled() || own.restored()
+            ? joinAnew(own, other, ours)
+            : waiting("node " + newest.get().self().nodeId() + " founds the cluster anew");
+      }
+      if (!own.restored() && Bootstrap.overruling(own, ours).isPresent()) {
+        // This founding stays overruled while the others are down.
+        ClusterFile.declareRestored(options.directory());
+      }
+      if (other.contradicts(own.generation())
+          || (newest.get().isSettled() && own.generation().isLaterThan(other))) {
+        return waiting(twoFoundings(own.generation(), other, newest.get().self().nodeId()));
+      }
+    }
+    Round round = takePart(own, ours.stream().filter(a -> a.isOf(own.generation())).toList());
+    return round.cluster().isEmpty() && disagreement.isPresent()
+        ? waiting(disagreement.get())
+        : round;
+  }
+
+  /** A founding that was overruled itself is marked as a copy: these count among copies only. */
+  private boolean mayOverrule(Answer later, ClusterFile own, List<Answer> ours) {
+    return (own.restored() || !later.isRestored())
+        && !Bootstrap.isServed(own.generation(), ours, Optional.of(self));
+  }
+
+  /** Before a majority goes on without a leader: a node that is slow may know that it must not. */
+  private Map<Voter, Answer> hear(ClusterFile own) {
+    Question question = Question.of(Kind.GREET, own, self);
+    List<Voter> others = controllers(own);
+    Map<Voter, Answer> answers = founding.greetings().greet(question, others).join();
+    boolean mayGoOn =
+        2 * (answers.size() + 1) > others.size() + 1
+            && answers.values().stream().noneMatch(Answer::leads);
+    return mayGoOn && answers.size() < others.size()
+        ? founding.greetings().greetPatiently(question, others).join()
+        : answers;
+  }
+
+  private static Round waiting(String obstacle) {
+    return new Round(Optional.empty(), obstacle);
+  }
+
+  private static String twoFoundings(Generation own, Generation other, int otherNode) {
+    return other.contradicts(own)
+        ? "this cluster was founded anew on two nodes, this one and node "
+            + otherNode
+            + "; repeat ./barnabas cluster recover on the one that is to count"
+        : earlierOneServes(otherNode);
+  }
+
+  /** What is to be done about a founding that was a mistake. */
+  static String earlierOneServes(int otherNode) {
+    return "node "
+        + otherNode
+        + " runs with this cluster as it was before it was founded anew here; to go on with that,"
+        + " empty this node's data directory, so that it joins; to go on with what is here, stop"
+        + " all controllers and repeat ./barnabas cluster recover on this node";
+  }
+
+  /** Those of the settings, and others that vote as far as is known here. */
+  private List<Voter> controllers(ClusterFile own) {
+    Map<Integer, Voter> byNode = new LinkedHashMap<>();
+    founding.greetings().named().forEach(voter -> byNode.put(voter.nodeId(), voter));
+    rpc.addresses()
+        .of(voters(own))
+        .forEach(voter -> byNode.putIfAbsent(voter.nodeId(), Voter.of(voter)));
+    byNode.remove(self.nodeId());
+    return List.copyOf(byNode.values());
+  }
+
+  /** All that answered belong to the same founding. */
+  private Round takePart(ClusterFile own, List<Answer> answers) throws IOException {
+    List<QuorumMember> voters = voters(own);
+    boolean votes = PeerNames.isIn(voters, self);
+    boolean restored = votes && own.restored();
+    if (!own.begun() && !restored) {
+      return goOn(own);
+    }
+    long sound =
+        answers.stream()
+                .filter(answer -> PeerNames.isIn(voters, answer.self()) && !answer.isRestored())
+                .count()
+            + (votes && !restored ? 1 : 0);
+    if (2 * sound > voters.size() || answers.stream().anyMatch(Answer::leads)) {
+      return restored ? joinAnew(own, own.generation(), answers) : goOn(own);
+    }
+    List<Voter> silent =
+        controllers(own).stream().filter(each -> !isHeard(each, voters, answers)).toList();
+    if (!silent.isEmpty()) {
+      return missing(silent, restored);
+    }
+    return votes
+        ? compareCopies(own, answers)
+        : waiting("the controllers have not agreed yet whose metadata is the newest");
+  }
+
+  /** One without a vote has promised nothing: it may follow with a copy. */
+  private Round goOn(ClusterFile own) throws IOException {
+    ClusterFile compared = own.asRestored(false);
+    if (own.restored()) {
+      compared.write(options.directory());
+    }
+    return new Round(Optional.of(compared), "");
+  }
+
+  /** A voter counts with the disk that it voted with. */
+  private static boolean isHeard(Voter each, List<QuorumMember> voters, List<Answer> answers) {
+    return answers.stream()
+        .map(Answer::self)
+        .filter(member -> member.nodeId() == each.nodeId())
+        .anyMatch(
+            member ->
+                PeerNames.isIn(voters, member)
+                    || voters.stream().noneMatch(voter -> voter.nodeId() == each.nodeId()));
+  }
+
+  private static Round missing(List<Voter> silent, boolean restored) {
+    String named = silent.stream().map(Voter::toString).collect(Collectors.joining(", "));
+    if (restored) {
+      return waiting(
+          "this node's metadata is a copy from a backup, or others went on without it: of the"
+              + " controllers, these did not tell theirs: "
+              + named
+              + "; start them with their data or a copy of it, or give them up with ./barnabas"
+              + " cluster recover");
+    }
+    return new Round(
+        Optional.empty(),
+        "of its controllers, these are not ready yet: " + named,
+        Optional.of(
+            "of its controllers, these cannot be reached, or have lost their metadata: "
+                + named
+                + "; if their disks are lost, see ./barnabas cluster recover --help"));
+  }
+
+  /** Every voter was heard, and too few of them can go on: the newest metadata counts. */
+  private Round compareCopies(ClusterFile own, List<Answer> answers) throws IOException {
+    Optional<Answer> newer =
+        answers.stream()
+            .filter(answer -> PeerNames.isIn(answer.voters(), answer.self()) && isNewer(answer))
+            .max(Comparator.comparing(Answer::logEnd));
+    if (newer.isEmpty()) {
+      StoredGroup newest =
+          stored.orElseThrow(
+              () ->
+                  new IOException(
+                      "None of the controllers has any metadata; empty their data directories, so"
+                          + " that they found a cluster"));
+      return new Round(Optional.of(NewGroup.foundAnew(options, own, newest)), "");
+    }
+    return waiting(
+        "node "
+            + newer.get().self().nodeId()
+            + " has the newest metadata of all controllers"
+            + (newer.get().isSettled()
+                ? ": start it again, so that the cluster goes on with that"
+                : ", and founds the cluster anew"));
+  }
+
+  /** Of equal ones that of the lowest node counts. */
+  private boolean isNewer(Answer other) {
+    int order = other.logEnd().compareTo(end());
+    return order > 0 || (order == 0 && other.self().nodeId() < self.nodeId());
+  }
+
+  /**
+   * Joins as one that has promised nothing. While its former vote counts there, it cannot: others
+   * may rely on what it promised with files that are not here.
+   */
+  private Round joinAnew(ClusterFile own, Generation generation, List<Answer> ours)
+      throws IOException {
+    Answer member =
+        ours.stream()
+            .filter(answer -> answer.isOf(generation))
+            .max(Comparator.comparing(Answer::leads))
+            .orElseThrow();
+    if (!PeerNames.isIn(member.voters(), self)) {
+      List<Integer> invited = new ArrayList<>(member.standing().orElseThrow().invited());
+      if (own.invitesSelf() && !invited.contains(self.nodeId())) {
+        invited.add(self.nodeId());
+      }
+      ClusterFile joining = own.joining(generation, member.voters(), invited);
+      joining.write(options.directory());
+      return new Round(Optional.of(joining), "");
+    }
+    if (!member.leads()) {
+      return waiting("the voters that go on have no leader yet");
+    }
+    if (!own.invitesSelf()) {
+      own.inviting(self.nodeId()).write(options.directory());
+    }
+    String refusal =
+        rpc.ask(
+                member.self().host(),
+                member.self().port(),
+                Question.of(Kind.REMOVE, own, self).as(generation),
+                ASK_TIMEOUT_MS)
+            .handle(
+                (answer, failure) ->
+                    failure == null ? answer.refusal() : String.valueOf(failure.getMessage()))
+            .join();
+    return waiting(
+        refusal.isEmpty()
+            ? "this node joins again as a new member"
+            : "the vote that this node had is still counted: " + refusal);
+  }
+}

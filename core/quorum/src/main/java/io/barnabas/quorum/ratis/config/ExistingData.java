@@ -1,0 +1,37 @@
+package io.barnabas.quorum.ratis.config;
+
+import io.barnabas.quorum.InitialState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The data that a node brings along when it takes part in a quorum of several.
+ *
+ * @param alone its metadata from the time when it was its whole cluster; it founds the quorum with
+ *     that
+ * @param maker makes the state of a cluster that is founded anew from this node's files
+ * @param orphans a directory with partitions whose metadata this node lacks; no new cluster begins
+ *     with this node then
+ */
+public record ExistingData(
+    Optional<InitialState> alone, InitialState.Maker maker, Optional<Path> orphans) {
+  /** The data of a node that has no partitions without metadata. */
+  public ExistingData(Optional<InitialState> alone, InitialState.Maker maker) {
+    this(alone, maker, Optional.empty());
+  }
+
+  /** The same, and a directory with partitions whose metadata this node lacks. */
+  public ExistingData withOrphansIn(Path directory) {
+    return new ExistingData(alone, maker, Optional.of(directory));
+  }
+
+  /** Nothing: the node was never alone, and its files are the ones that it left. */
+  public static ExistingData none() {
+    return new ExistingData(
+        Optional.empty(),
+        stored -> {
+          throw new IOException("This quorum cannot be founded anew");
+        });
+  }
+}

@@ -1,0 +1,70 @@
+package io.barnabas.quorum.ratis.group;
+
+import io.barnabas.quorum.QuorumLogger;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.transport.PeerNames;
+import io.barnabas.world.World;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.util.PeerProxyMap;
+import org.apache.ratis.util.function.CheckedSupplier;
+
+/**
+ * The addresses to which Ratis sends. Ratis (3.3.0) keeps the first address that it has seen of a
+ * member until the process ends. Safe for use by any thread.
+ */
+public final class PeerAddresses {
+  private PeerAddresses() {}
+
+  /** Has Ratis send to the observers in the newest list of members, and to these voters. */
+  public static void follow(
+      World world, RaftNode node, RaftConfiguration members, List<QuorumMember> voters) {
+    members.getCurrentPeers(RaftPeerRole.LISTENER).forEach(observer -> use(world, node, observer));
+    voters.forEach(voter -> use(world, node, PeerNames.peer(voter, RaftPeerRole.FOLLOWER)));
+  }
+
+  /** Has Ratis send to this address of a member. A sender connects anew after its next failure. */
+  public static void use(World world, RaftNode node, RaftPeer member) {
+    PeerProxyMap<?> connections = ((GrpcServicesImpl) node.server().getServerRpc()).getProxies();
+    CheckedSupplier<? extends Closeable, IOException> former;
+    synchronized (field(connections, "resetLock")) {
+      Map<?, ?> byId = (Map<?, ?>) field(connections, "peers");
+      Object known = byId.get(member.getId());
+      if (known == null
+          || ((RaftPeer) field(known, "peer")).getAddress().equals(member.getAddress())) {
+        return;
+      }
+      former = connections.computeIfAbsent(member);
+      byId.remove(member.getId());
+      connections.addRaftPeers(member);
+    }
+    // Closing a connection to a silent address takes seconds.
+    world.threads().startPlatform("barnabas-former-address", () -> close(former));
+  }
+
+  private static void close(CheckedSupplier<? extends Closeable, IOException> former) {
+    try {
+      former.get().close();
+    } catch (IOException e) {
+      QuorumLogger.LOG.debug("Ratis has closed the connection to the former address already", e);
+    }
+  }
+
+  /** Ratis has no public way to change an address. */
+  private static Object field(Object owner, String name) {
+    try {
+      Field field = owner.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      return field.get(owner);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("This version of Ratis keeps addresses in another way than 3.3.0", e);
+    }
+  }
+}

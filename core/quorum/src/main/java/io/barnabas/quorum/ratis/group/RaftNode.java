@@ -1,0 +1,356 @@
+package io.barnabas.quorum.ratis.group;
+
+import io.barnabas.quorum.QuorumLogger;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisSettings;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.SnapshotFiles;
+import io.barnabas.quorum.ratis.storage.VoteFile;
+import io.barnabas.quorum.ratis.transport.LeadershipCheck;
+import io.barnabas.quorum.ratis.transport.PeerNames;
+import io.barnabas.quorum.ratis.transport.RaftChannels;
+import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
+import io.barnabas.quorum.ratis.transport.RatisGlobals;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/** Ratis's server, and its one group once there is one. */
+public final class RaftNode {
+  private final RatisOptions options;
+  private final QuorumMember self;
+  private final RaftPeerId id;
+  private final RaftProperties properties;
+  private final RaftServer server;
+  private final RaftRequestAdmission gate;
+  private volatile RaftServer.@Nullable Division division;
+
+  /** Whether the group started as one that may stand for election. */
+  private volatile boolean mayStand;
+
+  private RaftNode(
+      RatisOptions options,
+      QuorumMember self,
+      RaftProperties properties,
+      RaftServer server,
+      RaftRequestAdmission gate) {
+    this.options = options;
+    this.self = self;
+    this.id = PeerNames.peerId(self);
+    this.properties = properties;
+    this.server = server;
+    this.gate = gate;
+  }
+
+  /**
+   * Listens, without a group.
+   *
+   * @param gate lets other servers' requests through while the group runs
+   * @param check is told what followers answer
+   * @throws IOException with a message for the operator, if it cannot
+   */
+  public static RaftNode listen(
+      RatisOptions options,
+      QuorumMember self,
+      GrpcServices.Customizer services,
+      RaftRequestAdmission gate,
+      LeadershipCheck check,
+      Supplier<StateMachine> stateMachines)
+      throws IOException {
+    RatisGlobals.configure();
+    RaftProperties properties = RatisSettings.of(options);
+    RaftServer server;
+    try {
+      server =
+          RaftServer.newBuilder()
+              .setServerId(PeerNames.peerId(self))
+              .setProperties(properties)
+              .setParameters(RatisSettings.parameters(options, services, check))
+              .setStateMachineRegistry(group -> stateMachines.get())
+              .build();
+      if (options.streams().isPresent()) {
+        RaftChannels.install(server, options.streams().get());
+      }
+    } catch (RuntimeException e) {
+      throw new IOException("The quorum's server cannot be set up: " + e.getMessage(), e);
+    }
+    try {
+      server.start();
+    } catch (IOException | RuntimeException e) {
+      server.close();
+      throw new IOException(
+          "The quorum cannot listen at port %s: %s".formatted(options.bindPort(), rootMessage(e)),
+          e);
+    }
+    return new RaftNode(options, self, properties, server, gate);
+  }
+
+  /** The message of the deepest cause that has one. */
+  private static String rootMessage(Throwable failure) {
+    String message = failure.toString();
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      message = cause.getMessage() == null ? message : cause.getMessage();
+    }
+    return message;
+  }
+
+  public RaftServer server() {
+    return server;
+  }
+
+  public RaftPeerId id() {
+    return id;
+  }
+
+  /** Nothing before the group is begun. */
+  public RaftServer.@Nullable Division division() {
+    return division;
+  }
+
+  /**
+   * Begins the group, or goes on with what is on disk.
+   *
+   * @param votes whether this node has a vote, as far as its disk says
+   */
+  void begin(ClusterFile cluster, boolean votes) throws IOException {
+    Path state = cluster.raftDirectory(options.directory());
+    if (cluster.begun() && !cluster.hasState(options.directory())) {
+      throw new IOException(
+          ("%s is gone, in which this node kept what it promised to the quorum; restore it as it"
+                  + " was last, or empty the whole data directory %s, not only a part of it, so"
+                  + " that the node joins as a new one")
+              .formatted(state, options.directory().toAbsolutePath().getParent()));
+    }
+    cluster.setEarlierAside(options.directory());
+    cluster.repair(options.directory());
+    cluster.forceOpenSegment(options.directory());
+    Path storage = cluster.makeStorage(options.directory());
+    RatisSettings.setStorage(properties, storage);
+    add(cluster, votes);
+    if (!cluster.begun()) {
+      SnapshotFiles.forceDirectory(state);
+      SnapshotFiles.forceDirectory(storage);
+      cluster.asBegun().write(options.directory());
+    }
+  }
+
+  private void add(ClusterFile cluster, boolean votes) throws IOException {
+    RatisSettings.setElectionTimeouts(properties, options.tuning(), votes);
+    mayStand = votes;
+    RaftGroupId groupId = RaftGroupId.valueOf(cluster.generation().group());
+    RaftGroup group = RaftGroup.valueOf(groupId, peers(cluster));
+    await(
+        server.groupManagementAsync(
+            GroupManagementRequest.newAdd(ClientId.randomId(), id, 1, group, false)));
+    RaftServer.Division begun = server.getDivision(groupId);
+    division = begun;
+    VoteFile.install(begun);
+    gate.watch(new UnflushedEntries(begun));
+    gate.open();
+  }
+
+  /**
+   * The group's first members. A node that is not among the voters must list itself as a listener.
+   */
+  private List<RaftPeer> peers(ClusterFile cluster) {
+    List<RaftPeer> peers = new ArrayList<>();
+    boolean voter = false;
+    for (QuorumMember member : cluster.voters()) {
+      peers.add(PeerNames.peer(member, RaftPeerRole.FOLLOWER));
+      voter |= PeerNames.same(member, self);
+    }
+    if (!voter) {
+      peers.add(PeerNames.peer(self, RaftPeerRole.LISTENER));
+    }
+    return peers;
+  }
+
+  /** Ends the group here, and waits for its threads. */
+  void stop(ClusterFile cluster) throws IOException {
+    prepareEnd();
+    RaftGroupId groupId = RaftGroupId.valueOf(cluster.generation().group());
+    await(
+        server.groupManagementAsync(
+            GroupManagementRequest.newRemove(ClientId.randomId(), id, 2, groupId, false, false)));
+  }
+
+  /** Begins the group again after a {@link #stop}; fails while the former one uses its files. */
+  void goOn(ClusterFile cluster, boolean votes) throws IOException {
+    add(cluster, votes);
+  }
+
+  private static void await(CompletableFuture<RaftClientReply> reply) throws IOException {
+    try {
+      RaftClientReply done = reply.join();
+      if (done.getException() != null) {
+        throw done.getException();
+      }
+    } catch (CompletionException e) {
+      Throwable cause = JavaUtils.unwrapCompletionException(e);
+      while (cause instanceof CompletionException && cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      if (cause instanceof RuntimeException runtime) {
+        throw runtime;
+      }
+      throw new IOException("The quorum cannot start: " + rootMessage(cause), cause);
+    }
+  }
+
+  /**
+   * Opens a new connection to a member that has just started. After a refusal, gRPC pauses before
+   * it connects again, even if the member listens by then. A leader's calls do not pause.
+   */
+  public void callAnew(QuorumMember started) {
+    RaftServer.Division current = division;
+    if (current != null && !current.getInfo().isLeader()) {
+      server
+          .getServerRpc()
+          .handleException(
+              PeerNames.peerId(started), new ConnectException("It did not listen before"), true);
+    }
+  }
+
+  /** Whether this node leads, and may propose. */
+  public boolean isReadyLeader() {
+    RaftServer.Division current = division;
+    return current != null && current.getInfo().isLeader() && current.getInfo().isLeaderReady();
+  }
+
+  public RaftRequestAdmission gate() {
+    return gate;
+  }
+
+  /** Whether the group started as one that may stand for election. */
+  public boolean mayStand() {
+    return mayStand;
+  }
+
+  /**
+   * Whether the group may begin anew as one that may stand for election, once this node has a vote.
+   * A restart before the commit would delay the change that gives the vote. But if the leader is
+   * gone, the others may need this vote to elect the next one. Until the restart this node refuses
+   * it: Ratis takes a leader for alive as long as the election timer sleeps.
+   */
+  public boolean mayTakeVote() {
+    RaftServer.Division current = division;
+    return current != null
+        && !mayStand
+        && (current.getRaftConf().getLogEntryIndex() <= current.getRaftLog().getLastCommittedIndex()
+            || LeaderSilence.isSilent(current, options.tuning().electionTimeoutMaxMs()));
+  }
+
+  /**
+   * Whether this node has a vote in the newest list of members. While a node catches up, it passes
+   * through older lists. One of them may have the vote that the node had before.
+   */
+  public boolean hasCurrentVote() {
+    RaftServer.Division current = division;
+    if (current == null || !mayStand) {
+      return false;
+    }
+    long nextIndex = current.getRaftLog().getNextIndex();
+    return current.getCommitInfos().stream().allMatch(each -> each.getCommitIndex() < nextIndex)
+        && hasVote();
+  }
+
+  /** Whether this node has a vote by the members that it knows. */
+  boolean hasVote() {
+    RaftConfiguration members = configuration();
+    return members != null && members.getPeer(id, RaftPeerRole.FOLLOWER) != null;
+  }
+
+  /**
+   * Whether Ratis (3.3.0) waits for a leader before it votes here. It does so if this node stopped
+   * while it got its vote. The others may need that vote to have a leader.
+   */
+  public boolean waitsForLeader() {
+    RaftServer.Division current = division;
+    return current != null
+        && current.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+        && hasVote();
+  }
+
+  /** Ends that by a heartbeat without content, as if from another voter that leads. */
+  public void takePart() {
+    RaftServer.Division current = division;
+    if (current == null) {
+      return;
+    }
+    Optional<RaftPeer> other =
+        current.getRaftConf().getCurrentPeers().stream()
+            .filter(peer -> !peer.getId().equals(id))
+            .findFirst();
+    if (other.isPresent() && waitsForLeader()) {
+      try {
+        var _ = server.appendEntriesAsync(heartbeat(current, other.get().getId()));
+      } catch (IOException e) {
+        QuorumLogger.LOG.info("This node does not vote yet: {}", e.getMessage());
+      }
+    }
+  }
+
+  private AppendEntriesRequestProto heartbeat(RaftServer.Division to, RaftPeerId from) {
+    return AppendEntriesRequestProto.newBuilder()
+        .setServerRequest(
+            RaftRpcRequestProto.newBuilder()
+                .setRequestorId(from.toByteString())
+                .setReplyId(id.toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(to.getGroup().getGroupId())))
+        .setLeaderTerm(to.getInfo().getCurrentTerm())
+        .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+        .build();
+  }
+
+  /** Whether Ratis takes this node for a voter. */
+  public boolean votes() {
+    RaftServer.Division current = division;
+    return current != null && current.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
+  }
+
+  /** The members, as far as this node knows. */
+  public @Nullable RaftConfiguration configuration() {
+    RaftServer.Division current = division;
+    return current == null ? null : current.getRaftConf();
+  }
+
+  public void close() throws IOException {
+    prepareEnd();
+    server.close();
+  }
+
+  private void prepareEnd() {
+    gate.close();
+    RaftServer.Division current = division;
+    if (current != null) {
+      LogEvictor.end(current);
+    }
+  }
+}

@@ -1,0 +1,491 @@
+package io.barnabas.quorum.ratis.group;
+
+import io.barnabas.quorum.Leadership;
+import io.barnabas.quorum.NotAppendedException;
+import io.barnabas.quorum.NotLeadingException;
+import io.barnabas.quorum.QuorumLogger;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.group.Proposals.Proposal;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.transport.LeadershipCheck;
+import io.barnabas.quorum.ratis.transport.PeerNames;
+import io.barnabas.world.Clock;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** The cluster's running Raft group on this node: proposals, reads and the leader. */
+public final class RatisGroup implements QuorumStateMachine.Events {
+  private static final Logger LOG = QuorumLogger.LOG;
+
+  /** While so many are open, another one is refused. */
+  public static final int MAX_OPEN_PROPOSALS = 16;
+
+  private static final long SETTLE_NANOS = 2_000_000_000L;
+  private static final long SNAPSHOT_TIMEOUT_MS = 60_000;
+
+  /** A server that takes longer to stop hangs. */
+  private static final long STOP_NANOS = 10_000_000_000L;
+
+  /** A leader as of a term. */
+  private record Elected(RaftPeerId leader, long term) {}
+
+  private final World world;
+  private final RatisOptions options;
+  private final RaftNode node;
+  private final ClusterFile cluster;
+  private final CommitReporter reporter;
+  private final Proposals proposals;
+  private final ClientId clientId = ClientId.randomId();
+  private final RatisCallThread calls;
+  private final Monitor monitor;
+
+  private volatile @Nullable QuorumStateMachine machine;
+  private volatile @Nullable IOException failure;
+  private volatile boolean restartDue;
+
+  // For the supervisor's thread only.
+  private @Nullable CompletableFuture<Boolean> ending;
+  private boolean votesNext;
+
+  // Under the monitor.
+  private @Nullable Elected elected;
+  private boolean news;
+  private boolean stopping;
+
+  public RatisGroup(
+      World world,
+      RatisOptions options,
+      RaftNode node,
+      ClusterFile cluster,
+      CommitReporter reporter,
+      Proposals proposals) {
+    this.world = world;
+    this.options = options;
+    this.node = node;
+    this.cluster = cluster;
+    this.reporter = reporter;
+    this.proposals = proposals;
+    calls = new RatisCallThread(world);
+    monitor = world.threads().newMonitor();
+  }
+
+  /** Called by Ratis whenever the group starts. */
+  public StateMachine newStateMachine() {
+    QuorumStateMachine created =
+        new QuorumStateMachine(
+            clientId,
+            options.nodeId(),
+            reporter,
+            proposals,
+            this,
+            options.tuning().snapshotAfterBytes());
+    machine = created;
+    return created;
+  }
+
+  /**
+   * Waits until all that is known here to be committed is told.
+   *
+   * @param votes whether this node has a vote, as far as its disk says
+   */
+  public void start(boolean votes) throws IOException {
+    node.begin(cluster, votes);
+    RaftServer.Division division = Objects.requireNonNull(node.division());
+    long committed = division.getRaftLog().getLastCommittedIndex();
+    while (failure == null
+        && committed > division.getInfo().getLastAppliedIndex()
+        && division.getInfo().getLifeCycleState() != LifeCycle.State.CLOSED) {
+      world.threads().sleep(1_000_000);
+    }
+    throwFailure();
+    calls.start();
+  }
+
+  private void throwFailure() throws IOException {
+    IOException cause = failure;
+    if (cause != null) {
+      throw cause;
+    }
+  }
+
+  /**
+   * Begins anew, as after a change of this node's role, which Ratis takes up only when it starts. A
+   * server that hangs is left behind as soon as it uses no files any more; until then this is to be
+   * called again.
+   */
+  public void restart() throws IOException {
+    CompletableFuture<Boolean> stop = ending;
+    if (stop == null) {
+      votesNext = node.hasVote();
+      stop = stopNode();
+      ending = stop;
+    }
+    if (!endsInTime(stop)) {
+      LOG.warn("The quorum's server hangs on this node and does not stop");
+    }
+    // The thread that made the calls may hang in the former server, even if that has stopped.
+    calls.start();
+    boolean stopped = stop.isDone();
+    try {
+      node.goOn(cluster, votesNext);
+      ending = null;
+    } catch (IOException e) {
+      if (stopped) {
+        throw e;
+      }
+      LOG.warn("It still uses its files, as when the disk hangs; tried again soon");
+    }
+  }
+
+  /** Whether a {@link #restart} has not come to its end. */
+  public boolean isRestarting() {
+    return ending != null;
+  }
+
+  private CompletableFuture<Boolean> stopNode() {
+    CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+    world
+        .threads()
+        .startPlatform(
+            "barnabas-quorum-stop",
+            () -> {
+              try {
+                node.stop(cluster);
+                stopped.complete(true);
+              } catch (IOException | RuntimeException e) {
+                stopped.completeExceptionally(e);
+              }
+            });
+    return stopped;
+  }
+
+  private boolean endsInTime(CompletableFuture<Boolean> stop) throws IOException {
+    CompletableFuture<Boolean> late = new CompletableFuture<>();
+    Clock.Timer limit = world.clock().schedule(STOP_NANOS, () -> late.complete(false));
+    try {
+      return stop.applyToEither(late, inTime -> inTime).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw cause;
+      }
+      throw e;
+    } finally {
+      limit.cancel();
+    }
+  }
+
+  /** Calls Ratis on a thread that it may hold up. */
+  public void call(Runnable call) {
+    calls.add(call, cause -> LOG.info("Not done: {}", cause.getMessage()));
+  }
+
+  /** Makes the supervisor restart the group on its own thread. */
+  public void restartSoon() {
+    restartDue = true;
+    wake();
+  }
+
+  /** The same after a while, unless it is cancelled before. */
+  public Clock.Timer restartIn(long nanos) {
+    return world.clock().schedule(nanos, this::restartSoon);
+  }
+
+  /** For how long the oldest proposal has waited for Ratis to take it into its log. */
+  public long waitingNanos() {
+    return proposals.waitingNanos();
+  }
+
+  /** Whether a restart was asked for since the last call. */
+  public boolean takeRestart() {
+    boolean due = restartDue;
+    restartDue = false;
+    return due;
+  }
+
+  public ClusterFile cluster() {
+    return cluster;
+  }
+
+  public @Nullable QuorumStateMachine machine() {
+    return machine;
+  }
+
+  public long index() {
+    return reporter.index();
+  }
+
+  public Leadership leadership() {
+    return reporter.told();
+  }
+
+  public @Nullable IOException failure() {
+    return failure;
+  }
+
+  public RaftNode node() {
+    return node;
+  }
+
+  public CompletableFuture<Boolean> propose(long expectedIndex, byte[] entry) {
+    if (!reporter.told().active()) {
+      return CompletableFuture.failedFuture(
+          new NotLeadingException("This node does not lead the quorum"));
+    }
+    Proposal proposal;
+    try {
+      proposal = proposals.add(expectedIndex);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    if (proposal == null) {
+      return CompletableFuture.failedFuture(
+          new NotAppendedException("Too many entries wait for the quorum"));
+    }
+    Message message = Message.valueOf(QuorumStateMachine.encode(expectedIndex, entry));
+    calls.add(
+        () -> submit(proposal, message),
+        cause ->
+            proposals.refused(
+                proposal, new NotAppendedException(String.valueOf(cause.getMessage()))));
+    return proposal.outcome();
+  }
+
+  private void submit(Proposal proposal, Message message) {
+    var _ =
+        request(proposal.callId(), RaftClientRequest.writeRequestType(), message)
+            .whenComplete(
+                (reply, thrown) -> {
+                  Throwable refusal = thrown == null ? reply.getException() : thrown;
+                  if (refusal != null) {
+                    proposals.refused(proposal, refusal(refusal));
+                  }
+                });
+  }
+
+  private static IOException refusal(Throwable thrown) {
+    Throwable cause = JavaUtils.unwrapCompletionException(thrown);
+    if (cause instanceof ResourceUnavailableException) {
+      return new NotAppendedException("Too much waits for the quorum");
+    }
+    return new NotLeadingException("This node does not lead the quorum: " + cause.getMessage());
+  }
+
+  /**
+   * The last entry that is applied here, once that is all that the leader knows to be committed.
+   * That a node leads is Ratis's word, which may be out of date: see {@link LeadershipCheck}.
+   */
+  public CompletableFuture<Long> appliedIndex() {
+    CompletableFuture<Long> index = new CompletableFuture<>();
+    calls.add(() -> readAppliedIndex(index), index::completeExceptionally);
+    return index;
+  }
+
+  private void readAppliedIndex(CompletableFuture<Long> index) {
+    RaftServer.Division division = Objects.requireNonNull(node.division());
+    // Alone, a leader that has not applied its term's first entry would answer too early.
+    if (division.getInfo().isLeader() && !division.getInfo().isLeaderReady()) {
+      index.completeExceptionally(new IOException("The leader is not ready yet"));
+      return;
+    }
+    var _ =
+        request(proposals.nextCallId(), RaftClientRequest.readRequestType(), Message.EMPTY)
+            .whenComplete((reply, thrown) -> completeRead(index, reply, thrown));
+  }
+
+  private static void completeRead(
+      CompletableFuture<Long> index, @Nullable RaftClientReply reply, @Nullable Throwable thrown) {
+    if (reply != null && reply.isSuccess()) {
+      index.complete(QuorumStateMachine.decodeIndex(reply.getMessage()));
+      return;
+    }
+    Throwable cause = reply == null ? thrown : reply.getException();
+    index.completeExceptionally(
+        new IOException(
+            "No leader of the quorum answers" + (cause == null ? "" : ": " + cause.getMessage()),
+            cause));
+  }
+
+  private CompletableFuture<RaftClientReply> request(
+      long callId, RaftClientRequest.Type type, Message message) {
+    RaftServer.Division division = Objects.requireNonNull(node.division());
+    try {
+      return division
+          .getRaftServer()
+          .submitClientRequestAsync(
+              RaftClientRequest.newBuilder()
+                  .setClientId(clientId)
+                  .setServerId(node.id())
+                  .setGroupId(division.getGroup().getGroupId())
+                  .setCallId(callId)
+                  .setType(type)
+                  .setMessage(message)
+                  .build());
+    } catch (IOException | RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  @Override
+  public void leaderChanged(RaftPeerId leader, long term) {
+    wake(new Elected(leader, term));
+  }
+
+  @Override
+  public void deposed() {
+    wake(null);
+  }
+
+  /** Ratis itself counts entries only, however large they are. */
+  @Override
+  public void snapshotDue(Runnable answered) {
+    calls.add(
+        () -> takeSnapshot(answered),
+        cause -> {
+          LOG.info("No snapshot: {}", cause.getMessage());
+          answered.run();
+        });
+  }
+
+  private void takeSnapshot(Runnable answered) {
+    RaftServer.Division division = Objects.requireNonNull(node.division());
+    var _ =
+        division
+            .getRaftServer()
+            .snapshotManagementAsync(
+                SnapshotManagementRequest.newCreate(
+                    clientId,
+                    node.id(),
+                    division.getGroup().getGroupId(),
+                    proposals.nextCallId(),
+                    SNAPSHOT_TIMEOUT_MS,
+                    1))
+            .whenComplete(
+                (reply, thrown) -> {
+                  answered.run();
+                  Throwable cause = thrown == null ? reply.getException() : thrown;
+                  if (cause != null) {
+                    LOG.warn("No snapshot of the quorum's log: {}", cause.getMessage());
+                  }
+                });
+  }
+
+  @Override
+  public void configurationChanged() {
+    wake(null);
+  }
+
+  /** Makes the supervisor look at the group now. */
+  public void wake() {
+    wake(null);
+  }
+
+  private void wake(@Nullable Elected leader) {
+    monitor.lock();
+    try {
+      if (leader != null && (elected == null || leader.term() >= elected.term())) {
+        elected = leader;
+      }
+      news = true;
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** Waits for something new about the leader or the members, at most for some time. */
+  public void awaitNews(long nanos) {
+    long deadlineNanos = world.clock().nanoTime() + nanos;
+    monitor.lock();
+    try {
+      while (!news && !stopping && monitor.awaitUntil(deadlineNanos)) {}
+      news = false;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  /** Ratis tells of new leaders only, not that there is none; so it is asked as well. */
+  public void tellLeader() {
+    Elected last;
+    monitor.lock();
+    try {
+      last = elected;
+      elected = null;
+    } finally {
+      monitor.unlock();
+    }
+    if (last != null) {
+      reporter.led(PeerNames.nodeId(last.leader()), Math.toIntExact(last.term()));
+    }
+    RaftServer.Division division = node.division();
+    if (division != null) {
+      int term = Math.toIntExact(division.getInfo().getCurrentTerm());
+      if (division.getInfo().getLeaderId() == null) {
+        reporter.led(null, term);
+      }
+    }
+  }
+
+  @Override
+  public void failed(IOException cause) {
+    failure = cause;
+    wake(null);
+  }
+
+  /** To be called by the supervisor, without any of Ratis's locks. */
+  public void tellFailure(IOException cause) {
+    failure = cause;
+    LOG.error("The quorum has failed on this node: {}", cause.getMessage());
+    reporter.failed(cause);
+    proposals.end(cause);
+  }
+
+  /** Lets another voter lead, if this node leads. Whether one does. */
+  public boolean handOver() {
+    return new LeadershipTransfer(node, clientId, proposals::nextCallId).carryOut();
+  }
+
+  /** Waits a little for what was proposed, then hands over. */
+  public void stop() {
+    monitor.lock();
+    try {
+      stopping = true;
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+    calls.finish();
+    long deadlineNanos = world.clock().nanoTime() + SETTLE_NANOS;
+    while (reporter.told().active()
+        && proposals.anyOpen()
+        && world.clock().nanoTime() < deadlineNanos) {
+      world.threads().sleep(1_000_000);
+    }
+    if (!handOver()) {
+      LOG.info("Stopping without a successor in the quorum");
+    }
+  }
+
+  /** Nothing is told any more, and what was not asked of Ratis yet never is. */
+  public void end() {
+    calls.end();
+    reporter.end();
+  }
+}

@@ -1,0 +1,192 @@
+package io.barnabas.quorum.ratis.group;
+
+import io.barnabas.quorum.CommitListener;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.StoredEntries;
+import io.barnabas.quorum.ratis.config.RatisSettings;
+import io.barnabas.quorum.ratis.config.RatisTuning;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.LogEnd;
+import io.barnabas.quorum.ratis.storage.SnapshotFiles;
+import io.barnabas.quorum.ratis.transport.PeerNames;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.util.SizeInBytes;
+
+/**
+ * What Ratis has on disk of a group, read while no group runs there. All entries count, also those
+ * of which this node never heard that a majority has them: a majority may have acknowledged them,
+ * and a leader elected by all would keep them.
+ */
+public final class StoredGroup implements StoredEntries {
+  private final Optional<Path> snapshot;
+  private final List<LogSegmentPath> segments;
+  private final SizeInBytes maxEntry;
+  private LogEnd end = LogEnd.NONE;
+  private List<QuorumMember> voters;
+
+  private StoredGroup(
+      Optional<Path> snapshot,
+      List<LogSegmentPath> segments,
+      SizeInBytes maxEntry,
+      List<QuorumMember> voters) {
+    this.snapshot = snapshot;
+    this.segments = segments;
+    this.maxEntry = maxEntry;
+    this.voters = voters;
+  }
+
+  /**
+   * Reads the log's end and the voters.
+   *
+   * @throws IOException if it cannot be read; the message is for the operator
+   */
+  public static StoredGroup read(ClusterFile cluster, Path directory, RatisTuning tuning)
+      throws IOException {
+    cluster.repair(directory);
+    Path group = cluster.raftDirectory(directory);
+    List<LogSegmentPath> segments =
+        list(group.resolve("current"))
+            .filter(path -> path.getFileName().toString().startsWith("log_") && !isEmpty(path))
+            .map(LogSegmentPath::matchLogSegment)
+            .filter(Objects::nonNull)
+            .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+            .toList();
+    StoredGroup stored =
+        new StoredGroup(
+            newestSnapshot(group.resolve("sm")),
+            segments,
+            SizeInBytes.valueOf(RatisSettings.entryBytes(tuning)),
+            cluster.voters());
+    stored.lookThrough(group.resolve("current").resolve("raft-meta.conf"));
+    return stored;
+  }
+
+  private static Stream<Path> list(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return Stream.empty();
+    }
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.toList().stream();
+    }
+  }
+
+  private static boolean isEmpty(Path file) {
+    return file.toFile().length() == 0;
+  }
+
+  private static Optional<Path> newestSnapshot(Path directory) throws IOException {
+    return list(directory)
+        .filter(
+            path ->
+                SimpleStateMachineStorage.SNAPSHOT_REGEX
+                    .matcher(path.getFileName().toString())
+                    .matches())
+        .max(Comparator.comparing(StoredGroup::lastIn));
+  }
+
+  private static TermIndex lastIn(Path snapshot) {
+    return SimpleStateMachineStorage.getTermIndexFromSnapshotFile(snapshot.toFile());
+  }
+
+  private void lookThrough(Path configuration) throws IOException {
+    if (Files.exists(configuration)) {
+      try (InputStream in = new BufferedInputStream(Files.newInputStream(configuration))) {
+        lookAt(LogEntryProto.parseFrom(in));
+      }
+    }
+    snapshot.ifPresent(file -> end = LogEnd.of(lastIn(file)));
+    forEach(
+        entry -> {
+          end = LogEnd.of(TermIndex.valueOf(entry));
+          lookAt(entry);
+        });
+  }
+
+  private void lookAt(LogEntryProto entry) {
+    if (entry.hasConfigurationEntry()) {
+      voters =
+          PeerNames.members(ProtoUtils.toRaftPeers(entry.getConfigurationEntry().getPeersList()));
+    }
+  }
+
+  /** Those behind the snapshot. Without one that is missing, the state would be another one. */
+  private void forEach(Consumer<LogEntryProto> reader) throws IOException {
+    long[] next = {snapshot.map(file -> lastIn(file).getIndex()).orElse(-1L) + 1};
+    for (LogSegmentPath segment : segments) {
+      try {
+        LogSegment.readSegmentFile(
+            segment.getPath().toFile(),
+            segment.getStartEnd(),
+            maxEntry,
+            CorruptionPolicy.EXCEPTION,
+            null,
+            entry -> {
+              if (entry.getIndex() > next[0]) {
+                throw new UncheckedIOException(missing(segment, next[0]));
+              }
+              if (entry.getIndex() == next[0]) {
+                next[0]++;
+                reader.accept(entry);
+              }
+            });
+      } catch (UncheckedIOException e) {
+        throw e.getCause();
+      }
+    }
+  }
+
+  private static IOException missing(LogSegmentPath segment, long index) {
+    return new IOException(
+        "Entry %s is missing before %s; restore the directory from a backup"
+            .formatted(index, segment.getPath()));
+  }
+
+  /** The last entry. */
+  public LogEnd end() {
+    return end;
+  }
+
+  /** The voters as of the last change of members that is here. */
+  public List<QuorumMember> voters() {
+    return voters;
+  }
+
+  @Override
+  public void replay(CommitListener listener) throws IOException {
+    long[] index = new long[1];
+    if (snapshot.isPresent()) {
+      SnapshotFiles.Content content = SnapshotFiles.read(snapshot.get());
+      index[0] = content.index();
+      listener.loadSnapshot(content.index(), content.state());
+    }
+    forEach(
+        entry -> {
+          if (entry.hasStateMachineLogEntry()) {
+            ByteString data = entry.getStateMachineLogEntry().getLogData();
+            if (QuorumStateMachine.expectedIndex(data) == index[0]) {
+              index[0]++;
+              listener.committed(index[0], QuorumStateMachine.entry(data));
+            }
+          }
+        });
+  }
+}

@@ -1,0 +1,40 @@
+package io.barnabas.quorum.ratis.group;
+
+import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.function.LongPredicate;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Tells which entries a follower has taken from a leader and not forced yet. Ratis (3.3.0) drops a
+ * request if one of its terms starts at the same index as in an unforced request. Ratis still
+ * confirms the dropped entries. So the {@link RaftRequestAdmission} holds back a request that
+ * overlaps these entries.
+ */
+public final class UnflushedEntries implements LongPredicate {
+  private final Object indices;
+  private final Method termAt;
+
+  /** Reads a private field of Ratis. */
+  public UnflushedEntries(RaftServer.Division division) {
+    try {
+      Field field = division.getClass().getDeclaredField("appendLogTermIndices");
+      field.setAccessible(true);
+      indices = field.get(division);
+      termAt = indices.getClass().getDeclaredMethod("getTerm", long.class);
+      termAt.setAccessible(true);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("This version of Ratis has another server than 3.3.0", e);
+    }
+  }
+
+  @Override
+  public boolean test(long index) {
+    try {
+      return termAt.invoke(indices, index) != null;
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Ratis does not tell its entries under way", e);
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.barnabas.quorum.ratis.rpc;
+
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisOptions.Voter;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.transport.PeerNames;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Asks controllers for their cluster, role and log, and so finds out which node is at each
+ * bootstrap server. Thread-safe.
+ */
+public final class ControllerDiscovery {
+  private static final long TIMEOUT_MS = 1_000;
+
+  /** A node that runs answers within it, however busy its machine is. */
+  private static final long PATIENCE_MS = 8_000;
+
+  private final RatisOptions options;
+  private final MembershipRpc rpc;
+
+  /** The node that responded last at each bootstrap server. */
+  private final Map<Voter, Integer> identified = new ConcurrentHashMap<>();
+
+  public ControllerDiscovery(RatisOptions options, MembershipRpc rpc) {
+    this.options = options;
+    this.rpc = rpc;
+  }
+
+  /**
+   * The controllers of the settings, by id, as far as their ids are known. Bootstrap servers need
+   * not name the controller that has them in its own file.
+   */
+  public List<Voter> named() {
+    Map<Integer, Voter> byId = new TreeMap<>();
+    for (Voter voter : options.voters()) {
+      int nodeId = identified.getOrDefault(voter, voter.nodeId());
+      if (nodeId != Voter.UNKNOWN_ID && nodeId != options.nodeId()) {
+        byId.putIfAbsent(nodeId, new Voter(nodeId, voter.host(), voter.port()));
+      }
+    }
+    if (options.roles().isController()) {
+      byId.put(options.nodeId(), Voter.of(options.self()));
+    }
+    return List.copyOf(byId.values());
+  }
+
+  /** The same as members, whose directories are not known. */
+  public List<QuorumMember> namedMembers() {
+    return named().stream()
+        .map(voter -> new QuorumMember(voter.nodeId(), new UUID(0, 0), voter.host(), voter.port()))
+        .toList();
+  }
+
+  /** The bootstrap servers at which no node has responded yet. */
+  public List<Voter> unidentified() {
+    return bootstrapServers().filter(server -> !identified.containsKey(server)).toList();
+  }
+
+  /**
+   * A bootstrap server that is not an address of this node alone. This node may have responded
+   * there all the same: behind a load balancer, or under a name that all controllers share.
+   */
+  public Optional<Voter> sharedServer() throws IOException {
+    for (Voter server : bootstrapServers().toList()) {
+      boolean isAdvertised =
+          server.host().equalsIgnoreCase(options.host()) && server.port() == options.port();
+      if (!isAdvertised && (server.port() != options.bindPort() || !isLocal(server.host()))) {
+        return Optional.of(server);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isLocal(String host) throws IOException {
+    try {
+      for (InetAddress address : InetAddress.getAllByName(host)) {
+        if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
+          return false;
+        }
+      }
+      return true;
+    } catch (UnknownHostException e) {
+      // The next round resolves it again.
+      return false;
+    }
+  }
+
+  private Stream<Voter> bootstrapServers() {
+    return options.voters().stream().filter(Voter::isBootstrapServer);
+  }
+
+  /**
+   * The responses of these nodes and of the bootstrap servers, this node left out, as far as they
+   * respond soon.
+   */
+  public CompletableFuture<Map<Voter, Answer>> greet(Question question, List<Voter> voters) {
+    return greet(question, voters, TIMEOUT_MS);
+  }
+
+  /**
+   * The same before a decision that one of them may know to be wrong. Takes long only if a machine
+   * is off, or cannot be reached: where no node runs, the connection is refused.
+   */
+  public CompletableFuture<Map<Voter, Answer>> greetPatiently(
+      Question question, List<Voter> voters) {
+    return greet(question, voters, PATIENCE_MS);
+  }
+
+  private CompletableFuture<Map<Voter, Answer>> greet(
+      Question question, List<Voter> voters, long timeoutMs) {
+    Map<Voter, CompletableFuture<Optional<Answer>>> asked = new LinkedHashMap<>();
+    Stream.concat(voters.stream().filter(each -> !isBootstrapServer(each)), bootstrapServers())
+        .filter(voter -> voter.nodeId() != options.nodeId())
+        .forEach(
+            voter ->
+                asked.put(
+                    voter,
+                    rpc.ask(voter.host(), voter.port(), question, timeoutMs)
+                        .handle((answer, _) -> Optional.ofNullable(answer))));
+    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+        .thenApply(_ -> present(asked));
+  }
+
+  private boolean isBootstrapServer(Voter voter) {
+    return options.voters().contains(Voter.bootstrapServer(voter.host(), voter.port()));
+  }
+
+  private Map<Voter, Answer> present(Map<Voter, CompletableFuture<Optional<Answer>>> asked) {
+    Map<Voter, Answer> answers = new TreeMap<>(Comparator.comparingInt(Voter::nodeId));
+    asked.forEach((voter, done) -> done.join().ifPresent(answer -> take(voter, answer, answers)));
+    return answers;
+  }
+
+  private void take(Voter asked, Answer answer, Map<Voter, Answer> answers) {
+    int nodeId = answer.self().nodeId();
+    boolean isSelf = nodeId == options.nodeId();
+    if (asked.isBootstrapServer()) {
+      // Another node with this node's id must not pass for this one, or both could bootstrap.
+      if (isSelf && !PeerNames.same(answer.self(), options.self())) {
+        return;
+      }
+      identified.put(asked, nodeId);
+    } else if (nodeId != asked.nodeId()) {
+      return;
+    }
+    if (!isSelf) {
+      rpc.addresses().heard(answer);
+      answers.put(new Voter(nodeId, asked.host(), asked.port()), answer);
+    }
+  }
+}

@@ -1,0 +1,303 @@
+package io.barnabas.quorum.ratis.rpc;
+
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.storage.ClusterFile;
+import io.barnabas.quorum.ratis.storage.Generation;
+import io.barnabas.quorum.ratis.storage.LogEnd;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** What nodes ask each other beside Raft, and what they answer. */
+public sealed interface MembershipMessage {
+  int VERSION = 2;
+
+  /** No answer names more members. */
+  int MAX_MEMBERS = 10_000;
+
+  /** What is asked. */
+  enum Kind {
+    /** Asks for the node's cluster, role and log. */
+    GREET,
+    /** Says that a voter has started. */
+    HERE,
+    /** Asks to become a member, perhaps in place of the voter that the same node was. */
+    JOIN,
+    /** Asks to take a voter's vote away. */
+    REMOVE
+  }
+
+  /**
+   * A question.
+   *
+   * @param clusterId the asking node's cluster, if it has one
+   * @param member the member that the question is about
+   * @param vote whether the member is to have a vote
+   * @param generation the founding that the asking node belongs to, if it has a cluster
+   * @param invited whether the member was promised a vote when the cluster was founded
+   */
+  record Question(
+      Kind kind,
+      Optional<UUID> clusterId,
+      QuorumMember member,
+      boolean vote,
+      Optional<Generation> generation,
+      boolean invited)
+      implements MembershipMessage {
+    /** One of a node that belongs to the cluster's first founding, or to none. */
+    public Question(Kind kind, Optional<UUID> clusterId, QuorumMember member, boolean vote) {
+      this(kind, clusterId, member, vote, clusterId.map(Generation::first), false);
+    }
+
+    /** One of a node that belongs to a cluster. */
+    public static Question of(Kind kind, ClusterFile cluster, QuorumMember member) {
+      return new Question(
+          kind,
+          Optional.of(cluster.clusterId()),
+          member,
+          false,
+          Optional.of(cluster.generation()),
+          false);
+    }
+
+    /** The same as a node of another founding. */
+    public Question as(Generation other) {
+      return new Question(kind, clusterId, member, vote, Optional.of(other), invited);
+    }
+
+    /** The same, asking for a vote as well. */
+    public Question withVote(boolean promised) {
+      return new Question(kind, clusterId, member, true, generation, promised);
+    }
+  }
+
+  /**
+   * The answer to any question.
+   *
+   * @param clusterId empty if the node belongs to no cluster yet
+   * @param leads whether it leads
+   * @param logEnd of its Raft log
+   * @param refusal why it did not do what it was asked, or why no new cluster may begin with it;
+   *     else empty
+   * @param standing how it stands in its cluster, if it has one
+   */
+  record Answer(
+      Optional<UUID> clusterId,
+      QuorumMember self,
+      boolean leads,
+      LogEnd logEnd,
+      List<QuorumMember> voters,
+      List<QuorumMember> listeners,
+      String refusal,
+      Optional<MembershipStatus> standing)
+      implements MembershipMessage {
+    /** Copies the lists. */
+    public Answer {
+      voters = List.copyOf(voters);
+      listeners = List.copyOf(listeners);
+    }
+
+    /** Whether the node takes part in its cluster. */
+    public boolean isSettled() {
+      return standing.filter(MembershipStatus::settled).isPresent();
+    }
+
+    /** Whether the node's directory is a copy that was not compared with the others yet. */
+    public boolean isRestored() {
+      return standing.filter(MembershipStatus::restored).isPresent();
+    }
+
+    /** Whether the node belongs to this founding of its cluster. */
+    public boolean isOf(Generation generation) {
+      return standing.filter(its -> its.generation().equals(generation)).isPresent();
+    }
+  }
+
+  /** As bytes. */
+  static byte[] encode(MembershipMessage message) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (DataOutputStream out = new DataOutputStream(bytes)) {
+      out.writeByte(VERSION);
+      switch (message) {
+        case Question question -> {
+          out.writeUTF(question.kind().name());
+          writeId(out, question.clusterId());
+          writeMember(out, question.member());
+          out.writeBoolean(question.vote());
+          // What follows is not read by releases up to 0.1.
+          out.writeBoolean(question.generation().isPresent());
+          if (question.generation().isPresent()) {
+            writeGeneration(out, question.generation().get());
+          }
+          out.writeBoolean(question.invited());
+        }
+        case Answer answer -> {
+          writeId(out, answer.clusterId());
+          writeMember(out, answer.self());
+          out.writeBoolean(answer.leads());
+          out.writeLong(answer.logEnd().term());
+          out.writeLong(answer.logEnd().index());
+          writeMembers(out, answer.voters());
+          writeMembers(out, answer.listeners());
+          out.writeUTF(answer.refusal());
+          // What follows is not read by releases up to 0.1.
+          out.writeBoolean(answer.standing().isPresent());
+          if (answer.standing().isPresent()) {
+            writeStanding(out, answer.standing().get());
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Reads what {@link #encode} wrote. */
+  static Question question(byte[] bytes) throws IOException {
+    DataInputStream in = open(bytes);
+    String kind = in.readUTF();
+    try {
+      Question plain =
+          new Question(Kind.valueOf(kind), readId(in), readMember(in), in.readBoolean());
+      if (in.available() == 0) {
+        return plain;
+      }
+      Optional<Generation> generation =
+          in.readBoolean() ? Optional.of(readGeneration(in)) : Optional.empty();
+      return new Question(
+          plain.kind(),
+          plain.clusterId(),
+          plain.member(),
+          plain.vote(),
+          generation,
+          in.readBoolean());
+    } catch (IllegalArgumentException e) {
+      throw new IOException("Unknown question " + kind, e);
+    }
+  }
+
+  /** Reads what {@link #encode} wrote. */
+  static Answer answer(byte[] bytes) throws IOException {
+    DataInputStream in = open(bytes);
+    Optional<UUID> clusterId = readId(in);
+    return new Answer(
+        clusterId,
+        readMember(in),
+        in.readBoolean(),
+        new LogEnd(in.readLong(), in.readLong()),
+        readMembers(in),
+        readMembers(in),
+        in.readUTF(),
+        readStanding(in, clusterId));
+  }
+
+  private static Optional<MembershipStatus> readStanding(
+      DataInputStream in, Optional<UUID> clusterId) throws IOException {
+    if (in.available() == 0) {
+      return clusterId.map(MembershipStatus::usual);
+    }
+    if (!in.readBoolean()) {
+      return Optional.empty();
+    }
+    Generation generation = readGeneration(in);
+    boolean settled = in.readBoolean();
+    boolean restored = in.readBoolean();
+    List<Integer> invited = new ArrayList<>();
+    for (int left = count(in); left > 0; left--) {
+      invited.add(in.readInt());
+    }
+    return Optional.of(new MembershipStatus(generation, settled, restored, invited));
+  }
+
+  private static void writeStanding(DataOutputStream out, MembershipStatus standing)
+      throws IOException {
+    writeGeneration(out, standing.generation());
+    out.writeBoolean(standing.settled());
+    out.writeBoolean(standing.restored());
+    out.writeInt(standing.invited().size());
+    for (int node : standing.invited()) {
+      out.writeInt(node);
+    }
+  }
+
+  private static void writeGeneration(DataOutputStream out, Generation generation)
+      throws IOException {
+    out.writeInt(generation.number());
+    writeUuid(out, generation.group());
+  }
+
+  private static Generation readGeneration(DataInputStream in) throws IOException {
+    return new Generation(in.readInt(), readUuid(in));
+  }
+
+  private static DataInputStream open(byte[] bytes) throws IOException {
+    DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+    int version = in.readUnsignedByte();
+    if (version != VERSION) {
+      throw new IOException("Version %s of the quorum's messages is not known".formatted(version));
+    }
+    return in;
+  }
+
+  private static void writeId(DataOutputStream out, Optional<UUID> id) throws IOException {
+    out.writeBoolean(id.isPresent());
+    if (id.isPresent()) {
+      writeUuid(out, id.get());
+    }
+  }
+
+  private static Optional<UUID> readId(DataInputStream in) throws IOException {
+    return in.readBoolean() ? Optional.of(readUuid(in)) : Optional.empty();
+  }
+
+  private static void writeUuid(DataOutputStream out, UUID id) throws IOException {
+    out.writeLong(id.getMostSignificantBits());
+    out.writeLong(id.getLeastSignificantBits());
+  }
+
+  private static UUID readUuid(DataInputStream in) throws IOException {
+    return new UUID(in.readLong(), in.readLong());
+  }
+
+  private static void writeMember(DataOutputStream out, QuorumMember member) throws IOException {
+    out.writeInt(member.nodeId());
+    writeUuid(out, member.directoryId());
+    out.writeUTF(member.host());
+    out.writeInt(member.port());
+  }
+
+  private static QuorumMember readMember(DataInputStream in) throws IOException {
+    return new QuorumMember(in.readInt(), readUuid(in), in.readUTF(), in.readInt());
+  }
+
+  private static void writeMembers(DataOutputStream out, List<QuorumMember> members)
+      throws IOException {
+    out.writeInt(members.size());
+    for (QuorumMember member : members) {
+      writeMember(out, member);
+    }
+  }
+
+  private static List<QuorumMember> readMembers(DataInputStream in) throws IOException {
+    List<QuorumMember> members = new ArrayList<>();
+    for (int left = count(in); left > 0; left--) {
+      members.add(readMember(in));
+    }
+    return members;
+  }
+
+  private static int count(DataInputStream in) throws IOException {
+    int count = in.readInt();
+    if (count < 0 || count > MAX_MEMBERS) {
+      throw new IOException("A list of " + count + " members");
+    }
+    return count;
+  }
+}

@@ -1,0 +1,420 @@
+package io.barnabas.quorum.ratis.rpc;
+
+import io.barnabas.quorum.ratis.config.RatisOptions;
+import io.barnabas.quorum.ratis.config.RatisSettings;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.transport.CheckedTransport;
+import io.barnabas.quorum.ratis.transport.RaftRequestAdmission;
+import io.barnabas.quorum.ratis.transport.RecipientCheck;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NegotiationType;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.util.JavaUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Questions between nodes, on the port that also carries Raft. Of Ratis's own services, only the
+ * one between servers is open. So only this package can found groups and change members.
+ */
+public final class MembershipRpc implements Closeable {
+  private static final String SERVICE = "io.barnabas.quorum.Lobby";
+  private static final String RAFT_SERVICE = "ratis.grpc.RaftServerProtocolService";
+  private static final int MAX_MESSAGE_BYTES = 4 << 20;
+
+  private static final MethodDescriptor.Marshaller<byte[]> BYTES =
+      new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(byte[] value) {
+          return new ByteArrayInputStream(value);
+        }
+
+        @Override
+        public byte[] parse(InputStream stream) {
+          try {
+            return stream.readAllBytes();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        }
+      };
+
+  private static final MethodDescriptor<byte[], byte[]> ASK =
+      MethodDescriptor.<byte[], byte[]>newBuilder(BYTES, BYTES)
+          .setType(MethodDescriptor.MethodType.UNARY)
+          .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Ask"))
+          .build();
+
+  /** Asks a leader for the index up to which a reader must have applied entries. */
+  private static final MethodDescriptor<byte[], byte[]> READ_INDEX =
+      MethodDescriptor.<byte[], byte[]>newBuilder(BYTES, BYTES)
+          .setType(MethodDescriptor.MethodType.UNARY)
+          .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "ReadIndex"))
+          .build();
+
+  /** Stays open until one of the two nodes ends it. The only message says that it is open. */
+  private static final MethodDescriptor<byte[], byte[]> WATCH =
+      MethodDescriptor.<byte[], byte[]>newBuilder(BYTES, BYTES)
+          .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+          .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Watch"))
+          .build();
+
+  /** More than there are voters. A node that is refused waits for the leader's silence instead. */
+  private static final int MAX_WATCHERS = 64;
+
+  private final RatisOptions options;
+  private final VoterAddresses addresses;
+  private final Map<String, ManagedChannel> channels = new HashMap<>();
+  private boolean closed;
+
+  /**
+   * What a node answers.
+   *
+   * @param questions may hold up its caller
+   * @param readIndexes gives the index up to which a reader must have applied entries
+   */
+  public record Answers(
+      Function<Question, Answer> questions,
+      Function<Question, CompletableFuture<Long>> readIndexes) {}
+
+  public MembershipRpc(RatisOptions options) {
+    this.options = options;
+    addresses = new VoterAddresses(options);
+  }
+
+  public VoterAddresses addresses() {
+    return addresses;
+  }
+
+  /**
+   * Lets a server answer questions, and only these and Raft's between servers.
+   *
+   * @param self the member that answers Raft's requests here
+   * @param gate open while Raft runs here; else its requests would be met by exceptions
+   * @param votes whether this node has a vote, as far as it knows
+   */
+  public static GrpcServices.Customizer service(
+      RaftPeerId self, Answers answers, RaftRequestAdmission gate, BooleanSupplier votes) {
+    return (NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) ->
+        builder.addService(definition(answers)).intercept(new OnlyServers(self, gate, votes));
+  }
+
+  private static ServerServiceDefinition definition(Answers answers) {
+    return ServerServiceDefinition.builder(SERVICE)
+        .addMethod(
+            ASK,
+            ServerCalls.asyncUnaryCall(
+                (request, observer) -> answer(request, observer, answers.questions())))
+        .addMethod(
+            READ_INDEX,
+            ServerCalls.asyncUnaryCall(
+                (request, observer) -> answerReadIndex(request, observer, answers.readIndexes())))
+        .addMethod(WATCH, ServerCalls.asyncServerStreamingCall(new Watchers()))
+        .build();
+  }
+
+  /** Keeps calls open until the server or the caller's connection ends. */
+  private static final class Watchers implements ServerCalls.ServerStreamingMethod<byte[], byte[]> {
+    private final AtomicInteger count = new AtomicInteger();
+
+    @Override
+    public void invoke(byte[] request, StreamObserver<byte[]> observer) {
+      if (count.incrementAndGet() > MAX_WATCHERS) {
+        count.decrementAndGet();
+        observer.onError(
+            Status.RESOURCE_EXHAUSTED.withDescription("Too many watch").asRuntimeException());
+        return;
+      }
+      ((ServerCallStreamObserver<byte[]>) observer).setOnCancelHandler(count::decrementAndGet);
+      observer.onNext(new byte[0]);
+    }
+  }
+
+  private static void answer(
+      byte[] request, StreamObserver<byte[]> observer, Function<Question, Answer> answers) {
+    byte[] answer;
+    try {
+      answer = MembershipMessage.encode(answers.apply(MembershipMessage.question(request)));
+    } catch (IOException | RuntimeException e) {
+      observer.onError(Status.INVALID_ARGUMENT.withDescription(e.toString()).asRuntimeException());
+      return;
+    }
+    observer.onNext(answer);
+    observer.onCompleted();
+  }
+
+  private static void answerReadIndex(
+      byte[] request,
+      StreamObserver<byte[]> observer,
+      Function<Question, CompletableFuture<Long>> readIndexes) {
+    CompletableFuture<Long> found;
+    try {
+      found = readIndexes.apply(MembershipMessage.question(request));
+    } catch (IOException | RuntimeException e) {
+      found = CompletableFuture.failedFuture(e);
+    }
+    var _ =
+        found.whenComplete(
+            (index, failure) -> {
+              if (failure == null) {
+                observer.onNext(ByteBuffer.allocate(Long.BYTES).putLong(index).array());
+                observer.onCompleted();
+              } else {
+                observer.onError(
+                    Status.UNAVAILABLE
+                        .withDescription(JavaUtils.unwrapCompletionException(failure).getMessage())
+                        .asRuntimeException());
+              }
+            });
+  }
+
+  private record OnlyServers(RaftPeerId self, RaftRequestAdmission gate, BooleanSupplier votes)
+      implements ServerInterceptor {
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+      String service = call.getMethodDescriptor().getServiceName();
+      if (SERVICE.equals(service)) {
+        return next.startCall(call, headers);
+      }
+      if (RAFT_SERVICE.equals(service) && gate.isOpen()) {
+        return new RecipientCheck<>(self, gate, votes, call, next.startCall(call, headers));
+      }
+      Status refusal =
+          RAFT_SERVICE.equals(service)
+              ? Status.UNAVAILABLE.withDescription("Not running yet")
+              : Status.PERMISSION_DENIED.withDescription("Not offered here");
+      call.close(refusal, new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+  }
+
+  /** Asks a node. Fails with an {@link IOException} if it does not answer in time. */
+  public CompletableFuture<Answer> ask(String host, int port, Question question, long timeoutMs) {
+    return ask(ASK, host, port, question, timeoutMs, MembershipMessage::answer);
+  }
+
+  /**
+   * Asks a leader for the index up to which a reader must have applied entries. Fails with an
+   * {@link IOException} if the node does not lead, or does not answer in time.
+   *
+   * @param question says which cluster the reader belongs to
+   */
+  public CompletableFuture<Long> readIndex(
+      String host, int port, Question question, long timeoutMs) {
+    return ask(
+        READ_INDEX, host, port, question, timeoutMs, bytes -> ByteBuffer.wrap(bytes).getLong());
+  }
+
+  private interface Decoder<A> {
+    A decode(byte[] answer) throws IOException;
+  }
+
+  private <A> CompletableFuture<A> ask(
+      MethodDescriptor<byte[], byte[]> method,
+      String host,
+      int port,
+      Question question,
+      long timeoutMs,
+      Decoder<A> decoder) {
+    CompletableFuture<A> answer = new CompletableFuture<>();
+    try {
+      ClientCalls.asyncUnaryCall(
+          channel(host, port)
+              .newCall(
+                  method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)),
+          MembershipMessage.encode(question),
+          new AnswerObserver<>(answer, decoder));
+    } catch (IOException | RuntimeException e) {
+      answer.completeExceptionally(new IOException("Not asked: " + e.getMessage(), e));
+    }
+    return answer;
+  }
+
+  /** Whether a question failed because no process listens at the address. */
+  public static boolean isRefusedConnection(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof ConnectException) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether a question failed because there was no answer in time. */
+  public static boolean isLate(Throwable failure) {
+    return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
+  }
+
+  /** Whether a question failed because the node's release does not know it. */
+  public static boolean isUnknownCall(Throwable failure) {
+    return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
+  }
+
+  /** A call that stays open. */
+  public interface Watch {
+    /** Whether the other side has said that it is open, and none has ended it. */
+    boolean isOpen();
+
+    /** Ends it; its end is not reported then. */
+    void cancel();
+  }
+
+  /** Told of the end of a call that was to stay open, at most once, on a thread of gRPC's. */
+  public interface WatchEnd {
+    /**
+     * The call was ended by the other side, or came to nothing.
+     *
+     * @param wasOpen whether the other side had said that it is open
+     */
+    void ended(boolean wasOpen);
+  }
+
+  /** Watches a node. */
+  public Watch watch(String host, int port, WatchEnd end) {
+    ClientCall<byte[], byte[]> call;
+    try {
+      call = channel(host, port).newCall(WATCH, CallOptions.DEFAULT);
+    } catch (IOException e) {
+      // Closed: nothing is watched any more.
+      return new OpenWatch(null, end);
+    }
+    OpenWatch watch = new OpenWatch(call, end);
+    ClientCalls.asyncServerStreamingCall(call, new byte[0], watch);
+    return watch;
+  }
+
+  private static final class OpenWatch implements StreamObserver<byte[]>, Watch {
+    private final @Nullable ClientCall<byte[], byte[]> call;
+    private final WatchEnd end;
+    private final AtomicBoolean over = new AtomicBoolean();
+    private volatile boolean open;
+
+    OpenWatch(@Nullable ClientCall<byte[], byte[]> call, WatchEnd end) {
+      this.call = call;
+      this.end = end;
+    }
+
+    @Override
+    public boolean isOpen() {
+      return open && !over.get();
+    }
+
+    @Override
+    public void cancel() {
+      if (over.compareAndSet(false, true) && call != null) {
+        call.cancel("Watches no more", null);
+      }
+    }
+
+    @Override
+    public void onNext(byte[] bytes) {
+      open = true;
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      onCompleted();
+    }
+
+    @Override
+    public void onCompleted() {
+      if (over.compareAndSet(false, true)) {
+        end.ended(open);
+      }
+    }
+  }
+
+  private record AnswerObserver<A>(CompletableFuture<A> answer, Decoder<A> decoder)
+      implements StreamObserver<byte[]> {
+    @Override
+    public void onNext(byte[] bytes) {
+      try {
+        answer.complete(decoder.decode(bytes));
+      } catch (IOException | RuntimeException e) {
+        answer.completeExceptionally(e);
+      }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      answer.completeExceptionally(new IOException(failure.getMessage(), failure));
+    }
+
+    @Override
+    public void onCompleted() {
+      answer.completeExceptionally(new IOException("Ended without an answer"));
+    }
+  }
+
+  private synchronized ManagedChannel channel(String host, int port) throws IOException {
+    if (closed) {
+      throw new IOException("The quorum is closed");
+    }
+    ManagedChannel channel =
+        channels.computeIfAbsent(host + ":" + port, address -> newChannel(host, port));
+    // A node that was away for long is to be asked at once.
+    channel.resetConnectBackoff();
+    return channel;
+  }
+
+  private ManagedChannel newChannel(String host, int port) {
+    Optional<NettyChannelBuilder> carried =
+        options.streams().flatMap(all -> all.channelTo(host, port));
+    if (carried.isPresent()) {
+      return carried.get().maxInboundMessageSize(MAX_MESSAGE_BYTES).build();
+    }
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(host, port)
+            .proxyDetector(address -> null)
+            .disableRetry()
+            .maxInboundMessageSize(MAX_MESSAGE_BYTES);
+    RatisSettings.connectingTls(options)
+        .ifPresentOrElse(
+            tls ->
+                builder.useTransportSecurity().sslContext(CheckedTransport.connectingContext(tls)),
+            () -> builder.negotiationType(NegotiationType.PLAINTEXT));
+    return builder.build();
+  }
+
+  /** Open questions fail. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    channels.values().forEach(ManagedChannel::shutdownNow);
+    channels.clear();
+  }
+}

@@ -1,0 +1,342 @@
+package io.barnabas.quorum.ratis.storage;
+
+import io.barnabas.quorum.QuorumMember;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Which cluster a directory belongs to, on disk before Ratis hears of it: Ratis itself keeps the
+ * members that a group begins with only in memory until the group has a leader. Each step from one
+ * founding to a later one is one replacement of this file, so that a crash leaves one of the two.
+ *
+ * @param self whose directory it is
+ * @param voters those that the group began with, or had when this node joined
+ * @param begun whether Ratis has made its own directory
+ * @param generation the founding that the directory takes part in
+ * @param place where Ratis's directory is: each time that the node begins with a new one, it is in
+ *     another folder; 0 is none
+ * @param invited the nodes that are to have a vote as soon as they have joined, this one perhaps
+ *     among them
+ * @param restored whether the other voters may have newer files: these are a copy from a backup, or
+ *     were founded anew while the others went on; a later founding, or joining it, begins without
+ *     that
+ */
+public record ClusterFile(
+    UUID clusterId,
+    QuorumMember self,
+    List<QuorumMember> voters,
+    boolean begun,
+    Generation generation,
+    int place,
+    List<Integer> invited,
+    boolean restored) {
+  private static final String NAME = "cluster.properties";
+  private static final String SELF = "self";
+  private static final String CLUSTER_ID = "cluster.id";
+  private static final String VOTERS = "voters";
+  private static final String BEGUN = "begun";
+  private static final String FOUNDING = "founding";
+  private static final String GROUP = "group";
+  private static final String PLACE = "place";
+  private static final String INVITED = "invited";
+  private static final String RESTORED = "restored";
+
+  /** The folder for files of earlier foundings, which are not read any more. */
+  private static final String SET_ASIDE = "set-aside";
+
+  public ClusterFile {
+    voters = List.copyOf(voters);
+    invited = List.copyOf(invited);
+  }
+
+  /** Of a cluster as it was founded first. */
+  public ClusterFile(UUID clusterId, QuorumMember self, List<QuorumMember> voters, boolean begun) {
+    this(clusterId, self, voters, begun, Generation.first(clusterId), 0, List.of(), false);
+  }
+
+  public static boolean isIn(Path directory) {
+    return Files.exists(directory.resolve(NAME));
+  }
+
+  /** Nothing if the directory belongs to no cluster. */
+  public static Optional<ClusterFile> read(Path directory) throws IOException {
+    Path file = directory.resolve(NAME);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    Properties properties = new Properties();
+    try {
+      properties.load(new StringReader(Files.readString(file, StandardCharsets.UTF_8)));
+      UUID clusterId = UUID.fromString(value(properties, CLUSTER_ID, file));
+      List<QuorumMember> voters = new ArrayList<>();
+      for (String voter : value(properties, VOTERS, file).split(",", -1)) {
+        voters.add(member(voter));
+      }
+      return Optional.of(
+          new ClusterFile(
+              clusterId,
+              member(value(properties, SELF, file)),
+              voters,
+              Boolean.parseBoolean(value(properties, BEGUN, file)),
+              new Generation(
+                  Integer.parseInt(properties.getProperty(FOUNDING, "0")),
+                  UUID.fromString(properties.getProperty(GROUP, clusterId.toString()))),
+              Integer.parseInt(properties.getProperty(PLACE, "0")),
+              Stream.of(properties.getProperty(INVITED, "").split(",", -1))
+                  .filter(text -> !text.isEmpty())
+                  .map(Integer::valueOf)
+                  .toList(),
+              Boolean.parseBoolean(properties.getProperty(RESTORED))));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new IOException(file + " is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  private static String value(Properties properties, String name, Path file) throws IOException {
+    String value = properties.getProperty(name);
+    if (value == null) {
+      throw new IOException(file + " is damaged: no " + name);
+    }
+    return value;
+  }
+
+  public ClusterFile asBegun() {
+    return new ClusterFile(clusterId, self, voters, true, generation, place, invited, restored);
+  }
+
+  /** The same, as a copy from a backup or as the node's newest files. */
+  public ClusterFile asRestored(boolean isCopy) {
+    return new ClusterFile(clusterId, self, voters, begun, generation, place, invited, isCopy);
+  }
+
+  /** Once nodes have their votes, they are not given one again after it was taken away. */
+  public ClusterFile withoutInvited(List<Integer> nodes) {
+    return new ClusterFile(
+        clusterId,
+        self,
+        voters,
+        begun,
+        generation,
+        place,
+        invited.stream().filter(node -> !nodes.contains(node)).toList(),
+        restored);
+  }
+
+  /** The same, with one more node that is to have a vote. */
+  public ClusterFile inviting(int node) {
+    return new ClusterFile(
+        clusterId,
+        self,
+        voters,
+        begun,
+        generation,
+        place,
+        Stream.concat(invited.stream(), Stream.of(node)).toList(),
+        restored);
+  }
+
+  /** The same node as a new member of a founding, which has nothing of it yet. */
+  public ClusterFile joining(
+      Generation joined, List<QuorumMember> itsVoters, List<Integer> itsInvited) {
+    return new ClusterFile(clusterId, self, itsVoters, false, joined, place + 1, itsInvited, false);
+  }
+
+  /** The same node, perhaps at a new address, as the only voter of a later founding. */
+  public ClusterFile founding(Generation later, QuorumMember founder, List<Integer> itsInvited) {
+    return new ClusterFile(
+        clusterId, founder, List.of(founder), true, later, place + 1, itsInvited, false);
+  }
+
+  public boolean invitesSelf() {
+    return invited.contains(self.nodeId());
+  }
+
+  /** Replaces the file, and forces it. */
+  public void write(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    Path file = directory.resolve(NAME);
+    Path unfinished = directory.resolve(NAME + ".unfinished");
+    try (FileChannel channel =
+        FileChannel.open(
+            unfinished,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      ByteBuffer bytes = ByteBuffer.wrap(text().getBytes(StandardCharsets.UTF_8));
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      channel.force(true);
+    }
+    Files.move(
+        unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    SnapshotFiles.forceDirectory(directory);
+    SnapshotFiles.forceDirectory(directory.toAbsolutePath().resolveSibling(""));
+  }
+
+  private String text() {
+    return Stream.of(
+            CLUSTER_ID + "=" + clusterId,
+            SELF + "=" + text(self),
+            VOTERS + "=" + voters.stream().map(ClusterFile::text).collect(Collectors.joining(",")),
+            BEGUN + "=" + begun,
+            FOUNDING + "=" + generation.number(),
+            GROUP + "=" + generation.group(),
+            PLACE + "=" + place,
+            INVITED + "=" + invited.stream().map(String::valueOf).collect(Collectors.joining(",")),
+            RESTORED + "=" + restored)
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
+  }
+
+  /** Where Ratis looks for the directory of its group. */
+  public Path storage(Path directory) {
+    return place == 0 ? directory : directory.resolve(folder(place));
+  }
+
+  /** The same, made if it is not there. */
+  public Path makeStorage(Path directory) throws IOException {
+    return Files.createDirectories(storage(directory));
+  }
+
+  private static String folder(int place) {
+    return "place-" + place;
+  }
+
+  /** The directory of Ratis's own. */
+  public Path raftDirectory(Path directory) {
+    return storage(directory).resolve(generation.group().toString());
+  }
+
+  /** Whether Ratis's log and vote are there. */
+  public boolean hasState(Path directory) {
+    return Files.isDirectory(raftDirectory(directory).resolve("current"));
+  }
+
+  /**
+   * Moves what the node had of earlier foundings to a folder of its own. A release that does not
+   * know of foundings would go on with it.
+   */
+  public void setEarlierAside(Path directory) throws IOException {
+    if (place == 0) {
+      return;
+    }
+    List<Path> earlier;
+    try (Stream<Path> all = Files.list(directory)) {
+      earlier = all.filter(this::isEarlier).toList();
+    }
+    for (Path each : earlier) {
+      setAside(each, directory);
+    }
+  }
+
+  private boolean isEarlier(Path path) {
+    String name = String.valueOf(path.getFileName());
+    return (name.startsWith("place-") && !name.equals(folder(place)))
+        || name.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+  }
+
+  /** Moves a folder to where nothing is read any more; nothing happens if it is not there. */
+  public static void setAside(Path folder, Path directory) throws IOException {
+    if (!Files.exists(folder)) {
+      return;
+    }
+    Path aside = directory.resolve(SET_ASIDE);
+    Files.createDirectories(aside);
+    Path target = aside.resolve(String.valueOf(folder.getFileName()));
+    for (int i = 2; Files.exists(target); i++) {
+      target = aside.resolve(folder.getFileName() + "-" + i);
+    }
+    Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+    SnapshotFiles.forceDirectory(aside);
+    SnapshotFiles.forceDirectory(directory);
+    SnapshotFiles.forceDirectory(folder.resolveSibling(""));
+  }
+
+  /**
+   * Puts a snapshot directory back that Ratis was about to replace when it was stopped: between its
+   * two renames there is none.
+   */
+  public void repair(Path directory) throws IOException {
+    Path raft = raftDirectory(directory);
+    Path states = raft.resolve("sm");
+    if (!Files.isDirectory(raft) || Files.exists(states)) {
+      return;
+    }
+    try (Stream<Path> siblings = Files.list(raft)) {
+      Optional<Path> moved =
+          siblings
+              .filter(path -> String.valueOf(path.getFileName()).startsWith("sm.tmp"))
+              .max(java.util.Comparator.naturalOrder());
+      if (moved.isPresent()) {
+        Files.move(moved.get(), states, StandardCopyOption.ATOMIC_MOVE);
+        SnapshotFiles.forceDirectory(raft);
+      }
+    }
+  }
+
+  /**
+   * Forces the open segment of the log. Ratis confirms all entries that it finds at its start, and
+   * a killed process may have left some that are not on disk yet.
+   */
+  public void forceOpenSegment(Path directory) throws IOException {
+    if (!hasState(directory)) {
+      return;
+    }
+    Path log = raftDirectory(directory).resolve("current");
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(log, "log_inprogress_*")) {
+      for (Path segment : segments) {
+        rewrite(segment);
+      }
+    }
+    SnapshotFiles.forceDirectory(log);
+  }
+
+  /** After a failed fsync, a second one would succeed without writing the pages of the first. */
+  private static void rewrite(Path file) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      channel.force(true);
+    }
+  }
+
+  /** Notes that a directory is a copy from a backup. Does nothing if it belongs to no cluster. */
+  public static void declareRestored(Path directory) throws IOException {
+    Optional<ClusterFile> known = read(directory);
+    if (known.isPresent()) {
+      known.get().asRestored(true).write(directory);
+    }
+  }
+
+  private static String text(QuorumMember member) {
+    return member.nodeId() + "/" + member.directoryId() + "/" + member.host() + ":" + member.port();
+  }
+
+  private static QuorumMember member(String text) {
+    int colon = text.lastIndexOf(':');
+    String[] parts = text.substring(0, colon).split("/", 3);
+    return new QuorumMember(
+        Integer.parseInt(parts[0]),
+        UUID.fromString(parts[1]),
+        parts[2],
+        Integer.parseInt(text.substring(colon + 1)));
+  }
+}

@@ -1,0 +1,216 @@
+package io.barnabas.quorum.ratis.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Snapshots as files: format, our index, CRC-32C of what follows, all state. Ratis names them by
+ * its own term and index, and sends them with an MD5 sum from a file beside each.
+ */
+public final class SnapshotFiles extends SimpleStateMachineStorage {
+  private static final int FORMAT = 1;
+  private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES + Long.BYTES;
+
+  /** What a snapshot holds: the index of the last entry in it, and all state. */
+  public static final class Content {
+    private final long index;
+    private final byte[] state;
+
+    public Content(long index, byte[] state) {
+      this.index = index;
+      this.state = state;
+    }
+
+    public long index() {
+      return index;
+    }
+
+    public byte[] state() {
+      return state;
+    }
+  }
+
+  private @Nullable RaftStorage raftStorage;
+
+  @Override
+  public void init(RaftStorage storage) throws IOException {
+    raftStorage = storage;
+    removeEmptySums(storage.getStorageDir().getStateMachineDir().toPath());
+    super.init(storage);
+  }
+
+  /**
+   * A full disk leaves the file of a snapshot's sum empty. With such a file Ratis finds no snapshot
+   * at all, but it does without a missing one.
+   */
+  private static void removeEmptySums(Path directory) throws IOException {
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> sums = Files.newDirectoryStream(directory, "*.md5")) {
+        for (Path sum : sums) {
+          if (Files.size(sum) == 0) {
+            Files.delete(sum);
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * Makes sure that the file of the members is durable, and has this entry or a later one. A
+   * snapshot lets the log drop the entry, and Ratis only logs it if it cannot write the file. The
+   * node would then start with the voters of the cluster's founding.
+   */
+  public void keepMembers(LogEntryProto configuration) throws IOException {
+    Path file = storage().getStorageDir().getCurrentDir().toPath().resolve("raft-meta.conf");
+    byte[] stored = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    if (isAtLeast(stored, configuration.getIndex())) {
+      forceDirectory(file.resolveSibling(""));
+    } else {
+      replace(file, configuration.toByteArray());
+    }
+  }
+
+  private static boolean isAtLeast(byte[] stored, long index) {
+    try {
+      LogEntryProto entry = LogEntryProto.parseFrom(stored);
+      return entry.hasConfigurationEntry() && entry.getIndex() >= index;
+    } catch (InvalidProtocolBufferException e) {
+      // Only its beginning had room.
+      return false;
+    }
+  }
+
+  /** Replaces a small file durably. After a failure it has the old content or the new one. */
+  static void replace(Path file, byte[] content) throws IOException {
+    Path next = file.resolveSibling(file.getFileName() + ".tmp");
+    try (FileChannel channel =
+        FileChannel.open(
+            next,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      write(channel, ByteBuffer.wrap(content));
+      channel.force(true);
+    }
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    forceDirectory(file.resolveSibling(""));
+  }
+
+  private RaftStorage storage() {
+    if (raftStorage == null) {
+      throw new IllegalStateException("Not initialised");
+    }
+    return raftStorage;
+  }
+
+  /** Writes and forces a snapshot; from then on it is the latest. */
+  public Path write(TermIndex applied, Content content) throws IOException {
+    Path file = getSnapshotFile(applied.getTerm(), applied.getIndex()).toPath();
+    MD5Hash md5 = write(file, content);
+    updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, md5), applied));
+    return file;
+  }
+
+  /** Writes and forces a snapshot under Ratis's name for it. */
+  public static MD5Hash write(Path file, Content content) throws IOException {
+    Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
+    try (FileChannel channel =
+        FileChannel.open(
+            unfinished,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+      header.putInt(FORMAT).putLong(content.index()).putLong(checksum(content.state())).flip();
+      write(channel, header);
+      write(channel, ByteBuffer.wrap(content.state()));
+      channel.force(true);
+    }
+    Files.move(
+        unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    MD5Hash md5 = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
+    forceDirectory(file.resolveSibling(""));
+    return md5;
+  }
+
+  private static void write(FileChannel channel, ByteBuffer bytes) throws IOException {
+    while (bytes.hasRemaining()) {
+      channel.write(bytes);
+    }
+  }
+
+  /** Reads a snapshot, and checks it. */
+  public static Content read(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    if (bytes.length < HEADER_BYTES) {
+      throw new IOException("Snapshot %s ends in its header".formatted(file));
+    }
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    int format = buffer.getInt();
+    if (format != FORMAT) {
+      throw new IOException(
+          "Snapshot %s has format %s, which this release does not know".formatted(file, format));
+    }
+    long index = buffer.getLong();
+    long checksum = buffer.getLong();
+    byte[] state = new byte[buffer.remaining()];
+    buffer.get(state);
+    if (checksum != checksum(state)) {
+      throw new IOException("Snapshot %s is damaged".formatted(file));
+    }
+    return new Content(index, state);
+  }
+
+  private static long checksum(byte[] state) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(state);
+    return checksum.getValue();
+  }
+
+  /**
+   * Ratis puts a received snapshot in place, and drops the entries that are in it, without forcing
+   * it to disk first.
+   */
+  public void forceReceived() throws IOException {
+    Path received = storage().getStorageDir().getTmpDir().toPath();
+    if (!Files.isDirectory(received)) {
+      return;
+    }
+    List<Path> paths;
+    try (Stream<Path> walk = Files.walk(received)) {
+      paths = walk.toList();
+    }
+    for (Path path : paths) {
+      force(path);
+    }
+  }
+
+  public static void forceDirectory(Path directory) throws IOException {
+    force(directory);
+  }
+
+  private static void force(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.barnabas.quorum.ratis.storage;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+
+/**
+ * Writes a node's term and vote, in Ratis's format and in its stead. Ratis (3.3.0) renames the new
+ * file over the old one even if it could not write it. So a new term on a full disk would leave an
+ * empty file, with which the node never starts again. Ratis also does not force the new name, so a
+ * power cut could take a vote back. Thread-safe.
+ */
+public final class VoteFile implements RaftStorageMetadataFile {
+  /** The file's name in the folder {@code current} of a group. */
+  public static final String NAME = "raft-meta";
+
+  private final Path file;
+  private final Consumer<IOException> failed;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Written under the lock. */
+  private volatile RaftStorageMetadata stored;
+
+  private VoteFile(Path file, RaftStorageMetadata stored, Consumer<IOException> failed) {
+    this.failed = failed;
+    this.file = file;
+    this.stored = stored;
+  }
+
+  /** Makes a group that has just begun store its votes through this class. */
+  public static void install(RaftServer.Division division) throws IOException {
+    RaftStorage storage = division.getRaftStorage();
+    Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(NAME);
+    // Ratis holds this monitor while it changes the term or the vote.
+    synchronized (division) {
+      VoteFile votes =
+          new VoteFile(
+              file,
+              storage.getMetadataFile().getMetadata(),
+              cause ->
+                  division
+                      .getStateMachine()
+                      .event()
+                      .notifyLogFailed(cause, LogEntryProto.getDefaultInstance()));
+      try {
+        Field field = SegmentedRaftLog.class.getDeclaredField("storage");
+        field.setAccessible(true);
+        field.set(division.getRaftLog(), new Storage(storage, votes));
+      } catch (ReflectiveOperationException e) {
+        throw new LinkageError("This version of Ratis has another log than 3.3.0", e);
+      }
+    }
+    SnapshotFiles.forceDirectory(storage.getStorageDir().getCurrentDir().toPath());
+  }
+
+  @Override
+  public RaftStorageMetadata getMetadata() {
+    return stored;
+  }
+
+  @Override
+  public void persist(RaftStorageMetadata newer) throws IOException {
+    lock.lock();
+    try {
+      if (!newer.equals(stored)) {
+        write(file, newer);
+        stored = newer;
+      }
+    } catch (IOException e) {
+      // Ratis has the new term in memory already, and would go on in it without another try.
+      failed.accept(e);
+      throw e;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Replaces the file durably. After a failure it has the old content or the new one. */
+  public static void write(Path file, RaftStorageMetadata vote) throws IOException {
+    String text = "term=" + vote.getTerm() + "\nvotedFor=" + vote.getVotedFor() + "\n";
+    SnapshotFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Ratis's storage with another file of votes. */
+  private record Storage(RaftStorage own, VoteFile votes) implements RaftStorage {
+    @Override
+    public RaftStorageMetadataFile getMetadataFile() {
+      return votes;
+    }
+
+    @Override
+    public void initialize() throws IOException {
+      own.initialize();
+    }
+
+    @Override
+    public RaftStorageDirectory getStorageDir() {
+      return own.getStorageDir();
+    }
+
+    @Override
+    public RaftServerConfigKeys.Log.CorruptionPolicy getLogCorruptionPolicy() {
+      return own.getLogCorruptionPolicy();
+    }
+
+    @Override
+    public void close() throws IOException {
+      own.close();
+    }
+  }
+}

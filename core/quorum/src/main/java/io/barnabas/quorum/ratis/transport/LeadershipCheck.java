@@ -1,0 +1,151 @@
+package io.barnabas.quorum.ratis.transport;
+
+import io.barnabas.world.Clock;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LogAppender;
+
+/**
+ * Asks the voters whether this node still leads: a majority must answer heartbeats that were sent
+ * after the question. Ratis (3.3.0) asks them only once for each committed index. So a leader that
+ * was frozen and replaced would confirm an old state. Safe for use by any thread.
+ */
+public final class LeadershipCheck {
+  /** More questions than this are not open at once. */
+  private static final int MAX_OPEN = 1_000;
+
+  private static final long TIMEOUT_NANOS = 2_000_000_000L;
+
+  /** One question to all voters. */
+  private static final class Question {
+    private final RaftServer.Division division;
+    private final CompletableFuture<Void> confirmed = new CompletableFuture<>();
+
+    /** The first heartbeat to each follower that counts. */
+    private final Map<RaftPeerId, Long> firstCallIds = new HashMap<>();
+
+    private final Set<RaftPeerId> followers = new HashSet<>();
+
+    Question(RaftServer.Division division) {
+      this.division = division;
+    }
+
+    boolean isVoter(RaftPeerId id) {
+      RaftConfiguration members = division.getRaftConf();
+      return Stream.concat(members.getCurrentPeers().stream(), members.getPreviousPeers().stream())
+          .anyMatch(voter -> voter.getId().equals(id));
+    }
+
+    boolean isConfirmed() {
+      RaftConfiguration members = division.getRaftConf();
+      Collection<RaftPeer> previous = members.getPreviousPeers();
+      return isMajority(members.getCurrentPeers()) && (previous.isEmpty() || isMajority(previous));
+    }
+
+    private boolean isMajority(Collection<RaftPeer> voters) {
+      Predicate<RaftPeerId> agrees = id -> id.equals(division.getId()) || followers.contains(id);
+      return 2 * voters.stream().map(RaftPeer::getId).filter(agrees).count() > voters.size();
+    }
+  }
+
+  private final Clock clock;
+
+  // Under this object's lock.
+  private final Map<RaftPeerId, LogAppender> senders = new HashMap<>();
+  private final List<Question> open = new ArrayList<>();
+
+  public LeadershipCheck(Clock clock) {
+    this.clock = clock;
+  }
+
+  /** Ratis sends to a follower through this sender from now on. */
+  synchronized void sendsThrough(LogAppender sender) {
+    // Each keeps the server of its leadership, with the log that is in memory.
+    senders.values().removeIf(former -> !former.isRunning());
+    senders.put(sender.getFollowerId(), sender);
+    open.forEach(question -> question.firstCallIds.put(sender.getFollowerId(), sender.getCallId()));
+  }
+
+  /**
+   * Asks all voters.
+   *
+   * @param division leads, as far as it knows
+   * @return completes once a majority follows this node; fails with an {@link IOException} if that
+   *     is not known in time
+   */
+  public CompletableFuture<Void> ask(RaftServer.Division division) {
+    Question question = new Question(division);
+    synchronized (this) {
+      if (open.size() >= MAX_OPEN) {
+        return CompletableFuture.failedFuture(new IOException("Too many readers wait"));
+      }
+      for (LogAppender sender : senders.values()) {
+        if (question.isVoter(sender.getFollowerId())) {
+          question.firstCallIds.put(sender.getFollowerId(), sender.getCallId());
+          sender.triggerHeartbeat();
+        }
+      }
+      open.add(question);
+    }
+    completeConfirmed();
+    Clock.Timer timer = clock.schedule(TIMEOUT_NANOS, () -> giveUp(question));
+    return question.confirmed.whenComplete((none, failure) -> timer.cancel());
+  }
+
+  /** A follower has answered. */
+  void answered(LogAppender sender, AppendEntriesReplyProto answer) {
+    synchronized (this) {
+      RaftPeerId follower = sender.getFollowerId();
+      if (open.isEmpty()
+          || senders.get(follower) != sender
+          || !answer.getServerReply().getSuccess()) {
+        return;
+      }
+      long callId = answer.getServerReply().getCallId();
+      for (Question question : open) {
+        Long first = question.firstCallIds.get(follower);
+        if (first == null) {
+          continue;
+        }
+        if (sender.getCallIdComparator().compare(callId, first) >= 0) {
+          question.followers.add(follower);
+        } else {
+          // Ratis forgets a heartbeat that is asked for while it sends another one.
+          sender.triggerHeartbeat();
+        }
+      }
+    }
+    completeConfirmed();
+  }
+
+  private void completeConfirmed() {
+    List<Question> confirmed;
+    synchronized (this) {
+      confirmed = open.stream().filter(Question::isConfirmed).toList();
+      open.removeAll(confirmed);
+    }
+    confirmed.forEach(question -> question.confirmed.complete(null));
+  }
+
+  private void giveUp(Question question) {
+    synchronized (this) {
+      open.remove(question);
+    }
+    question.confirmed.completeExceptionally(
+        new IOException("Most voters of the quorum do not answer this node"));
+  }
+}

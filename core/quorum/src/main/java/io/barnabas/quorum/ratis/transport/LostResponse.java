@@ -1,0 +1,64 @@
+package io.barnabas.quorum.ratis.transport;
+
+import io.barnabas.quorum.ratis.group.UnflushedEntries;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the leader send its last entry again if one follower's answer to it was lost. After a broken
+ * connection, Ratis (3.3.0) takes the entry for sent, and an answer to a heartbeat confirms no
+ * entry. If the majority needs that follower, the entry is not committed before the next one comes.
+ * After the first entry of a term, no next one can come.
+ *
+ * <p>The follower confirms the repeated entry only after its first copy is forced: see {@link
+ * UnflushedEntries}.
+ */
+final class LostResponse {
+  private final RaftLog log;
+
+  /** The sender, if its latest answer was to a heartbeat and it expected no other answer. */
+  private final AtomicReference<@Nullable LogAppenderBase> idle = new AtomicReference<>();
+
+  /** The index of the latest repeated entry. For the sender's thread. */
+  private long repeatedIndex = RaftLog.INVALID_LOG_INDEX;
+
+  LostResponse(RaftLog log) {
+    this.log = log;
+  }
+
+  /** The follower has answered. For any thread. */
+  void answered(LogAppender sender, AppendEntriesReplyProto answer) {
+    LogAppenderBase base = (LogAppenderBase) sender;
+    boolean follows = answer.getIsHearbeat() && answer.getServerReply().getSuccess();
+    idle.set(follows && !base.hasPendingDataRequests() ? base : null);
+  }
+
+  /** For the sender's thread, between two requests. */
+  void sendAgainIfLost() {
+    LogAppenderBase sender = idle.getAndSet(null);
+    if (sender == null || sender.hasPendingDataRequests()) {
+      return;
+    }
+    FollowerInfo follower = sender.getFollower();
+    long last = log.getNextIndex() - 1;
+    if (last > follower.getMatchIndex() && last > log.getLastCommittedIndex()) {
+      follower.computeNextIndex(next -> Math.min(next, last));
+      repeatedIndex = last;
+    }
+  }
+
+  /**
+   * Returns the entries to send. A repeated entry goes alone. A follower of the first release would
+   * confirm later entries without writing them. For the sender's thread.
+   */
+  List<LogEntryProto> toSend(List<LogEntryProto> due) {
+    return due.size() > 1 && due.getFirst().getIndex() == repeatedIndex ? due.subList(0, 1) : due;
+  }
+}

@@ -1,0 +1,32 @@
+package io.barnabas.quorum.ratis.transport;
+
+import java.nio.file.Path;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
+
+/** The certificates that the nodes of a quorum show and trust. Both sides are checked. */
+public sealed interface RatisTls {
+  /** Whether the connections that this node opens have TLS. */
+  default boolean connectsWithTls() {
+    return true;
+  }
+
+  /**
+   * PEM files.
+   *
+   * @param certificates this node's, with those that signed it
+   * @param privateKey PKCS#8, not encrypted
+   * @param trusted the certificates that must have signed those of other nodes
+   */
+  record PemFiles(Path certificates, Path privateKey, Path trusted) implements RatisTls {}
+
+  /** What was loaded from a key store and a trust store. */
+  record Managers(KeyManager keys, TrustManager trusted) implements RatisTls {}
+
+  /**
+   * The node's port also takes plain text, so that a quorum can change to TLS one node at a time.
+   *
+   * @param connectsWithTls whether the connections that this node opens have TLS
+   */
+  record BesidePlainText(RatisTls keys, boolean connectsWithTls) implements RatisTls {}
+}

@@ -1,0 +1,79 @@
+package io.barnabas.quorum.ratis.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Answer;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Kind;
+import io.barnabas.quorum.ratis.rpc.MembershipMessage.Question;
+import io.barnabas.quorum.ratis.storage.Generation;
+import io.barnabas.quorum.ratis.storage.LogEnd;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class MembershipMessageTest {
+  private static final Question HERE =
+      new Question(
+          Kind.HERE,
+          Optional.of(new UUID(1, 2)),
+          new QuorumMember(3, new UUID(4, 5), "host", 6),
+          false);
+
+  private static final MembershipStatus STANDING =
+      new MembershipStatus(new Generation(3, new UUID(7, 8)), false, true, List.of(2));
+
+  @Test
+  void aQuestionIsReadAsItWasWritten() throws IOException {
+    assertThat(MembershipMessage.question(MembershipMessage.encode(HERE))).isEqualTo(HERE);
+  }
+
+  /** As while nodes of two releases belong to one cluster. */
+  @Test
+  void aLaterReleasesQuestionIsRefused() {
+    String bytes = new String(MembershipMessage.encode(HERE), StandardCharsets.ISO_8859_1);
+    byte[] later = bytes.replace("HERE", "LATE").getBytes(StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> MembershipMessage.question(later))
+        .isInstanceOf(IOException.class)
+        .hasMessage("Unknown question LATE");
+  }
+
+  @Test
+  void anAnswerSaysWhichFoundingANodeIsFrom() throws IOException {
+    Answer answer = answer(Optional.of(STANDING));
+    assertThat(MembershipMessage.answer(MembershipMessage.encode(answer))).isEqualTo(answer);
+    assertThat(MembershipMessage.answer(MembershipMessage.encode(answer(Optional.empty()))))
+        .isEqualTo(answer(Optional.empty()));
+  }
+
+  /** Release 0.1 ends its messages before that, and does not read on in those of later ones. */
+  @Test
+  void whatReleaseOneSaysIsOfTheFirstFounding() throws IOException {
+    byte[] question = MembershipMessage.encode(HERE);
+    int generation = 1 + Integer.BYTES + 2 * Long.BYTES;
+    assertThat(
+            MembershipMessage.question(Arrays.copyOf(question, question.length - generation - 1)))
+        .isEqualTo(HERE);
+    byte[] answer = MembershipMessage.encode(answer(Optional.of(STANDING)));
+    int standing = generation + 2 + 2 * Integer.BYTES;
+    assertThat(MembershipMessage.answer(Arrays.copyOf(answer, answer.length - standing)))
+        .isEqualTo(answer(Optional.of(MembershipStatus.usual(new UUID(1, 2)))));
+  }
+
+  private static Answer answer(Optional<MembershipStatus> standing) {
+    return new Answer(
+        Optional.of(new UUID(1, 2)),
+        HERE.member(),
+        true,
+        new LogEnd(4, 5),
+        List.of(HERE.member()),
+        List.of(),
+        "no",
+        standing);
+  }
+}

@@ -1,0 +1,215 @@
+package io.barnabas.quorum.ratis.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.fail;
+
+import io.barnabas.world.WorldThread;
+import io.barnabas.world.real.RealWorld;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RecipientCheckTest {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+
+  @ParameterizedTest
+  @CsvSource({
+    // A heartbeat before the first entry proves nothing, and two entries prove these two.
+    "false, 0, 13, -1",
+    "false, 0, 0, -1",
+    "false, 0, -1, -1",
+    "false, 2, 13, 1",
+    "false, 2, 2, 1",
+    "false, 2, 1, 1",
+    "false, 2, 0, 0",
+    // What comes before the others is compared.
+    "true, 0, 13, 13",
+    "true, 2, 13, 13",
+  })
+  void noMoreIsCommittedThanIsKnownToMatch(
+      boolean previous, int entries, long leaderCommit, long expected) {
+    AppendEntriesRequestProto.Builder request =
+        AppendEntriesRequestProto.newBuilder().setLeaderTerm(8).setLeaderCommit(leaderCommit);
+    if (previous) {
+      request.setPreviousLog(TermIndexProto.newBuilder().setTerm(7).setIndex(11));
+    }
+    for (int i = 0; i < entries; i++) {
+      request.addEntries(LogEntryProto.newBuilder().setTerm(8).setIndex(i));
+    }
+    AppendEntriesRequestProto passed = RecipientCheck.committingOnlyWhatMatches(request.build());
+    assertThat(passed).isEqualTo(request.setLeaderCommit(expected).build());
+  }
+
+  /** gRPC hands such a request over only when the call has no more of them. */
+  @Test
+  void aRequestForAVoteThatHangsIsNoticed() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    world.run(
+        () -> {
+          RaftRequestAdmission gate = new RaftRequestAdmission(world);
+          gate.open();
+          AtomicLong busyNanos = new AtomicLong();
+          RecipientCheck<RequestVoteRequestProto, RequestVoteReplyProto> request =
+              request(
+                  gate,
+                  new ServerCall.Listener<>() {
+                    @Override
+                    public void onHalfClose() {
+                      world.threads().sleep(SECOND_NANOS);
+                      busyNanos.set(gate.busyNanos());
+                    }
+                  });
+          request.onHalfClose();
+          assertThat(busyNanos.get()).isGreaterThanOrEqualTo(SECOND_NANOS);
+          assertThat(gate.busyNanos()).isZero();
+        });
+  }
+
+  /** A leader may go on sending to the member that this node was with its former disk. */
+  @Test
+  void entriesForAFormerMemberAreNotRefusedByThisOne() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    world.run(
+        () -> {
+          RaftRequestAdmission gate = new RaftRequestAdmission(world);
+          gate.open();
+          for (int i = 0; i < 3; i++) {
+            world.threads().sleep(SECOND_NANOS);
+            new RecipientCheck<>(
+                    RaftPeerId.valueOf("1"),
+                    gate,
+                    () -> true,
+                    new EndedCall<>(),
+                    new ServerCall.Listener<Object>() {})
+                .onMessage(entriesFor("former"));
+          }
+          assertThat(gate.entries().refusedNanos(0)).isZero();
+          assertThat(gate.unledNanos()).isGreaterThan(SECOND_NANOS);
+        });
+  }
+
+  private static AppendEntriesRequestProto entriesFor(String member) {
+    return AppendEntriesRequestProto.newBuilder()
+        .setServerRequest(
+            RaftRpcRequestProto.newBuilder().setReplyId(RaftPeerId.valueOf(member).toByteString()))
+        .addEntries(LogEntryProto.getDefaultInstance())
+        .build();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1})
+  void aRequestWaitsUntilTheEarlierCopiesOfItsEntriesAreForced(long underWay) {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    AtomicLong passedNanos = new AtomicLong(Long.MIN_VALUE);
+    long forcedNanos = world.clock().nanoTime() + SECOND_NANOS;
+    world.run(
+        () -> {
+          RaftRequestAdmission gate = new RaftRequestAdmission(world);
+          gate.watch(index -> index == underWay && world.clock().nanoTime() < forcedNanos);
+          gate.open();
+          ServerCall.Listener<Object> ratis =
+              new ServerCall.Listener<>() {
+                @Override
+                public void onMessage(Object message) {
+                  passedNanos.set(world.clock().nanoTime());
+                }
+              };
+          new RecipientCheck<>(RaftPeerId.valueOf("1"), gate, () -> true, new EndedCall<>(), ratis)
+              .onMessage(
+                  entriesFor("1").toBuilder()
+                      .addEntries(LogEntryProto.newBuilder().setIndex(1).setTerm(2))
+                      .build());
+        });
+    assertThat(passedNanos.get()).isGreaterThanOrEqualTo(forcedNanos);
+  }
+
+  @Test
+  void requestsOfTwoCallsReachRatisOneAfterTheOther() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    List<String> events = new ArrayList<>();
+    world.run(
+        () -> {
+          RaftRequestAdmission gate = new RaftRequestAdmission(world);
+          gate.open();
+          Runnable slow =
+              () -> {
+                events.add("begins");
+                world.threads().sleep(SECOND_NANOS);
+                events.add("ends");
+              };
+          WorldThread other = world.threads().startVirtual("call", () -> gate.handOver(5, 5, slow));
+          gate.handOver(5, 6, slow);
+          other.join();
+        });
+    assertThat(events).containsExactly("begins", "ends", "begins", "ends");
+  }
+
+  @Test
+  void aRequestDoesNotWaitAtAClosedGate() {
+    RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
+    gate.watch(_ -> true);
+    assertThat(gate.handOver(5, 5, () -> fail("it has passed"))).isFalse();
+  }
+
+  /** A stop that failed at it would end the node. */
+  @Test
+  void aCallThatHasEndedCanBeCut() {
+    RaftRequestAdmission gate = new RaftRequestAdmission(RealWorld.create());
+    assertThatCode(() -> request(gate, new ServerCall.Listener<>() {}).cut())
+        .doesNotThrowAnyException();
+  }
+
+  private static RecipientCheck<RequestVoteRequestProto, RequestVoteReplyProto> request(
+      RaftRequestAdmission gate, ServerCall.Listener<RequestVoteRequestProto> listener) {
+    return new RecipientCheck<>(
+        RaftPeerId.valueOf("1"), gate, () -> true, new EndedCall<>(), listener);
+  }
+
+  /** As gRPC does, it refuses to end twice. */
+  private static final class EndedCall<Q> extends ServerCall<Q, RequestVoteReplyProto> {
+    @Override
+    public void request(int messages) {}
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public void sendMessage(RequestVoteReplyProto message) {}
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      throw new IllegalStateException("call already closed");
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return false;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Only the kind of the call is read.
+    public MethodDescriptor<Q, RequestVoteReplyProto> getMethodDescriptor() {
+      return (MethodDescriptor<Q, RequestVoteReplyProto>)
+          (MethodDescriptor<?, ?>) RaftServerProtocolServiceGrpc.getRequestVoteMethod();
+    }
+  }
+}

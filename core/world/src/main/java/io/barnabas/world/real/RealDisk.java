@@ -1,0 +1,192 @@
+package io.barnabas.world.real;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import io.barnabas.world.TooManyFilesException;
+import io.barnabas.world.WriteThroughFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The machine's file systems. */
+final class RealDisk implements Disk {
+  private final SharedFsyncs directories = new SharedFsyncs(RealDisk::forceNow);
+
+  @Override
+  public DiskFile openForRead(Path path) throws IOException {
+    return open(path, READ);
+  }
+
+  @Override
+  public DiskFile openForAppend(Path path) throws IOException {
+    return open(path, READ, WRITE, CREATE);
+  }
+
+  private interface Opening<T> {
+    T run() throws IOException;
+  }
+
+  private static <T> T opened(Path path, Opening<T> opening) throws IOException {
+    try {
+      return opening.run();
+    } catch (FileSystemException e) {
+      String reason = e.getReason();
+      if (reason == null) {
+        // The reason has an exception class of its own.
+        throw e;
+      }
+      // The order matters: RealErrors must open files to recognise a full disk, which fails
+      // while too many are open.
+      boolean isTooManyOpen = RealErrors.isTooManyOpen(reason);
+      throw isTooManyOpen || RealErrors.isDiskFull(reason)
+          ? new TooManyFilesException(path, reason, !isTooManyOpen)
+          : e;
+    }
+  }
+
+  private static DiskFile open(Path path, OpenOption... options) throws IOException {
+    FileChannel channel = opened(path, () -> FileChannel.open(path, options));
+    try {
+      return new RealDiskFile(path, channel);
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public WriteThroughFile openWriteThrough(Path path, int bytes) throws IOException {
+    if (!exists(path)) {
+      opened(
+          path,
+          () -> {
+            RealWriteThroughFile.create(path, bytes);
+            return path;
+          });
+      forceDirectory(path.toAbsolutePath().resolveSibling(""));
+    }
+    return opened(path, () -> RealWriteThroughFile.open(path));
+  }
+
+  @Override
+  public void createDirectories(Path path) throws IOException {
+    Path directory = path.toAbsolutePath();
+    if (isDirectory(directory)) {
+      return;
+    }
+    Path parent = directory.getParent();
+    if (parent != null) {
+      createDirectories(parent);
+    }
+    try {
+      opened(directory, () -> Files.createDirectory(directory));
+    } catch (FileAlreadyExistsException e) {
+      if (!isDirectory(directory)) {
+        throw e;
+      }
+    }
+    if (parent != null) {
+      forceDirectory(parent);
+    }
+  }
+
+  @Override
+  public List<Path> list(Path directory) throws IOException {
+    return opened(
+        directory,
+        () -> {
+          try (Stream<Path> entries = Files.list(directory)) {
+            return entries.map(Path::getFileName).sorted().toList();
+          } catch (UncheckedIOException e) {
+            throw e.getCause();
+          }
+        });
+  }
+
+  @Override
+  public boolean exists(Path path) {
+    return Files.exists(path);
+  }
+
+  @Override
+  public boolean isDirectory(Path path) {
+    return Files.isDirectory(path);
+  }
+
+  @Override
+  public long size(Path path) throws IOException {
+    return Files.size(path);
+  }
+
+  @Override
+  public long lastModifiedMillis(Path path) throws IOException {
+    return Files.getLastModifiedTime(path).toMillis();
+  }
+
+  @Override
+  public void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, ATOMIC_MOVE);
+  }
+
+  @Override
+  public void delete(Path path) throws IOException {
+    Files.deleteIfExists(path);
+  }
+
+  @Override
+  public void forceDirectory(Path directory) throws IOException {
+    directories.force(directory);
+  }
+
+  private static void forceNow(Path directory) throws IOException {
+    try (FileChannel channel = opened(directory, () -> FileChannel.open(directory, READ))) {
+      channel.force(true);
+    }
+  }
+
+  @Override
+  public long usableBytes(Path path) throws IOException {
+    return RealDiskSpace.of(path, Files::getFileStore).usableBytes();
+  }
+
+  @Override
+  public long totalBytes(Path path) throws IOException {
+    return RealDiskSpace.of(path, Files::getFileStore).totalBytes();
+  }
+
+  @Override
+  public boolean takesLibraries(Path directory) {
+    Path probe = directory.resolve("barnabas-" + ProcessHandle.current().pid() + ".probe");
+    try {
+      Files.deleteIfExists(probe);
+      Files.createFile(probe);
+      try {
+        // On a file system that forbids running files, the system reports none as executable.
+        return probe.toFile().setExecutable(true) && Files.isExecutable(probe);
+      } finally {
+        Files.delete(probe);
+      }
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public Optional<Closeable> tryLock(Path path) throws IOException {
+    return RealFileLock.tryLock(path).map(Closeable.class::cast);
+  }
+}

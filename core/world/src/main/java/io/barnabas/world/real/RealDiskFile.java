@@ -1,0 +1,208 @@
+package io.barnabas.world.real;
+
+import io.barnabas.world.DiskFile;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** A file on the machine's disks. */
+final class RealDiskFile implements DiskFile {
+  /** Recently written bytes are in memory, so the system need not be asked. */
+  private static final long RECENT_BYTES = 1 << 20;
+
+  /** How long the file trusts the system's answer that bytes are in memory. */
+  private static final long TRUSTED_NANOS = 100_000_000L;
+
+  /** How far one mapping looks ahead of a quick reader, to save a mapping for each read. */
+  private static final long LOOK_AHEAD_BYTES = 16 << 20;
+
+  private static final int REWRITE_BYTES = 1 << 20;
+
+  /** Bytes that were in memory at some time. */
+  private record Found(long from, long to, long atNanos) {}
+
+  private final Path path;
+  private final FileChannel channel;
+
+  /** All bytes after this position were written through this object. */
+  private final long endWhenOpened;
+
+  /**
+   * The position of the next append. A failed append leaves it unchanged, so the next one
+   * overwrites the remains.
+   */
+  private volatile long end;
+
+  private volatile @Nullable Found lastFound;
+
+  /** No look ahead comes before this time, because the last one found bytes missing. */
+  private volatile long looksAheadNanos = System.nanoTime();
+
+  private final ReentrantLock mapping = new ReentrantLock();
+
+  /**
+   * Used for mapping; opened at the first use, under the lock. Mapping through a writable channel
+   * would extend a file that another channel has cut meanwhile.
+   */
+  private @Nullable FileChannel readOnly;
+
+  RealDiskFile(Path path, FileChannel channel) throws IOException {
+    this.path = path;
+    this.channel = channel;
+    end = channel.size();
+    endWhenOpened = end;
+  }
+
+  FileChannel channel() {
+    return channel;
+  }
+
+  @Override
+  public long size() {
+    return end;
+  }
+
+  @Override
+  public int read(ByteBuffer target, long position) throws IOException {
+    int total = 0;
+    while (target.hasRemaining()) {
+      int read = channel.read(target, position + total);
+      if (read < 0) {
+        return total == 0 ? -1 : total;
+      }
+      total += read;
+    }
+    return total;
+  }
+
+  @Override
+  public boolean isInMemory(long position, long count) {
+    long last = end;
+    long length = Math.min(count, last - position);
+    if (length <= 0 || position >= Math.max(endWhenOpened, last - RECENT_BYTES)) {
+      return true;
+    }
+    Found found = lastFound;
+    if (found == null || System.nanoTime() - found.atNanos > TRUSTED_NANOS) {
+      return askSystem(position, length);
+    }
+    if (position >= found.from && position + length <= found.to) {
+      return true;
+    }
+    boolean goesOn = position >= found.from && position <= found.to;
+    long ahead = Math.min(LOOK_AHEAD_BYTES, last - position);
+    if (goesOn && ahead > length && System.nanoTime() - looksAheadNanos >= 0) {
+      if (askSystem(position, ahead)) {
+        return true;
+      }
+      looksAheadNanos = System.nanoTime() + TRUSTED_NANOS;
+    }
+    return askSystem(position, length);
+  }
+
+  private boolean askSystem(long position, long length) {
+    try (Arena arena = Arena.ofConfined()) {
+      boolean isLoaded =
+          readOnly().map(FileChannel.MapMode.READ_ONLY, position, length, arena).isLoaded();
+      if (isLoaded) {
+        lastFound = new Found(position, position + length, System.nanoTime());
+      }
+      return isLoaded;
+    } catch (IOException e) {
+      // The file was cut or removed meanwhile; the read itself will report that.
+      return true;
+    }
+  }
+
+  private FileChannel readOnly() throws IOException {
+    mapping.lock();
+    try {
+      if (!channel.isOpen()) {
+        throw new ClosedChannelException();
+      }
+      if (readOnly == null) {
+        readOnly = FileChannel.open(path, StandardOpenOption.READ);
+      }
+      return readOnly;
+    } finally {
+      mapping.unlock();
+    }
+  }
+
+  @Override
+  public void append(ByteBuffer... sources) throws IOException {
+    long start = end;
+    long written = 0;
+    if (sources.length == 1) {
+      // A single buffer needs one system call. A gathering write would need another one to set the
+      // position.
+      while (sources[0].hasRemaining()) {
+        written += channel.write(sources[0], start + written);
+      }
+      end = start + written;
+      return;
+    }
+    channel.position(start);
+    int first = 0;
+    while (first < sources.length) {
+      if (sources[first].hasRemaining()) {
+        written += channel.write(sources, first, sources.length - first);
+      } else {
+        first++;
+      }
+    }
+    end = start + written;
+  }
+
+  @Override
+  public void overwrite(ByteBuffer source, long position) throws IOException {
+    long at = position;
+    while (source.hasRemaining()) {
+      at += channel.write(source, at);
+    }
+    end = Math.max(end, at);
+  }
+
+  @Override
+  public void truncate(long size) throws IOException {
+    channel.truncate(size);
+    end = Math.min(end, size);
+  }
+
+  @Override
+  public void rewrite(long from) throws IOException {
+    ByteBuffer part = ByteBuffer.allocateDirect(Math.clamp(end - from, 0, REWRITE_BYTES));
+    long at = from;
+    while (at < end) {
+      read(part.clear().limit((int) Math.min(part.capacity(), end - at)), at);
+      part.flip();
+      while (part.hasRemaining()) {
+        at += channel.write(part, at);
+      }
+    }
+  }
+
+  @Override
+  public void force() throws IOException {
+    channel.force(false);
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+    mapping.lock();
+    try {
+      if (readOnly != null) {
+        readOnly.close();
+      }
+    } finally {
+      mapping.unlock();
+    }
+  }
+}

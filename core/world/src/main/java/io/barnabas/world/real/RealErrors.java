@@ -1,0 +1,56 @@
+package io.barnabas.world.real;
+
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.util.Set;
+
+/**
+ * Recognises system errors by their messages, because Java does not pass on their numbers. The
+ * messages are English if the {@code barnabas} command has started the process. For other languages
+ * this class provokes the same error on a special file, if the system has one, and compares.
+ */
+final class RealErrors {
+  /** The messages of EMFILE and ENFILE. */
+  private static final Set<String> TOO_MANY_OPEN =
+      Set.of("Too many open files", "Too many open files in system");
+
+  /** The messages of ENOSPC and EDQUOT. */
+  private static final Set<String> DISK_FULL =
+      Set.of("No space left on device", "Disk quota exceeded");
+
+  /** Opening this file fails only if too many files are open. */
+  private static final Path NULL = Path.of("/dev/null");
+
+  /** Writing to this file always fails as on a full disk. */
+  private static final Path FULL = Path.of("/dev/full");
+
+  private RealErrors() {}
+
+  static boolean isTooManyOpen(String words) {
+    return TOO_MANY_OPEN.contains(words) || words(NULL, READ).endsWith(words);
+  }
+
+  static boolean isDiskFull(String words) {
+    return DISK_FULL.contains(words) || words(FULL, WRITE).endsWith(words);
+  }
+
+  /**
+   * The system's error message for reading a byte from the file, or writing one to it; empty if
+   * that succeeds.
+   */
+  private static String words(Path path, OpenOption use) {
+    try (FileChannel file = FileChannel.open(path, use)) {
+      ByteBuffer one = ByteBuffer.allocate(1);
+      int _ = use == READ ? file.read(one) : file.write(one);
+      return "";
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}

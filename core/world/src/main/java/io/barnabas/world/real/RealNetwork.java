@@ -1,0 +1,102 @@
+package io.barnabas.world.real;
+
+import io.barnabas.world.Connection;
+import io.barnabas.world.Listener;
+import io.barnabas.world.Network;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.net.UnknownHostException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** TCP connections. */
+final class RealNetwork implements Network {
+  /**
+   * The connections that the kernel holds ready for {@code accept}. The kernel may have a lower
+   * limit.
+   */
+  private static final int BACKLOG = 1024;
+
+  @Override
+  public Listener listen(InetSocketAddress local) throws IOException {
+    ServerSocketChannel channel = ServerSocketChannel.open();
+    try {
+      // Without this option, a restart would fail until the connections of the previous process
+      // have timed out.
+      channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      channel.bind(local, BACKLOG);
+      return new RealListener(
+          channel, (InetSocketAddress) channel.getLocalAddress(), new ReentrantLock());
+    } catch (IOException | RuntimeException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public Connection connect(InetSocketAddress remote, long timeoutNanos) throws IOException {
+    InetSocketAddress target =
+        remote.isUnresolved()
+            ? new InetSocketAddress(remote.getHostString(), remote.getPort())
+            : remote;
+    SocketChannel channel = SocketChannel.open();
+    try {
+      channel.socket().connect(target, timeoutMillis(timeoutNanos));
+      return new RealConnection(channel);
+    } catch (IOException | RuntimeException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public List<InetAddress> addresses(String host) throws UnknownHostException {
+    return List.of(InetAddress.getAllByName(host));
+  }
+
+  /** At least 1, because 0 would mean no time limit. */
+  private static int timeoutMillis(long timeoutNanos) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(timeoutNanos);
+    return Math.toIntExact(Math.clamp(millis, 1, Integer.MAX_VALUE));
+  }
+
+  private record RealListener(
+      ServerSocketChannel channel, InetSocketAddress localAddress, Lock accepting)
+      implements Listener {
+    @Override
+    public Connection accept() throws IOException {
+      SocketChannel accepted;
+      accepting.lock();
+      try {
+        accepted = channel.accept();
+      } finally {
+        accepting.unlock();
+      }
+      try {
+        return new RealConnection(accepted);
+      } catch (IOException | RuntimeException e) {
+        accepted.close();
+        throw e;
+      }
+    }
+
+    @Override
+    public void close() {
+      RealConnection.closeQuietly(channel);
+      awaitAccept();
+    }
+
+    /** If a thread waits in accept, the JDK frees the port only when that thread returns. */
+    @SuppressWarnings("LockNotBeforeTry") // Only the wait for the lock matters.
+    private void awaitAccept() {
+      accepting.lock();
+      accepting.unlock();
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.barnabas.world.real;
+
+import io.barnabas.world.Clock;
+import io.barnabas.world.Counters;
+import io.barnabas.world.Disk;
+import io.barnabas.world.Network;
+import io.barnabas.world.Randomness;
+import io.barnabas.world.Threads;
+import io.barnabas.world.World;
+import java.lang.Thread.UncaughtExceptionHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The real world, through the JDK. It needs no closing, because its own threads are daemons. */
+public final class RealWorld implements World {
+  private static final Logger LOG = LoggerFactory.getLogger(RealWorld.class);
+
+  private final Clock clock;
+  private final Threads threads;
+  private final Network network = new RealNetwork();
+  private final Disk disk = new RealDisk();
+  private final Randomness randomness = new RealRandomness();
+  private final Counters counters = new Counters();
+
+  private RealWorld(UncaughtExceptionHandler uncaught) {
+    clock = new RealClock(uncaught);
+    threads = new RealThreads(uncaught);
+  }
+
+  /** Halts the process when an exception leaves a thread's body or a timer. */
+  public static RealWorld create() {
+    return new RealWorld(RealWorld::halt);
+  }
+
+  /**
+   * Passes exceptions that leave a thread's body or a timer to a handler.
+   *
+   * @param uncaught called on the thread that failed
+   */
+  public static RealWorld create(UncaughtExceptionHandler uncaught) {
+    return new RealWorld(uncaught);
+  }
+
+  @Override
+  public Clock clock() {
+    return clock;
+  }
+
+  @Override
+  public Threads threads() {
+    return threads;
+  }
+
+  @Override
+  public Network network() {
+    return network;
+  }
+
+  @Override
+  public Disk disk() {
+    return disk;
+  }
+
+  @Override
+  public Randomness randomness() {
+    return randomness;
+  }
+
+  @Override
+  public Counters counters() {
+    return counters;
+  }
+
+  /**
+   * Halts without a clean stop: after a defect the state in memory cannot be trusted, but a
+   * recovery from disk can.
+   */
+  private static void halt(Thread thread, Throwable failure) {
+    try {
+      LOG.error(
+          "A defect in thread {} stops the process. The next start recovers the data from disk",
+          thread.getName(),
+          failure);
+    } finally {
+      Runtime.getRuntime().halt(70);
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package io.barnabas.world.real;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.world.Disk;
+import io.barnabas.world.DiskFile;
+import io.barnabas.world.WriteThroughFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RealDiskTest {
+  private final Disk disk = RealWorld.create().disk();
+  @TempDir private Path directory;
+
+  @Test
+  void appendsGoToTheEndAlsoAfterReopening() throws IOException {
+    Path path = directory.resolve("file");
+    try (DiskFile file = disk.openForAppend(path)) {
+      file.append(bytes("one"), bytes(""), bytes("two"));
+      file.force();
+      assertThat(file.size()).isEqualTo(6);
+    }
+    try (DiskFile file = disk.openForAppend(path)) {
+      file.append(bytes("three"));
+      assertThat(text(file, 0, 100)).isEqualTo("onetwothree");
+      assertThat(text(file, 3, 3)).isEqualTo("two");
+      assertThat(file.read(ByteBuffer.allocate(1), 11)).isEqualTo(-1);
+    }
+    assertThat(disk.size(path)).isEqualTo(11);
+  }
+
+  @Test
+  void writesThatAreOnTheDiskGoToTheirPlacesInAFileOfFixedLength() throws IOException {
+    Path path = directory.resolve("fixed");
+    int block = WriteThroughFile.BLOCK_BYTES;
+    ByteBuffer buffer = WriteThroughFile.newBuffer(2 * block);
+    for (int i = 0; i < 2; i++) {
+      // The second time the file is there, with what was written.
+      try (WriteThroughFile file = disk.openWriteThrough(path, 4 * block)) {
+        buffer.clear().put(0, (byte) ('a' + i));
+        file.write(buffer.limit(block), (long) i * block);
+        file.write(buffer.clear(), 2L * block);
+      }
+    }
+    try (DiskFile file = disk.openForRead(path)) {
+      assertThat(file.size()).isEqualTo(4L * block);
+      assertThat(text(file, 0, 1)).isEqualTo("a");
+      assertThat(text(file, block, 1)).isEqualTo("b");
+      assertThat(text(file, 2L * block, 1)).isEqualTo("b");
+      assertThat(text(file, 4L * block - 1, 1)).isEqualTo("\0");
+    }
+  }
+
+  @Test
+  void aWriteThroughIsFollowedByAnFsyncExceptOnLinux() throws IOException {
+    Path events = directory.resolve("events.jfr");
+    try (Recording recording = new Recording()) {
+      recording.enable("jdk.FileForce").withoutThreshold();
+      for (String system : List.of("Linux", "Mac OS X")) {
+        RealWriteThroughFile.create(directory.resolve(system), WriteThroughFile.BLOCK_BYTES);
+      }
+      recording.start();
+      for (String system : List.of("Linux", "Mac OS X")) {
+        try (WriteThroughFile file = RealWriteThroughFile.open(directory.resolve(system), system)) {
+          file.write(WriteThroughFile.newBuffer(WriteThroughFile.BLOCK_BYTES), 0);
+        }
+      }
+      recording.dump(events);
+    }
+    assertThat(RecordingFile.readAllEvents(events))
+        .map(event -> event.getString("path"))
+        .containsExactly(directory.resolve("Mac OS X").toString());
+  }
+
+  @Test
+  void overwritingReplacesBytesAndGoesOnPastTheEnd() throws IOException {
+    try (DiskFile file = disk.openForAppend(directory.resolve("file"))) {
+      file.append(bytes("abcdef"));
+      file.overwrite(bytes("XY"), 1);
+      file.overwrite(bytes("Z!"), 5);
+      file.append(bytes("g"));
+      assertThat(text(file, 0, 100)).isEqualTo("aXYdeZ!g");
+    }
+  }
+
+  @Test
+  void truncatingCutsAndNeverGrows() throws IOException {
+    try (DiskFile file = disk.openForAppend(directory.resolve("file"))) {
+      file.append(bytes("abcdef"));
+      file.truncate(10);
+      assertThat(file.size()).isEqualTo(6);
+      file.truncate(2);
+      file.append(bytes("x"));
+      assertThat(text(file, 0, 100)).isEqualTo("abx");
+      assertThat(disk.size(directory.resolve("file"))).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void askingWhatIsInMemoryBringsNothingBackThatAnotherHasCut() throws IOException {
+    Path path = write("file", "0123456789".repeat(250_000));
+    try (DiskFile file = disk.openForAppend(path);
+        DiskFile other = disk.openForAppend(path)) {
+      for (int size = 1_000_000; size > 0; size -= 400_000) {
+        other.truncate(size);
+        assertThat(file.isInMemory(1_000_000, 5_000)).isTrue();
+        assertThat(disk.size(path)).isEqualTo(size);
+      }
+    }
+  }
+
+  /** The hole of a sparse file is not in memory until it is read. */
+  @Test
+  void aQuickReaderLearnsWhereTheBytesInMemoryEnd() throws IOException {
+    int mib = 1 << 20;
+    Path path = write("file", "x".repeat(20 * mib));
+    try (RandomAccessFile sparse = new RandomAccessFile(path.toFile(), "rw")) {
+      sparse.setLength(64L * mib);
+    }
+    try (DiskFile file = disk.openForAppend(path)) {
+      for (long at = 0; at < 20; at++) {
+        Assumptions.assumeTrue(
+            file.isInMemory(at * mib, mib), "the system has dropped the bytes already");
+      }
+      assertThat(file.isInMemory(20L * mib, 4L * mib)).isFalse();
+    }
+  }
+
+  @Test
+  void whatIsWrittenAnewIsAsItWas() throws IOException {
+    String text = "0123456789".repeat(250_000);
+    try (DiskFile file = disk.openForAppend(directory.resolve("file"))) {
+      file.append(bytes(text));
+      file.rewrite(3);
+      file.rewrite(text.length());
+      file.force();
+      assertThat(text(file, 0, text.length() + 1)).isEqualTo(text);
+      file.append(bytes("x"));
+      assertThat(text(file, text.length(), 5)).isEqualTo("x");
+    }
+  }
+
+  /** In any language of the machine that runs this test. */
+  @Test
+  void aFullDiskIsKnownByTheWordsOfTheSystem() throws IOException {
+    Path full = Path.of("/dev/full");
+    Assumptions.assumeTrue(Files.exists(full), "only Linux has a file that is always full");
+    try (FileChannel file = FileChannel.open(full, StandardOpenOption.WRITE)) {
+      assertThatThrownBy(() -> file.write(ByteBuffer.allocate(1)))
+          .message()
+          .matches(RealErrors::isDiskFull)
+          // No list has it without its first letter, as none has the words of other languages.
+          .matches(words -> RealErrors.isDiskFull(words.substring(1)));
+    }
+    String unknown = "Kein Zugriff";
+    assertThat(RealErrors.isDiskFull(unknown) || RealErrors.isTooManyOpen(unknown)).isFalse();
+  }
+
+  @Test
+  void aMissingFileIsNotMadeForReading() {
+    Path path = directory.resolve("file");
+    assertThatThrownBy(() -> disk.openForRead(path)).isInstanceOf(NoSuchFileException.class);
+    assertThatThrownBy(() -> disk.list(path)).isInstanceOf(NoSuchFileException.class);
+    assertThat(disk.exists(path)).isFalse();
+  }
+
+  @Test
+  void renameReplacesAndDeleteIsRepeatable() throws IOException {
+    Path a = write("a", "new");
+    Path b = write("b", "old");
+    disk.rename(a, b);
+    disk.forceDirectory(directory);
+    assertThat(disk.list(directory)).containsExactly(Path.of("b"));
+    assertThat(Files.readString(b)).isEqualTo("new");
+    disk.delete(b);
+    disk.delete(b);
+    assertThat(disk.list(directory)).isEmpty();
+  }
+
+  @Test
+  void namesAreListedSorted() throws IOException {
+    write("b", "");
+    write("a", "");
+    disk.createDirectories(directory.resolve("c"));
+    assertThat(disk.list(directory)).containsExactly(Path.of("a"), Path.of("b"), Path.of("c"));
+  }
+
+  @Test
+  void directoriesAreMadeDownwards() throws IOException {
+    Path deep = directory.resolve("x/y/z");
+    disk.createDirectories(deep);
+    disk.createDirectories(deep);
+    assertThat(disk.isDirectory(deep)).isTrue();
+    Path file = write("file", "");
+    assertThatThrownBy(() -> disk.createDirectories(file))
+        .isInstanceOf(FileAlreadyExistsException.class);
+  }
+
+  @Test
+  void aLockHasOneHolderUntilItIsGivenBack() throws IOException {
+    Path path = directory.resolve("lock");
+    Closeable lock = disk.tryLock(path).orElseThrow();
+    assertThat(disk.tryLock(path)).isEmpty();
+    assertThat(RealWorld.create().disk().tryLock(path)).isEmpty();
+    lock.close();
+    Closeable second = disk.tryLock(path).orElseThrow();
+    lock.close();
+    assertThat(disk.tryLock(path)).isEmpty();
+    second.close();
+  }
+
+  @Test
+  void aRefusedHolderDoesNotTakeTheLockFromTheKernel() throws IOException {
+    Path locks = Path.of("/proc/locks");
+    Assumptions.assumeTrue(Files.isReadable(locks));
+    Path path = directory.resolve("lock");
+    Closeable lock = disk.tryLock(path).orElseThrow();
+    String inode = ":" + Files.getAttribute(path, "unix:ino") + " ";
+    assertThat(Files.readString(locks)).contains(inode);
+    assertThat(disk.tryLock(path)).isEmpty();
+    assertThat(Files.readString(locks)).contains(inode);
+    lock.close();
+    assertThat(Files.readString(locks)).doesNotContain(inode);
+  }
+
+  private Path write(String name, String text) throws IOException {
+    Path path = directory.resolve(name);
+    try (DiskFile file = disk.openForAppend(path)) {
+      file.append(bytes(text));
+    }
+    return path;
+  }
+
+  private static ByteBuffer bytes(String text) {
+    return ByteBuffer.wrap(text.getBytes(UTF_8));
+  }
+
+  private static String text(DiskFile file, long position, int atMost) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(atMost);
+    int read = file.read(buffer, position);
+    return new String(buffer.array(), 0, read, UTF_8);
+  }
+}
