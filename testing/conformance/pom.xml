@@ -9,6 +9,10 @@
   </parent>
   <artifactId>barnabas-conformance</artifactId>
   <name>Barnabas: conformance</name>
+  <properties>
+    <!-- In every tier: the test JVMs are only clients, and would spend more on compiling than it saves. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
@@ -216,4 +220,67 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- These tests wait for their processes much of the time. -->
+    <profile>
+      <id>several-test-jvms</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <properties>
+        <test.forks>3</test.forks>
+      </properties>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <properties>
+        <!-- Each JVM starts brokers of both kinds. -->
+        <test.forks>1</test.forks>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <conformance.subjects>APACHE_KAFKA,BARNABAS</conformance.subjects>
+                <acls.all>true</acls.all>
+                <exactly.once.connect>true</exactly.once.connect>
+                <exactly.once.kafka>true</exactly.once.kafka>
+                <heap.restarts>each</heap.restarts>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+          <!-- Here because this module ends last, and scenarios that measure times need the machine to themselves. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>chaos</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/../chaos/run</executable>
+                </configuration>
+              </execution>
+              <execution>
+                <id>scenarios</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/../chaos/run</executable>
+                  <commandlineArgs>scenario all</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -129,7 +129,7 @@ class LauncherTest {
     assertThat(run(Map.of(), "topics", "list").errors())
         .isEqualTo(
             """
-            Building Barnabas; the first time this takes a few minutes.
+            Building Barnabas; the first time this takes about a minute.
               2/3: simulated world
               100 files downloaded
               3/3: log
