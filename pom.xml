@@ -9,7 +9,7 @@
   <name>Barnabas</name>
   <description>A distributed, replicated message log that speaks the Apache Kafka wire protocol.</description>
 
-  <!-- ARCHITECTURE.md says what each module owns, and which others it may use. -->
+  <!-- The product and its simulator; the profiles below add the other modules. ARCHITECTURE.md says what each owns. -->
   <modules>
     <module>core/world</module>
     <module>testing/simulator/world</module>
@@ -26,21 +26,12 @@
     <module>apps/admin</module>
     <module>apps/console</module>
     <module>apps/cli</module>
-    <module>packaging</module>
-    <module>testing/conformance/frameworks</module>
-    <module>testing/harness</module>
-    <module>testing/conformance</module>
-    <module>testing/chaos</module>
-    <module>bench/system</module>
-    <module>bench/jmh</module>
-    <module>testing/tidy</module>
   </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <jdk.version>25</jdk.version>
 
     <kafka.version>4.4.0</kafka.version>
     <!-- Kafka's command line tools are published up to this version. -->
@@ -69,6 +60,16 @@
     <test.jvm.args/>
     <!-- JVMs that test at the same time. -->
     <test.forks>1</test.forks>
+    <!-- The default tier's JVMs end before the optimizing compiler pays off. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- For each test, and for each test JVM. -->
+    <test.timeout.seconds>600</test.timeout.seconds>
+    <surefire.timeout>3600</surefire.timeout>
+    <!-- The tag of tests that the default tier leaves out. -->
+    <excludedGroups>slow</excludedGroups>
+    <!-- Multiplies the number of seeds of all randomized tests. -->
+    <seeds.scale>0.02</seeds.scale>
+    <seeds.first>0</seeds.first>
     <!-- Set by modules that have more to tell Error Prone and NullAway. -->
     <errorprone.more/>
   </properties>
@@ -268,8 +269,180 @@
   </dependencies>
 
   <profiles>
-    <!-- To spread test classes over several JVMs, Surefire loads them into Maven's own first, which may be an older one.
-         No more than two: in conformance each starts four brokers of both kinds, of half a gigabyte each. -->
+    <!-- The other modules, for scripts that build one of them. -->
+    <profile>
+      <id>tools</id>
+      <modules>
+        <module>packaging</module>
+        <module>testing/conformance/frameworks</module>
+        <module>testing/harness</module>
+        <module>testing/conformance</module>
+        <module>testing/chaos</module>
+        <module>bench/system</module>
+        <module>bench/jmh</module>
+        <module>testing/tidy</module>
+      </modules>
+    </profile>
+    <!-- The full tier: all modules, static checks, slow tests and all seeds. -->
+    <profile>
+      <id>full</id>
+      <modules>
+        <module>packaging</module>
+        <module>testing/conformance/frameworks</module>
+        <module>testing/harness</module>
+        <module>testing/conformance</module>
+        <module>testing/chaos</module>
+        <module>bench/system</module>
+        <module>bench/jmh</module>
+        <module>testing/tidy</module>
+      </modules>
+      <properties>
+        <excludedGroups/>
+        <seeds.scale>1</seeds.scale>
+        <test.jit/>
+      </properties>
+      <build>
+        <plugins>
+          <!-- Classes from an earlier build would be taken as up to date, and escape the checks. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                        <include>generated-sources/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <failOnWarning>true</failOnWarning>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${errorprone.more}</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The soak tier: all tests, with ten times the seeds and new ones each minute. The pom of conformance adds Kafka and chaos. -->
+    <profile>
+      <id>soak</id>
+      <modules>
+        <module>packaging</module>
+        <module>testing/conformance/frameworks</module>
+        <module>testing/harness</module>
+        <module>testing/conformance</module>
+        <module>testing/chaos</module>
+        <module>bench/system</module>
+        <module>bench/jmh</module>
+        <module>testing/tidy</module>
+      </modules>
+      <properties>
+        <excludedGroups/>
+        <seeds.scale>10</seeds.scale>
+        <maven.build.timestamp.format>yyMMddHHmm'00000'</maven.build.timestamp.format>
+        <seeds.first>${maven.build.timestamp}</seeds.first>
+        <test.jit/>
+        <test.timeout.seconds>7200</test.timeout.seconds>
+        <surefire.timeout>43200</surefire.timeout>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>print-seeds</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <echo message="The seeds of this run: -Dseeds.first=${seeds.first} -Dseeds.scale=${seeds.scale}"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- For .ci/run: a module that has reports of the default tier runs only what the full tier adds to it. -->
+    <profile>
+      <id>after-default-tier</id>
+      <activation>
+        <property>
+          <name>after.default.tier</name>
+        </property>
+        <file>
+          <exists>${basedir}/target/surefire-reports</exists>
+        </file>
+      </activation>
+      <properties>
+        <groups>slow | seeded</groups>
+        <surefire.reportNameSuffix>full</surefire.reportNameSuffix>
+      </properties>
+    </profile>
+    <!-- Tests that are named with -Dtest run whatever their tags and modules are. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <!-- To spread test classes over several JVMs, Surefire loads them into Maven's own first, which an older one cannot do. -->
     <profile>
       <id>several-test-jvms</id>
       <activation>
@@ -279,7 +452,7 @@
         <test.forks>2</test.forks>
       </properties>
     </profile>
-    <!-- Maven may itself run on an older Java: JDK 25 is found on the machine and used to compile and test. -->
+    <!-- Maven may itself run on an older Java: the JDK that ./barnabas would use then compiles and tests. -->
     <profile>
       <id>jdk-of-its-own</id>
       <activation>
@@ -288,18 +461,40 @@
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-toolchains-plugin</artifactId>
-            <version>3.2.0</version>
+            <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
+                <id>find-jdk</id>
+                <phase>validate</phase>
                 <goals>
-                  <goal>select-jdk-toolchain</goal>
+                  <goal>run</goal>
                 </goals>
                 <configuration>
-                  <version>[${jdk.version},)</version>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <exec executable="${maven.multiModuleProjectDirectory}/packaging/find-jdk" outputproperty="jdk.home" errorproperty="jdk.error" resultproperty="jdk.status"/>
+                    <fail message="${jdk.error}">
+                      <condition>
+                        <isfailure code="${jdk.status}"/>
+                      </condition>
+                    </fail>
+                  </target>
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>true</fork>
+              <executable>${jdk.home}/bin/javac</executable>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <jvm>${jdk.home}/bin/java</jvm>
+            </configuration>
           </plugin>
         </plugins>
       </build>
@@ -312,6 +507,10 @@
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
@@ -379,52 +578,30 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
         <configuration>
-          <fork>true</fork>
-          <showWarnings>true</showWarnings>
-          <failOnWarning>true</failOnWarning>
           <parameters>true</parameters>
+          <!-- The arguments that begin with -J are for a forked compiler. .mvn/jvm.config has them for Maven's own JVM. -->
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true ${errorprone.more}</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>-Xshare:auto -Duser.language=${test.language} -Djava.io.tmpdir=${test.tmpdir} ${test.jvm.args}</argLine>
+          <!-- The simulated world needs the first two options; its package-info says why. -->
+          <argLine>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC ${test.jit} -Duser.language=${test.language} -Djava.io.tmpdir=${test.tmpdir} ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkCount>${test.forks}</forkCount>
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
+            <seeds.scale>${seeds.scale}</seeds.scale>
+            <seeds.first>${seeds.first}</seeds.first>
+            <junit.jupiter.execution.timeout.default>${test.timeout.seconds}</junit.jupiter.execution.timeout.default>
+            <!-- So that a test also fails in time if it is in a loop or a call that takes no interrupt. -->
+            <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
             <!-- Not through the standard streams, whose lock a simulated thread must not wait for. -->
             <org.slf4j.simpleLogger.logFile>${project.build.directory}/test-${surefire.forkNumber}.log</org.slf4j.simpleLogger.logFile>
             <!-- Tests compress as clients do, also where the temporary directory takes no files. -->

@@ -9,9 +9,6 @@
   </parent>
   <artifactId>barnabas-console</artifactId>
   <name>Barnabas: console</name>
-  <properties>
-    <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</test.jvm.args>
-  </properties>
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
