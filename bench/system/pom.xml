@@ -12,7 +12,7 @@
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
-      <artifactId>barnabas-conformance</artifactId>
+      <artifactId>barnabas-harness</artifactId>
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
@@ -25,6 +25,24 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson.version}</version>
+    </dependency>
+    <!-- For the order of the build only: its programs run as processes, with class paths of their own. -->
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-frameworks</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 </project>

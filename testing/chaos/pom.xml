@@ -12,7 +12,7 @@
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
-      <artifactId>barnabas-conformance</artifactId>
+      <artifactId>barnabas-harness</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

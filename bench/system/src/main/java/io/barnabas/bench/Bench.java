@@ -1,16 +1,39 @@
 package io.barnabas.bench;
 
+import io.barnabas.bench.cluster.ClusterPacedMeasure;
+import io.barnabas.bench.cluster.ClusterProduceMeasure;
+import io.barnabas.bench.cluster.ClusterRestartMeasure;
+import io.barnabas.bench.cluster.FailoverMeasure;
+import io.barnabas.bench.cluster.GroupsMeasure;
+import io.barnabas.bench.node.ColdReadersMeasure;
+import io.barnabas.bench.node.ConsumeMeasure;
+import io.barnabas.bench.node.CrashStartMeasure;
+import io.barnabas.bench.node.ForcedMeasure;
+import io.barnabas.bench.node.GrowthMeasure;
+import io.barnabas.bench.node.LatencyMeasure;
+import io.barnabas.bench.node.ManyPartitionsMeasure;
+import io.barnabas.bench.node.PartitionsMeasure;
+import io.barnabas.bench.node.ProduceMeasure;
+import io.barnabas.bench.node.ScrapeMeasure;
+import io.barnabas.bench.node.SecurityMeasure;
+import io.barnabas.bench.node.StartMeasure;
+import io.barnabas.bench.transactions.TransactionMeasure;
+import io.barnabas.bench.trial.Contender;
+import io.barnabas.bench.trial.Fault;
+import io.barnabas.bench.trial.Measure;
+import io.barnabas.bench.trial.Results;
+import io.barnabas.bench.trial.Sizes;
+import io.barnabas.bench.trial.Turn;
 import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.Directories;
+import io.barnabas.harness.Launchers;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -89,9 +112,6 @@ public final class Bench implements Runnable {
       description = "Length of each load of transactions, seconds.")
   private int transactionSeconds;
 
-  @Option(names = "--class-paths", hidden = true, required = true)
-  private Path classPaths = Path.of("");
-
   @Option(names = "--output", hidden = true, required = true)
   private Path output = Path.of("");
 
@@ -107,9 +127,10 @@ public final class Bench implements Runnable {
   @Override
   public void run() {
     try {
+      Files.createDirectories(output);
       Results results = new Results(contenders);
       List<Measure> chosen = chosen();
-      prepareBaseline();
+      prepareLaunchers();
       int turns = repetitions > 0 ? repetitions : quick ? 1 : 3;
       for (Measure measure : chosen) {
         for (int turn = 1; turn <= turns; turn++) {
@@ -132,35 +153,25 @@ public final class Bench implements Runnable {
   }
 
   private List<Measure> chosen() {
-    Map<String, Measure> all =
-        Measure.all().stream().collect(Collectors.toMap(Measure::name, m -> m));
+    Map<String, Measure> all = all().stream().collect(Collectors.toMap(Measure::name, m -> m));
     for (String name : measures) {
       if (!all.containsKey(name)) {
         throw new IllegalArgumentException("no such measure: " + name);
       }
     }
-    return Measure.all().stream()
+    return all().stream()
         .filter(m -> measures.isEmpty() ? m.isTakenUnasked() : measures.contains(m.name()))
         .toList();
   }
 
-  /** Has the other launcher build its code and make its AOT caches before the clock runs. */
-  private void prepareBaseline() throws IOException, InterruptedException {
+  /** Has the launchers build their code and make their AOT caches before the clock runs. */
+  private void prepareLaunchers() throws IOException, InterruptedException {
     if (contenders.contains(Contender.BASELINE) != baseline.isPresent()) {
       throw new IllegalArgumentException("--baseline and the contender BASELINE need each other");
     }
-    if (baseline.isEmpty()) {
-      return;
-    }
-    String other = baseline.orElseThrow().toString();
-    for (List<String> command :
-        List.of(List.of(other, "--version"), List.of(other, "dev", "--nodes", "3", "--help"))) {
-      ProcessBuilder process =
-          new ProcessBuilder(command).inheritIO().redirectOutput(Redirect.DISCARD);
-      process.environment().put("BARNABAS_CACHE_WAIT", "true");
-      if (process.start().waitFor() != 0) {
-        throw new IOException(String.join(" ", command) + " has failed");
-      }
+    Launchers.prepare(launcher);
+    if (baseline.isPresent()) {
+      Launchers.prepare(baseline.get());
     }
   }
 
@@ -188,20 +199,36 @@ public final class Bench implements Runnable {
   private void takeTurn(Measure measure, Contender contender, Results results) throws Exception {
     Path program = contender == Contender.BASELINE ? baseline.orElseThrow() : launcher;
     Turn turn =
-        new Turn(
-            contender, sizes(), faults, results, ClassPaths.readFrom(classPaths), program, output);
-    delete(turn.directory());
+        new Turn(contender, sizes(), faults, results, ClassPaths.ofBuild(), program, output);
+    Directories.delete(turn.directory());
     measure.take(turn);
-    delete(turn.directory());
+    Directories.delete(turn.directory());
   }
 
-  private static void delete(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
+  /** All there are, in the order of the table. */
+  private static List<Measure> all() {
+    return List.of(
+        new ProduceMeasure(100),
+        new ProduceMeasure(1_000),
+        new LatencyMeasure(),
+        new PartitionsMeasure(),
+        new ManyPartitionsMeasure(),
+        new ForcedMeasure(),
+        new GrowthMeasure(),
+        new ColdReadersMeasure(),
+        new ConsumeMeasure(),
+        new StartMeasure(),
+        new CrashStartMeasure(),
+        new SecurityMeasure(),
+        new ScrapeMeasure(),
+        new ClusterProduceMeasure(),
+        new ClusterPacedMeasure(),
+        new FailoverMeasure(),
+        new ClusterRestartMeasure(),
+        new GroupsMeasure(),
+        TransactionMeasure.ofLoads("transactions", /* isCluster= */ false),
+        TransactionMeasure.ofLoads("cluster-transactions", /* isCluster= */ true),
+        TransactionMeasure.ofIds("transactional-ids", /* isCluster= */ false),
+        TransactionMeasure.ofIds("cluster-transactional-ids", /* isCluster= */ true));
   }
 }

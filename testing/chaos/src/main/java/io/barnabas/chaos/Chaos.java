@@ -1,34 +1,42 @@
 package io.barnabas.chaos;
 
 import io.barnabas.chaos.plan.Fault;
+import io.barnabas.chaos.run.FaultRun;
+import io.barnabas.chaos.run.Outcome;
+import io.barnabas.chaos.run.Page;
+import io.barnabas.chaos.run.RunPlan;
+import io.barnabas.chaos.run.Summary;
+import io.barnabas.chaos.scenario.Locations;
 import io.barnabas.chaos.secured.SecuredSetup;
-import io.barnabas.chaos.site.Site;
-import io.barnabas.chaos.site.StillShutDownException;
-import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.Broker;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Directories;
+import io.barnabas.harness.Launchers;
+import io.barnabas.harness.faults.Disks;
+import io.barnabas.harness.faults.Site;
+import io.barnabas.harness.faults.StillShutDownException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The program. */
+/** The command line: a run with random faults, or one of the {@link Scenarios}. */
 @Command(
     name = "testing/chaos/run",
     sortOptions = false,
+    subcommands = Scenarios.class,
     description = "Runs a cluster under load, makes faults, and checks what clients saw.")
 public final class Chaos implements Callable<Integer> {
   private static final int REPLICAS = 3;
@@ -97,20 +105,7 @@ public final class Chaos implements Callable<Integer> {
       description = "A setting of every node, NAME=VALUE.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
-  @Option(names = "--class-paths", hidden = true, required = true)
-  private Path classPaths = Path.of("");
-
-  @Option(names = "--output", hidden = true, required = true)
-  private Path output = Path.of("");
-
-  @Option(names = "--launcher", hidden = true, required = true)
-  private Path launcher = Path.of("");
-
-  /** Whose nodes. */
-  private enum Broker {
-    BARNABAS,
-    KAFKA
-  }
+  @Mixin private Locations locations = new Locations();
 
   /** See {@code --help}. */
   public static void main(String[] arguments) {
@@ -148,26 +143,31 @@ public final class Chaos implements Callable<Integer> {
 
   private int run() throws IOException, InterruptedException, ExecutionException {
     List<Fault> chosen = chosen();
-    Set<Fault.Needs> needs =
-        chosen.stream()
-            .map(Fault::needs)
-            .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fault.Needs.class)));
-    Path directory = output.resolve("nodes").toAbsolutePath();
-    delete(directory);
+    List<Fault.Needs> needs = chosen.stream().map(Fault::needs).toList();
+    Launchers.prepare(locations.launcher());
+    Path directory = locations.output().resolve("nodes").toAbsolutePath();
+    Directories.delete(directory);
     Files.createDirectories(directory);
     long recordBytes = transactions ? BYTES_PER_TRANSACTIONAL_RECORD : BYTES_PER_RECORD;
     int diskMiB = (int) (LEAST_DISK_MIB + ((rate * (long) seconds * recordBytes) >> 20));
-    JourneyPlan plan =
-        new JourneyPlan(
+    RunPlan plan =
+        new RunPlan(
             broker.toString(), nodes, seconds, 1, seed, chosen, 3, 4, 3, 3, rate, transactions);
-    try (Ground ground = new Ground()) {
-      Site site = ground.site(() -> Site.create(directory, nodes, needs, diskMiB));
+    Optional<Disks.Kind> disks =
+        needs.contains(Fault.Needs.DISK) ? Optional.of(Disks.Kind.lazy(diskMiB)) : Optional.empty();
+    try (Site site = Site.create(directory, nodes, needs.contains(Fault.Needs.NETWORK), disks)) {
       Optional<SecuredSetup> setup =
           secured
               ? Optional.of(SecuredSetup.create(directory.resolve("keys"), site, nodes))
               : Optional.empty();
-      ClusterProcess cluster = ground.cluster(() -> start(directory, site, setup));
-      return report(new Journey(cluster, site, plan, setup).run(), directory);
+      List<String> launcher = List.of(locations.launcher().toString());
+      // A node cannot end while its disk hangs, so the disks are released first.
+      try (ClusterProcess cluster =
+              broker.startCluster(
+                  launcher, directory, nodes, id -> settings(id, setup), site::host);
+          Closeable _ = site::release) {
+        return report(new FaultRun(cluster, site, plan, setup).run(), directory);
+      }
     }
   }
 
@@ -193,28 +193,8 @@ public final class Chaos implements Callable<Integer> {
     return switch (fault.needs()) {
       case NOTHING -> true;
       case OWN_QUORUM -> broker == Broker.BARNABAS;
-      case NETWORK, DISK -> Site.isRoot();
-    };
-  }
-
-  private ClusterProcess start(Path directory, Site site, Optional<SecuredSetup> setup)
-      throws IOException, InterruptedException {
-    return switch (broker) {
-      case BARNABAS ->
-          ClusterProcess.barnabas(
-              List.of(launcher.toString()),
-              directory,
-              nodes,
-              id -> settings(id, setup),
-              site::host);
-      case KAFKA ->
-          ClusterProcess.kafka(
-              ClassPaths.readFrom(classPaths),
-              directory,
-              nodes,
-              List.of("-Xmx1g", "-XX:+UseSerialGC"),
-              settings,
-              site::host);
+      case NETWORK -> Site.missingForNetwork().isEmpty();
+      case DISK -> Site.missingForDisks().isEmpty();
     };
   }
 
@@ -227,8 +207,8 @@ public final class Chaos implements Callable<Integer> {
 
   private int report(Outcome outcome, Path directory) throws IOException {
     Summary summary = new Summary(outcome);
-    Files.writeString(output.resolve("report.html"), Page.of(outcome));
-    Files.writeString(output.resolve("report.md"), summary.markdown());
+    Files.writeString(locations.output().resolve("report.html"), Page.of(outcome));
+    Files.writeString(locations.output().resolve("report.md"), summary.markdown());
     System.out.print(summary.markdown());
     boolean clean = outcome.work().findings().isClean();
     if (!clean) {
@@ -239,23 +219,13 @@ public final class Chaos implements Callable<Integer> {
 
   /** The nodes' data is on file systems that are about to go. */
   private void keep(Path directory) throws IOException {
-    Path kept = output.resolve("kept");
-    delete(kept);
+    Path kept = locations.output().resolve("kept");
+    Directories.delete(kept);
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.filter(each -> !each.toString().endsWith(".img")).toList()) {
         Files.copy(file, kept.resolve(directory.relativize(file).toString()));
       }
     }
     System.out.println("The nodes' data and output: " + kept);
-  }
-
-  private static void delete(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
   }
 }

@@ -163,7 +163,7 @@ class AclEnforcementTest {
 
   @Test
   void bothBrokersRefuseAndShowTheSame() throws Exception {
-    ClassPaths classPaths = ClassPaths.readFrom(Path.of("target"));
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Set<ApiKeys> served;
     Map<String, Map<String, String>> found;
     try (BrokerProcess barnabas =

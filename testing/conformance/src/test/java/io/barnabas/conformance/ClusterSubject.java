@@ -91,7 +91,7 @@ final class ClusterSubject {
   }
 
   private synchronized ClusterProcess start() {
-    ClassPaths classPaths = ClassPaths.readFrom(TARGET);
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory =
         TARGET.resolve("subjects").resolve(kind + "-CLUSTER-" + ProcessHandle.current().pid());
     // Tests move leaders and look at them: nothing else may.

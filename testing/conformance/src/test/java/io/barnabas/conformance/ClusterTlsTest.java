@@ -7,6 +7,7 @@ import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.JavaProcess;
 import io.barnabas.harness.RawClient;
+import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.File;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -44,17 +45,9 @@ class ClusterTlsTest {
 
   @TempDir Path directory = Path.of("target");
 
-  private Certificates certificates() throws Exception {
-    Certificates made = new Certificates(directory);
-    for (String who : List.of("node", "client", "stranger")) {
-      made.make(who);
-    }
-    return made;
-  }
-
   private ClusterProcess start(Kind kind, Certificates certificates) throws Exception {
-    ClassPaths classPaths = ClassPaths.readFrom(Path.of("target"));
-    Map<String, String> settings = certificates.settings("node", "node", "client");
+    ClassPaths classPaths = ClassPaths.ofBuild();
+    Map<String, String> settings = certificates.inPemFiles("node", "node", "client");
     settings.put("listeners", "SSL://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}");
     settings.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,SSL:SSL");
     settings.put("inter.broker.listener.name", "SSL");
@@ -91,9 +84,9 @@ class ClusterTlsTest {
   @ParameterizedTest
   @ArgumentsSource(WantedSubjects.Kinds.class)
   void whatIsWrittenIsCopiedAndSurvivesABroker(Kind kind) throws Exception {
-    Certificates certificates = certificates();
+    Certificates certificates = new Certificates(directory);
     try (ClusterProcess cluster = start(kind, certificates)) {
-      Map<String, Object> config = config(cluster, certificates.settings("client", "node"));
+      Map<String, Object> config = config(cluster, certificates.inPemFiles("client", "node"));
       int leader = create(config);
       List<String> written = new ArrayList<>(produce(config, "before"));
       strangersAreRefused(cluster, certificates);
@@ -168,9 +161,9 @@ class ClusterTlsTest {
       throws Exception {
     for (Map<String, String> tls :
         List.of(
-            certificates.trusting("node"),
-            certificates.settings("stranger", "node"),
-            certificates.settings("client", "stranger"))) {
+            certificates.trustingIn("node"),
+            certificates.inPemFiles("stranger", "node"),
+            certificates.inPemFiles("client", "stranger"))) {
       Map<String, Object> config = config(cluster, tls);
       config.put("default.api.timeout.ms", 3_000);
       config.put("request.timeout.ms", 2_000);
@@ -204,9 +197,9 @@ class ClusterTlsTest {
         new TreeMap<>(
             Map.of(
                 "security.protocol", "ssl",
-                "ssl.ca.location", certificates.certificate("node").toString(),
-                "ssl.certificate.location", certificates.certificate("client").toString(),
-                "ssl.key.location", certificates.key("client").toString()));
+                "ssl.ca.location", certificates.certificateFile("node").toString(),
+                "ssl.certificate.location", certificates.certificateFile("client").toString(),
+                "ssl.key.location", certificates.keyFile("client").toString()));
     List<String> command =
         new ArrayList<>(
             List.of("kcat", "-C", "-t", TOPIC, "-p", "0", "-o", "beginning", "-e", "-q", "-b"));

@@ -19,7 +19,7 @@ final class CommandLine {
 
   /** Begins a command; its output goes to {@code out} and {@code err} in the directory. */
   static Process begin(Path directory, List<String> arguments) throws IOException {
-    String classPath = ClassPaths.readFrom(Path.of("target")).barnabas();
+    String classPath = ClassPaths.ofBuild().barnabas();
     List<String> options = StartCache.options(classPath);
     return new ProcessBuilder(
             JavaProcess.command(options, classPath, "io.barnabas.cli.Main", arguments))

@@ -120,7 +120,7 @@ class CompactionTest {
   }
 
   private static BrokerProcess start(Kind kind) throws Exception {
-    ClassPaths classPaths = ClassPaths.readFrom(TARGET);
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory =
         TARGET.resolve("subjects").resolve("compaction-" + kind + "-" + System.nanoTime());
     Map<String, String> settings = new TreeMap<>();

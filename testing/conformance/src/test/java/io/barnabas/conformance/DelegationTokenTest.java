@@ -80,7 +80,7 @@ class DelegationTokenTest {
   }
 
   private BrokerProcess start() throws Exception {
-    ClassPaths classPaths = ClassPaths.readFrom(Path.of("target"));
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Path own = directory.resolve("broker");
     return kind == Kind.BARNABAS
         ? BrokerProcess.barnabas(

@@ -38,7 +38,7 @@ class FoundedAnewClusterTest {
   @TempDir Path directory = Path.of("target");
 
   private static List<String> launcher() throws IOException {
-    String classPath = ClassPaths.readFrom(Path.of("target")).barnabas();
+    String classPath = ClassPaths.ofBuild().barnabas();
     return JavaProcess.command(
         StartCache.options(classPath, "-Xmx256m"), classPath, "io.barnabas.cli.Main", List.of());
   }

@@ -59,7 +59,7 @@ class LogDirectoriesTest {
   }
 
   private BrokerProcess start() throws Exception {
-    ClassPaths classPaths = ClassPaths.readFrom(Path.of("target"));
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Map<String, String> settings = Map.of("log.dirs", place("a") + "," + place("b"));
     return switch (kind) {
       case APACHE_KAFKA ->

@@ -130,7 +130,7 @@ class LogFilesTest {
   }
 
   private static BrokerProcess start(Kind kind) throws Exception {
-    ClassPaths classPaths = ClassPaths.readFrom(TARGET);
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory = TARGET.resolve("subjects").resolve("files-" + kind + "-" + System.nanoTime());
     Map<String, String> settings = new TreeMap<>();
     settings.put("log.cleaner.backoff.ms", "100");

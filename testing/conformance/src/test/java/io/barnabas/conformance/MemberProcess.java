@@ -61,7 +61,7 @@ final class MemberProcess implements AutoCloseable {
 
   /** The programs with the client library of a release. */
   static String classPath(String release) {
-    ClassPaths all = ClassPaths.readFrom(TARGET);
+    ClassPaths all = ClassPaths.ofBuild();
     String library =
         release.equals(NEWEST)
             ? all.kafka()

@@ -43,7 +43,7 @@ class ReleasedDataTest {
   /** Since {@link #LEVEL} 1: nodes of the first release refuse each change of a topic with it. */
   private static final String NEWER_SETTING = "remote.storage.enable";
 
-  private final ClassPaths classPaths = ClassPaths.readFrom(Path.of("target"));
+  private final ClassPaths classPaths = ClassPaths.ofBuild();
 
   @TempDir Path directory = Path.of("target");
 

@@ -67,7 +67,7 @@ final class SecuredNode implements AutoCloseable {
     settings.put("offsets.topic.num.partitions", "1");
     settings.put("transaction.state.log.num.partitions", "1");
     settings.putAll(more);
-    ClassPaths classPaths = ClassPaths.readFrom(TARGET);
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory = TARGET.resolve("subjects").resolve("secured-" + System.nanoTime());
     List<String> options = StartCache.options(classPaths.barnabas(), "-Xmx512m");
     return new SecuredNode(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.JavaProcess;
+import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.File;
 import java.io.IOException;
 import java.io.Writer;
@@ -78,9 +79,10 @@ class SecuredNodeTest {
   private static Map<String, String> tlsSettings() throws Exception {
     Certificates certificates = new Certificates(secrets);
     for (String name : List.of("node", USER, LoggingIn.STRANGER)) {
-      certificates.make(name);
+      certificates.keyFile(name);
+      certificates.certificateFile(name);
     }
-    Map<String, String> settings = certificates.settings("node", "node", USER);
+    Map<String, String> settings = certificates.inPemFiles("node", "node", USER);
     settings.put("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:PLAINTEXT");
     settings.put("ssl.client.auth", "required");
     settings.put("ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/");
@@ -144,7 +146,7 @@ class SecuredNodeTest {
   void javaOfOldReleases(String release) throws Exception {
     ForeignClient.OLD_JAVA.mustBeInstalled();
     String classPath =
-        ClassPaths.readFrom(TARGET).withJarsOf(TARGET.resolve("old-clients").resolve(release));
+        ClassPaths.ofBuild().withJarsOf(TARGET.resolve("old-clients").resolve(release));
     Path program = PROGRAMS.resolve("java/io/barnabas/conformance/LoggingIn.java");
     assertThat(
             run(

@@ -79,7 +79,7 @@ class SmallHeapTest {
   }
 
   SmallHeapTest(@TempDir Path directory) throws Exception {
-    ClassPaths paths = ClassPaths.readFrom(Path.of("target"));
+    ClassPaths paths = ClassPaths.ofBuild();
     node =
         BrokerProcess.barnabas(
             paths,

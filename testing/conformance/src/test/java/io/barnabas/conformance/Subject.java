@@ -82,7 +82,7 @@ final class Subject {
   }
 
   private BrokerProcess start() {
-    ClassPaths classPaths = ClassPaths.readFrom(TARGET);
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory = TARGET.resolve("subjects").resolve(kind + "-" + ProcessHandle.current().pid());
     // Tests begin many groups, each of which would wait for three seconds; the last two allow
     // groups that do not wait long for members that are gone.

@@ -57,7 +57,7 @@ class TimesAndRetentionTest {
 
   @BeforeAll
   static void start() throws Exception {
-    ClassPaths classPaths = ClassPaths.readFrom(TARGET);
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory = TARGET.resolve("subjects").resolve("times-" + System.nanoTime());
     Map<String, String> settings = new TreeMap<>();
     settings.put("log.retention.check.interval.ms", "300");

@@ -279,8 +279,7 @@ class ToolsTest {
   private String run(String mainClass, List<String> arguments) throws Exception {
     File output = directory.resolve("tool.log").toFile();
     JavaProcess.Result result =
-        JavaProcess.run(
-            ClassPaths.readFrom(Path.of("target")).kafkaTools(), mainClass, arguments, output);
+        JavaProcess.run(ClassPaths.ofBuild().kafkaTools(), mainClass, arguments, output);
     assertThat(result.exitCode()).as(result.output()).isZero();
     return result.output();
   }

@@ -54,7 +54,7 @@ class TransactionFilesTest {
 
   @Test
   void whatKafkaWroteIsReadAsKafkaReadsIt() throws Exception {
-    ClassPaths classPaths = ClassPaths.readFrom(TARGET);
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory = TARGET.resolve("subjects").resolve("transactions-" + System.nanoTime());
     Path original;
     View expected;

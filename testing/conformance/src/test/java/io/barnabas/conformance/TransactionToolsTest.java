@@ -108,7 +108,7 @@ class TransactionToolsTest {
   }
 
   private BrokerProcess ownBroker() throws Exception {
-    ClassPaths paths = ClassPaths.readFrom(TARGET);
+    ClassPaths paths = ClassPaths.ofBuild();
     Path directory = TARGET.resolve("subjects").resolve("hanging-" + System.nanoTime());
     return subject.isBarnabas()
         ? BrokerProcess.barnabas(

@@ -97,7 +97,7 @@ class TransactionalOffsetsTest {
 
   @Test
   void whatKafkaCommittedInTransactionsIsCommitted() throws Exception {
-    ClassPaths classPaths = ClassPaths.readFrom(TARGET);
+    ClassPaths classPaths = ClassPaths.ofBuild();
     Path directory = TARGET.resolve("subjects").resolve("txn-offsets-" + System.nanoTime());
     Map<String, String> settings =
         Map.of(

@@ -43,6 +43,7 @@ public final class BrokerProcess implements Closeable {
   private static final int STOP_LIMIT_SECONDS = 60;
 
   private static final int CLOSE_LIMIT_SECONDS = 10;
+  private static final int JCMD_LIMIT_SECONDS = 120;
 
   private final InetSocketAddress address;
   private final Path directory;
@@ -217,6 +218,26 @@ public final class BrokerProcess implements Closeable {
   /** When the process was launched last, by {@link System#nanoTime()}. */
   public long launchedNanos() {
     return launchedNanos;
+  }
+
+  /** The time since the last launch. */
+  public long uptimeMs() {
+    return Until.millisSince(launchedNanos);
+  }
+
+  /** How clients reach it without TLS and authentication. */
+  public ClientAccess clients() {
+    return ClientAccess.open(bootstrapServers());
+  }
+
+  /** Gives a diagnostic command to its JVM, and returns the response. */
+  public String jcmd(String diagnostic) throws IOException, InterruptedException {
+    String program = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    return JavaProcess.run(
+            List.of(program, Long.toString(pid()), diagnostic),
+            JCMD_LIMIT_SECONDS,
+            directory.resolve("jcmd.log").toFile())
+        .output();
   }
 
   /** Kills the process with SIGKILL and waits until it is gone. */

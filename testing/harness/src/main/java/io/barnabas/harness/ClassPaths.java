@@ -2,7 +2,8 @@ package io.barnabas.harness;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,19 +22,19 @@ public record ClassPaths(String barnabas, String kafka, String kafkaTools) {
 
   private static final Pattern KAFKA_JAR = Pattern.compile("kafka[-_][^/\\\\]*\\.jar$");
 
-  /**
-   * Reads {@code barnabas.classpath} and {@code kafka.classpath}, which the build leaves in a
-   * module's target directory beside the folder {@code kafka-tools}.
-   */
-  public static ClassPaths readFrom(Path targetDirectory) {
+  /** Reads what the build has left in the target directory of this module. */
+  public static ClassPaths ofBuild() {
     try {
-      String kafka = Files.readString(targetDirectory.resolve("kafka.classpath")).strip();
+      // The classes are a folder or a jar in that directory.
+      URL classes = ClassPaths.class.getProtectionDomain().getCodeSource().getLocation();
+      Path source = Path.of(classes.toURI());
+      String kafka = Files.readString(source.resolveSibling("kafka.classpath")).strip();
       return new ClassPaths(
-          Files.readString(targetDirectory.resolve("barnabas.classpath")).strip(),
+          Files.readString(source.resolveSibling("barnabas.classpath")).strip(),
           kafka,
-          replaced(kafka, targetDirectory.resolve("kafka-tools")));
-    } catch (IOException e) {
-      throw new UncheckedIOException("run through Maven, which writes the class paths", e);
+          replaced(kafka, source.resolveSibling("kafka-tools")));
+    } catch (IOException | URISyntaxException e) {
+      throw new IllegalStateException("Build testing/harness in the same Maven run (-am).", e);
     }
   }
 

@@ -1,13 +1,26 @@
 package io.barnabas.harness;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** How a client reaches a cluster: the addresses, the protocol and the login, as its settings. */
 public record ClientAccess(Map<String, String> settings) {
+  private static final long SILENCE_LIMIT_MS = 60_000;
   public static final String SCRAM = "SCRAM-SHA-512";
   public static final String PLAIN = "PLAIN";
 
@@ -55,7 +68,7 @@ public record ClientAccess(Map<String, String> settings) {
         .formatted(module, user, password, options);
   }
 
-  /** The password that a user has in all programs of this package. */
+  /** The password that a user has in all scenarios. */
   public static String passwordOf(String user) {
     return user + "-secret";
   }
@@ -77,5 +90,61 @@ public record ClientAccess(Map<String, String> settings) {
 
   public Admin admin() {
     return Admin.create(with(Map.of()));
+  }
+
+  /** A producer with further settings, which the caller closes. */
+  public KafkaProducer<byte[], byte[]> producer(Map<String, ?> more) {
+    return new KafkaProducer<>(with(more), new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  /** A consumer with further settings, which the caller closes. */
+  public KafkaConsumer<byte[], byte[]> consumer(Map<String, ?> more) {
+    return new KafkaConsumer<>(
+        with(more), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /** Creates a topic. */
+  public void createTopic(NewTopic topic) throws IOException, InterruptedException {
+    try (Admin admin = admin()) {
+      admin.createTopics(List.of(topic)).all().get();
+    } catch (ExecutionException e) {
+      throw new IOException("no topic " + topic.name(), e);
+    }
+  }
+
+  /** The partitions of these topics, as the cluster describes them now. */
+  public List<TopicPartitionInfo> partitions(List<String> topics)
+      throws InterruptedException, ExecutionException {
+    try (Admin admin = admin()) {
+      return admin.describeTopics(topics).allTopicNames().get().values().stream()
+          .flatMap(topic -> topic.partitions().stream())
+          .toList();
+    }
+  }
+
+  /** Whether all replicas of these topics are in the ISR. */
+  public boolean areInSync(List<String> topics) throws InterruptedException, ExecutionException {
+    return partitions(topics).stream()
+        .allMatch(each -> each.isr().size() == each.replicas().size());
+  }
+
+  /** Reads a partition from offset 0 to its end. The Java consumer verifies every checksum. */
+  public void readAll(TopicPartition partition, Consumer<ConsumerRecord<byte[], byte[]>> reader)
+      throws IOException {
+    try (KafkaConsumer<byte[], byte[]> consumer = consumer(Map.of("enable.auto.commit", "false"))) {
+      consumer.assign(List.of(partition));
+      consumer.seek(partition, 0);
+      long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
+      long lastProgressNanos = System.nanoTime();
+      while (consumer.position(partition) < end) {
+        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
+          reader.accept(record);
+          lastProgressNanos = System.nanoTime();
+        }
+        if (Until.millisSince(lastProgressNanos) > SILENCE_LIMIT_MS) {
+          throw new IOException("nothing comes at " + consumer.position(partition) + " of " + end);
+        }
+      }
+    }
   }
 }

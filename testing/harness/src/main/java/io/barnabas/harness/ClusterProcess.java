@@ -231,9 +231,7 @@ public final class ClusterProcess implements Closeable {
 
   private ClusterProcess awaitReady() throws IOException, InterruptedException {
     try {
-      for (BrokerProcess node : nodes.values()) {
-        node.awaitReady();
-      }
+      awaitAllReady();
       return this;
     } catch (IOException | InterruptedException e) {
       close();
@@ -275,6 +273,32 @@ public final class ClusterProcess implements Closeable {
     return nodes.values().stream()
         .map(BrokerProcess::bootstrapServers)
         .collect(Collectors.joining(","));
+  }
+
+  /** How clients reach it without TLS and authentication. */
+  public ClientAccess clients() {
+    return ClientAccess.open(bootstrapServers());
+  }
+
+  /** Kills one node after the other. */
+  public void killAll() throws InterruptedException {
+    for (BrokerProcess node : nodes.values()) {
+      node.kill();
+    }
+  }
+
+  /** Launches all nodes after they have ended, without waiting until they are ready. */
+  public void relaunchAll() throws IOException {
+    for (BrokerProcess node : nodes.values()) {
+      node.relaunch();
+    }
+  }
+
+  /** Waits until all nodes are ready. */
+  public void awaitAllReady() throws IOException, InterruptedException {
+    for (BrokerProcess node : nodes.values()) {
+      node.awaitReady();
+    }
   }
 
   /** Ends all nodes, with SIGTERM first. */

@@ -41,6 +41,11 @@ public final class RawClient implements Closeable {
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(READ_LIMIT_MS);
     socket.connect(address, READ_LIMIT_MS);
+    return over(socket);
+  }
+
+  /** Takes over a connected socket, such as one with TLS. */
+  public static RawClient over(Socket socket) throws IOException {
     return new RawClient(socket, new DataInputStream(socket.getInputStream()));
   }
 

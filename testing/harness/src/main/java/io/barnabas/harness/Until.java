@@ -43,4 +43,9 @@ public final class Until {
     }
     throw new IOException("not within " + limitMs + " ms: " + what, last);
   }
+
+  /** The time since a reading of {@link System#nanoTime()}. */
+  public static long millisSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1_000_000;
+  }
 }

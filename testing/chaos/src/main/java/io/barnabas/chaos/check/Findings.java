@@ -1,6 +1,7 @@
 package io.barnabas.chaos.check;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -41,5 +42,13 @@ public final class Findings {
   /** Whether there is none that the model forbids. */
   public synchronized boolean isClean() {
     return counts.keySet().stream().noneMatch(AnomalyKind::isForbidden);
+  }
+
+  /** The first anomalies of each forbidden kind, in words. */
+  public List<String> forbidden() {
+    return Arrays.stream(AnomalyKind.values())
+        .filter(AnomalyKind::isForbidden)
+        .flatMap(kind -> told(kind).stream().map(what -> kind.label() + ": " + what))
+        .toList();
   }
 }

@@ -1,6 +1,6 @@
 package io.barnabas.chaos.secured;
 
-import io.barnabas.chaos.site.Commands;
+import io.barnabas.harness.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,40 +1,26 @@
 package io.barnabas.chaos.secured;
 
+import io.barnabas.harness.RawClient;
 import io.barnabas.harness.RawLogin;
+import io.barnabas.harness.TlsStores;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.Map;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /** Asks one listener for its certificate, or tries a password there. Any thread. */
 final class Probe {
   private static final int LIMIT_MS = 2_000;
 
-  private final KeyManagerFactory keys;
-  private final TrustManagerFactory trusted;
+  private final Map<String, String> settings;
 
   /** Shows the first node's present certificate, because the quorum's listener asks for one. */
-  Probe(Authority authority) throws IOException {
-    Map<String, String> settings = new HashMap<>(authority.trusting());
+  Probe(Authority authority) {
+    settings = new HashMap<>(authority.trusting());
     settings.putAll(authority.showing(1));
-    try (DefaultSslEngineFactory stores = new DefaultSslEngineFactory()) {
-      stores.configure(new ConfigDef().withClientSslSupport().parse(settings));
-      keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(stores.keystore(), new char[0]);
-      trusted = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trusted.init(stores.truststore());
-    } catch (GeneralSecurityException e) {
-      throw new IOException("The keys cannot be used", e);
-    }
   }
 
   /**
@@ -58,19 +44,13 @@ final class Probe {
   boolean accepts(InetSocketAddress listener, User user, String password) throws IOException {
     try (SSLSocket socket = socket()) {
       shakeHands(socket, listener);
-      return RawLogin.acceptsScram(new TlsCalls(socket), user.label(), password);
+      return RawLogin.acceptsScram(RawClient.over(socket)::call, user.label(), password);
     }
   }
 
   /** Each socket has a context of its own: a resumed session would name an earlier certificate. */
   private SSLSocket socket() throws IOException {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys.getKeyManagers(), trusted.getTrustManagers(), null);
-      return (SSLSocket) context.getSocketFactory().createSocket();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Each JDK has TLS", e);
-    }
+    return (SSLSocket) TlsStores.sockets(settings).createSocket();
   }
 
   private static void shakeHands(SSLSocket socket, InetSocketAddress listener) throws IOException {

@@ -1,6 +1,6 @@
 package io.barnabas.chaos.secured;
 
-import io.barnabas.chaos.site.Site;
+import io.barnabas.harness.faults.Site;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;

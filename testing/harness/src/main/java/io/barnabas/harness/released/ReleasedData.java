@@ -42,29 +42,21 @@ public final class ReleasedData {
   /** The first release has neither transactions nor a journal. */
   private final boolean isFirstRelease;
 
-  private ReleasedData(String launcher, Path work, Path target) {
-    this.launcher = List.of(launcher);
+  /**
+   * Makes nothing yet.
+   *
+   * @param work an empty directory for the nodes
+   * @param target the directory for the archives, named after the release's commit
+   */
+  public ReleasedData(List<String> launcher, Path work, Path target) {
+    this.launcher = List.copyOf(launcher);
     this.work = work;
     this.target = target;
     isFirstRelease = target.endsWith("3c26858");
   }
 
-  /**
-   * Makes archives.
-   *
-   * @param arguments the release's launcher, an empty directory to work in, the directory for the
-   *     archives, which is named after the release's commit, and the names of the archives
-   */
-  public static void main(String[] arguments)
-      throws IOException, InterruptedException, ExecutionException {
-    Path target = Files.createDirectories(Path.of(arguments[2]));
-    ReleasedData release = new ReleasedData(arguments[0], Path.of(arguments[1]), target);
-    for (String name : List.of(arguments).subList(3, arguments.length)) {
-      release.make(name);
-    }
-  }
-
-  private void make(String name) throws IOException, InterruptedException, ExecutionException {
+  /** Makes the archives of one name. */
+  public void make(String name) throws IOException, InterruptedException, ExecutionException {
     Path home = work.resolve(name);
     Map<String, String> settings = new HashMap<>(SETTINGS);
     if (!isFirstRelease) {

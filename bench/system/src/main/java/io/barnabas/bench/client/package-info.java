@@ -1,0 +1,8 @@
+/**
+ * The clients that drive a measurement: raw ones that are too cheap to be the limit, paced ones,
+ * and Kafka's own performance tools.
+ */
+@NullMarked
+package io.barnabas.bench.client;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,89 @@
+package io.barnabas.bench.transactions;
+
+import io.barnabas.bench.meter.Figures;
+import io.barnabas.bench.meter.ProcessUsage;
+import io.barnabas.bench.trial.ClusterMeasure;
+import io.barnabas.bench.trial.Sizes;
+import io.barnabas.bench.trial.Turn;
+import io.barnabas.harness.BrokerProcess;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * One contender's turn at transactions, on one node or on three.
+ *
+ * @param nodes the running nodes; the last one was the active controller after the start
+ * @param turn names the contender and takes the values
+ */
+record TransactionTrial(List<BrokerProcess> nodes, Topics topics, Turn turn) implements Figures {
+  static final int PARTITIONS = ClusterMeasure.PARTITIONS;
+
+  /** Creates empty topics with a replica on each node, and waits for their leaders. */
+  interface Topics {
+    void create(String name, int partitions) throws IOException, InterruptedException;
+  }
+
+  TransactionTrial {
+    nodes = List.copyOf(nodes);
+  }
+
+  boolean isCluster() {
+    return nodes.size() > 1;
+  }
+
+  Sizes sizes() {
+    return turn.sizes();
+  }
+
+  @Override
+  public void add(String figure, double value) {
+    turn.add((isCluster() ? "three nodes, " : "one node, ") + figure, value);
+  }
+
+  /** User and system time of all nodes so far. */
+  double cpuSeconds() throws IOException {
+    return ProcessUsage.cpuSeconds(nodes.stream().map(BrokerProcess::pid).toList());
+  }
+
+  /** The addresses of the nodes that run now. */
+  String bootstrapServers() {
+    return nodes.stream()
+        .filter(BrokerProcess::isAlive)
+        .map(BrokerProcess::bootstrapServers)
+        .collect(Collectors.joining(","));
+  }
+
+  /** Kafka's Java producer, which the caller closes. */
+  KafkaProducer<byte[], byte[]> producer(Map<String, String> settings) {
+    return new KafkaProducer<>(
+        connected(settings), new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  /** Kafka's Java consumer, which reads committed records from the start. The caller closes it. */
+  KafkaConsumer<byte[], byte[]> consumer(Map<String, String> settings) {
+    Map<String, Object> all = connected(settings);
+    all.put("isolation.level", "read_committed");
+    all.put("auto.offset.reset", "earliest");
+    all.put("enable.auto.commit", "false");
+    return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /** Kafka's admin client, which the caller closes. */
+  Admin admin() {
+    return Admin.create(connected(Map.of()));
+  }
+
+  private Map<String, Object> connected(Map<String, String> settings) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.put("bootstrap.servers", bootstrapServers());
+    return all;
+  }
+}

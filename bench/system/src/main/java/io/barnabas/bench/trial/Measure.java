@@ -1,0 +1,19 @@
+package io.barnabas.bench.trial;
+
+/** Something that is measured on brokers that are started for it. */
+public interface Measure {
+
+  /** What the command line calls it. */
+  String name();
+
+  /** Whether a run that names no measures takes this one. */
+  default boolean isTakenUnasked() {
+    return true;
+  }
+
+  /** Whether a contender takes part: not if what sets it apart from another changes nothing. */
+  boolean concerns(Contender contender);
+
+  /** Starts the contender, measures it, notes the figures and ends it. */
+  void take(Turn turn) throws Exception;
+}

@@ -1,0 +1,122 @@
+package io.barnabas.bench.trial;
+
+import io.barnabas.bench.client.Endpoint;
+import io.barnabas.bench.client.FirstRecord;
+import io.barnabas.bench.client.KafkaTools;
+import io.barnabas.bench.meter.Figures;
+import io.barnabas.harness.BrokerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/**
+ * One contender's turn on one node.
+ *
+ * @param broker the running broker
+ * @param turn whose turn it is, and where values go
+ * @param protection what the broker demands of its clients
+ */
+public record Trial(BrokerProcess broker, Turn turn, Protection protection)
+    implements Figures, AutoCloseable {
+
+  /**
+   * Starts a node, which must show that its protection is on.
+   *
+   * @param name of the node's folder in the turn's directory
+   * @param settings on top of the contender's
+   */
+  public static Trial start(Turn turn, String name, Map<String, String> settings) throws Exception {
+    Path folder = turn.directory().resolve(name);
+    Protection protection = turn.contender().protection(folder);
+    Map<String, String> all = new HashMap<>(protection.nodeSettings());
+    all.putAll(settings);
+    Trial trial = new Trial(turn.startNode(folder, all), turn, protection);
+    try {
+      protection.establish(trial);
+      return trial;
+    } catch (Exception e) {
+      trial.close();
+      throw e;
+    }
+  }
+
+  /** How the measured clients connect. */
+  public Endpoint client() {
+    return protection.client(broker.address());
+  }
+
+  public Contender contender() {
+    return turn.contender();
+  }
+
+  public Sizes sizes() {
+    return turn.sizes();
+  }
+
+  @Override
+  public void add(String figure, double value) {
+    turn.add(figure, value);
+  }
+
+  /** Carries out a load and notes what it cost the broker. */
+  public void metered(String figure, Load load) throws Exception {
+    metered(List.of(broker.pid()), figure, load);
+  }
+
+  /** Kafka's own programs, pointed at the broker. */
+  public KafkaTools tools() {
+    return new KafkaTools(client().settings(), turn.classPaths(), turn.scratch());
+  }
+
+  /** Creates a topic with the contender's settings and more, and waits until it takes records. */
+  public void createTopic(String name, int partitions, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    create(name, partitions, settings);
+    FirstRecord.await(client(), name, partitions);
+  }
+
+  /** Creates a topic with the contender's settings, and waits only until it has leaders. */
+  public void createEmptyTopic(String name, int partitions)
+      throws IOException, InterruptedException {
+    create(name, partitions, Map.of());
+    FirstRecord.awaitLeaders(client(), name, partitions);
+  }
+
+  private void create(String name, int partitions, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    Map<String, String> all = new HashMap<>(contender().topicSettings());
+    all.putAll(settings);
+    try (Admin admin = admin()) {
+      NewTopic topic = new NewTopic(name, partitions, (short) 1).configs(all);
+      admin.createTopics(List.of(topic)).all().get();
+    } catch (ExecutionException e) {
+      throw new IOException("no topic " + name, e);
+    }
+    protection.allow(this, name);
+  }
+
+  /** Deletes a topic, so that its data does not pile up. */
+  public void deleteTopic(String name) throws IOException, InterruptedException {
+    try (Admin admin = admin()) {
+      admin.deleteTopics(List.of(name)).all().get();
+    } catch (ExecutionException e) {
+      throw new IOException("topic " + name + " stays", e);
+    }
+  }
+
+  /** A client with all rights, which the caller closes. */
+  public Admin admin() {
+    return Admin.create(new HashMap<String, Object>(protection.admin(broker.address()).settings()));
+  }
+
+  /** Stops the broker. */
+  @Override
+  public void close() {
+    broker.close();
+  }
+}

@@ -1,0 +1,82 @@
+package io.barnabas.bench.trial;
+
+import io.barnabas.bench.meter.Figures;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.NodeHost;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+
+/**
+ * One contender's turn at one measure, before anything is started.
+ *
+ * @param contender whose turn it is
+ * @param sizes how much to send
+ * @param faults what is done to nodes, where that is measured
+ * @param results where values go
+ * @param classPaths for child processes
+ * @param launcher what starts Barnabas
+ * @param scratch a directory for the output of tools, which outlives the turn
+ */
+public record Turn(
+    Contender contender,
+    Sizes sizes,
+    List<Fault> faults,
+    Results results,
+    ClassPaths classPaths,
+    Path launcher,
+    Path scratch)
+    implements Figures {
+  public Turn {
+    faults = List.copyOf(faults);
+  }
+
+  @Override
+  public void add(String figure, double value) {
+    results.add(figure, contender, value);
+  }
+
+  /** An absent directory for what is started, deleted after the turn. */
+  public Path directory() {
+    return scratch.resolve("broker");
+  }
+
+  /** The same turn with another contender. The nodes of both run side by side. */
+  public Turn of(Contender other) {
+    return new Turn(other, sizes, faults, results, classPaths, launcher, scratch);
+  }
+
+  /** Starts the contender on one node, in a folder that has no data yet. */
+  BrokerProcess startNode(Path folder, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    if (contender.isKafka()) {
+      return BrokerProcess.kafka(classPaths, folder, settings);
+    }
+    return BrokerProcess.barnabas(List.of(launcher.toString()), folder, settings);
+  }
+
+  /** Starts the contender on several nodes in the empty directory, with its settings. */
+  public ClusterProcess startCluster(int size, IntFunction<NodeHost> hosts)
+      throws IOException, InterruptedException {
+    return startCluster(size, Map.of(), hosts);
+  }
+
+  /** The same, with settings that all contenders get. */
+  public ClusterProcess startCluster(
+      int size, Map<String, String> common, IntFunction<NodeHost> hosts)
+      throws IOException, InterruptedException {
+    Map<String, String> settings = new HashMap<>(contender.nodeSettings());
+    settings.putAll(common);
+    if (contender.isKafka()) {
+      return ClusterProcess.kafka(
+          classPaths, directory(), size, BrokerProcess.KAFKA_JVM, settings, hosts);
+    }
+    return ClusterProcess.barnabas(
+        List.of(launcher.toString()), directory(), size, _ -> settings, hosts);
+  }
+}

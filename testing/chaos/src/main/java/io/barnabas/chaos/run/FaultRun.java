@@ -1,0 +1,275 @@
+package io.barnabas.chaos.run;
+
+import io.barnabas.chaos.check.AnomalyKind;
+import io.barnabas.chaos.check.Findings;
+import io.barnabas.chaos.check.PartitionHistory;
+import io.barnabas.chaos.check.ReplicaFiles;
+import io.barnabas.chaos.check.Transaction;
+import io.barnabas.chaos.clients.Acks;
+import io.barnabas.chaos.clients.ClientErrors;
+import io.barnabas.chaos.clients.ClientThreads;
+import io.barnabas.chaos.clients.Clients;
+import io.barnabas.chaos.clients.EndReader;
+import io.barnabas.chaos.clients.FinalReading;
+import io.barnabas.chaos.clients.Parts;
+import io.barnabas.chaos.clients.Reader;
+import io.barnabas.chaos.clients.TransactionRun;
+import io.barnabas.chaos.clients.Workload;
+import io.barnabas.chaos.clients.Writer;
+import io.barnabas.chaos.nemesis.Nemesis;
+import io.barnabas.chaos.plan.Plan;
+import io.barnabas.chaos.secured.SecuredRun;
+import io.barnabas.chaos.secured.SecuredSetup;
+import io.barnabas.chaos.secured.User;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Until;
+import io.barnabas.harness.faults.Site;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicExistsException;
+
+/** One run on a cluster that has started: load, faults, healing, the final reading, the verdict. */
+public final class FaultRun {
+
+  private static final int REPLICAS = 3;
+  private static final long WARM_UP_MS = 3_000;
+  private static final long PAUSE_MS = 100;
+  private static final Map<String, String> TOPIC_SETTINGS =
+      Map.of("min.insync.replicas", "2", "segment.bytes", "1048576", "retention.ms", "-1");
+
+  private final ClusterProcess cluster;
+  private final Site site;
+  private final RunPlan plan;
+  private final Findings findings = new Findings();
+  private final Optional<SecuredRun> secured;
+  private final Workload work;
+  private final Optional<TransactionRun> transactions;
+
+  /**
+   * A run that has not begun.
+   *
+   * @param setup what the nodes were started with, if the cluster is secured
+   */
+  public FaultRun(ClusterProcess cluster, Site site, RunPlan plan, Optional<SecuredSetup> setup)
+      throws IOException {
+    this.cluster = cluster;
+    this.site = site;
+    this.plan = plan;
+    Parts parts = new Parts(plan.topics(), plan.partitions(), findings);
+    Acks acks = new Acks(parts.all().size(), (plan.seconds() + 1_800) * 1_000L);
+    this.secured =
+        setup.isPresent()
+            ? Optional.of(new SecuredRun(cluster, setup.get(), findings, acks::nowMs))
+            : Optional.empty();
+    this.work =
+        new Workload(
+            new Clients(cluster.bootstrapServers(), secured),
+            parts,
+            acks,
+            new ClientErrors(findings),
+            findings,
+            plan.seed(),
+            Math.max(8_000, plan.seconds() * 1_000 / 8),
+            new AtomicInteger(),
+            new AtomicBoolean());
+    this.transactions =
+        plan.transactions() ? Optional.of(new TransactionRun(work)) : Optional.empty();
+  }
+
+  /** Does it all; the nodes have ended at its end. */
+  public Outcome run() throws IOException, InterruptedException, ExecutionException {
+    try (Admin admin = EndReader.admin(work.clients(), User.OPERATOR)) {
+      createTopics(admin);
+      if (secured.isPresent()) {
+        secured.get().begin(admin, work.parts().topics());
+      }
+      Nemesis nemesis = new Nemesis(cluster, site, admin, work, topics());
+      ClientThreads clients = startClients();
+      long beginMs;
+      try {
+        beginMs = strikeAndHeal(nemesis);
+      } finally {
+        clients.stop();
+      }
+      long endMs = work.acks().nowMs();
+      work.acks().finish();
+      awaitWhole(admin);
+      tell("final reading");
+      Map<TopicPartition, Long> ends =
+          transactions.isPresent() ? transactions.get().finish(admin) : readAll(admin);
+      secured.ifPresent(SecuredRun::checkRelogins);
+      cluster.close();
+      tell("comparing replicas");
+      checkParts(ends);
+      List<Transaction> ended = transactions.map(TransactionRun::transactions).orElse(List.of());
+      return new Outcome(plan, work, ended, nemesis.bars(), beginMs, endMs);
+    } finally {
+      if (transactions.isPresent()) {
+        transactions.get().stopTransformers();
+      }
+    }
+  }
+
+  /** Returns the time from which faults could strike. */
+  private long strikeAndHeal(Nemesis nemesis) throws IOException, InterruptedException {
+    nemesis.nurse(true);
+    Thread.sleep(WARM_UP_MS);
+    long beginMs = work.acks().nowMs();
+    Plan rounds = new Plan(plan.seed(), plan.faults(), cluster.size());
+    int done = 0;
+    while (done < plan.leastRounds() || work.acks().nowMs() - beginMs < plan.seconds() * 1_000L) {
+      nemesis.run(rounds.next());
+      done++;
+    }
+    tell("healing");
+    nemesis.nurse(true);
+    if (secured.isPresent()) {
+      tell("last certificates and passwords");
+      secured.get().finish();
+      nemesis.nurse(true);
+    }
+    return beginMs;
+  }
+
+  /** All topics that the clients need. */
+  private List<String> topics() {
+    List<String> topics = new ArrayList<>(work.parts().topics());
+    if (transactions.isPresent()) {
+      topics.addAll(TransactionRun.INTERNAL_TOPICS);
+    }
+    return topics;
+  }
+
+  private static void tell(String what) {
+    System.err.println("          " + what);
+  }
+
+  private void createTopics(Admin admin)
+      throws IOException, InterruptedException, ExecutionException {
+    List<NewTopic> topics =
+        work.parts().topics().stream()
+            .map(
+                name ->
+                    new NewTopic(name, plan.partitions(), (short) REPLICAS).configs(TOPIC_SETTINGS))
+            .toList();
+    long deadlineMs = work.acks().nowMs() + Until.LIMIT_MS;
+    while (true) {
+      try {
+        if (admin.describeCluster().nodes().get().size() == cluster.size()) {
+          admin.createTopics(topics).all().get();
+          return;
+        }
+      } catch (ExecutionException e) {
+        if (e.getCause() instanceof TopicExistsException) {
+          // The answer to the first request has come too late.
+          return;
+        }
+        if (work.acks().nowMs() > deadlineMs) {
+          throw e;
+        }
+      }
+      Thread.sleep(PAUSE_MS);
+    }
+  }
+
+  private ClientThreads startClients() {
+    ClientThreads clients = new ClientThreads(work.stopped(), findings);
+    int perSecond = Math.max(1, plan.perSecond() / plan.writers());
+    for (int i = 0; i < plan.writers(); i++) {
+      clients.start(
+          transactions.isPresent()
+              ? transactions.get().writer(i, perSecond)
+              : new Writer(work, i, perSecond));
+    }
+    IsolationLevel isolation =
+        transactions.isPresent() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
+    for (int i = 0; i < plan.readers(); i++) {
+      clients.start(new Reader(work, i, isolation));
+    }
+    clients.start(new EndReader(work));
+    transactions.ifPresent(TransactionRun::startTransformers);
+    return clients;
+  }
+
+  /** Until all replicas are there and in sync. */
+  private void awaitWhole(Admin admin) throws InterruptedException {
+    long deadlineMs = work.acks().nowMs() + Until.LIMIT_MS;
+    String missing = "nothing was told";
+    while (work.acks().nowMs() < deadlineMs) {
+      try {
+        missing = missing(admin);
+        if (missing.isEmpty()) {
+          return;
+        }
+      } catch (ExecutionException e) {
+        missing = e.toString();
+      }
+      Thread.sleep(PAUSE_MS);
+    }
+    findings.add(
+        AnomalyKind.NOT_WELL,
+        "replicas not in sync %s s after all was healed: %s"
+            .formatted(Until.LIMIT_MS / 1_000, missing));
+  }
+
+  private String missing(Admin admin) throws InterruptedException, ExecutionException {
+    Map<String, TopicDescription> topics = admin.describeTopics(topics()).allTopicNames().get();
+    return topics.values().stream()
+        .flatMap(topic -> topic.partitions().stream().map(each -> Map.entry(topic.name(), each)))
+        .filter(
+            each ->
+                each.getValue().isr().size() < REPLICAS
+                    || each.getValue().replicas().size() != REPLICAS)
+        .map(each -> each.getKey() + each.getValue())
+        .collect(Collectors.joining(", "));
+  }
+
+  /** Returns the end of each partition. */
+  private Map<TopicPartition, Long> readAll(Admin admin)
+      throws InterruptedException, ExecutionException {
+    Map<TopicPartition, Long> ends =
+        FinalReading.ends(admin, work.parts().ids(), IsolationLevel.READ_UNCOMMITTED);
+    FinalReading.read(work, ends, IsolationLevel.READ_UNCOMMITTED);
+    return ends;
+  }
+
+  private void checkParts(Map<TopicPartition, Long> ends) throws IOException {
+    for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+      Map<Integer, List<ReplicaFiles.Batch>> replicas = new TreeMap<>();
+      String name = end.getKey().toString();
+      for (int id : cluster.ids()) {
+        if (Files.isDirectory(cluster.node(id).dataDirectory().resolve(name))) {
+          replicas.put(
+              id,
+              ReplicaFiles.read(cluster.node(id).dataDirectory().resolve(name), end.getValue()));
+        }
+      }
+      List<ReplicaFiles.Batch> any = replicas.values().stream().findFirst().orElse(List.of());
+      PartitionHistory history = work.parts().of(end.getKey()).history();
+      if (transactions.isPresent()) {
+        history.checkTransactional();
+      } else {
+        history.check(ReplicaFiles.producerEpochs(any));
+      }
+      if (replicas.size() != REPLICAS) {
+        findings.add(AnomalyKind.REPLICAS_DIFFER, name + " is at nodes " + replicas.keySet());
+      } else {
+        ReplicaFiles.compare(name, replicas, findings);
+      }
+    }
+  }
+}

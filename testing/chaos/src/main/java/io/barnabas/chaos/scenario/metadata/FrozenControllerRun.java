@@ -1,0 +1,244 @@
+package io.barnabas.chaos.scenario.metadata;
+
+import io.barnabas.chaos.scenario.Report;
+import io.barnabas.chaos.scenario.workload.ClusterView;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.RawClient;
+import io.barnabas.harness.Until;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Freezes the active controller, deletes a topic at another node, or creates one, and lets the
+ * first node go on. Readers ask that node all the time whether the topic could be created, so that
+ * it is frozen in the middle of a read. One more question is sent after the change, and waits for
+ * the node. The node may refuse to answer at first, but not answer from before to a question that
+ * was sent after the change.
+ */
+final class FrozenControllerRun {
+
+  private static final int READERS = 3;
+
+  /** Each client asks at least so often after the change. */
+  private static final int QUESTIONS = 50;
+
+  /** A node that passes a request to the frozen one gives up after it. */
+  private static final int TIMEOUT_MS = 500;
+
+  private final ClusterProcess cluster;
+  private final Report report;
+
+  FrozenControllerRun(ClusterProcess cluster, Report report) {
+    this.cluster = cluster;
+    this.report = report;
+  }
+
+  /** The questions of one run and their answers. For several threads. */
+  private static final class Questions {
+    private final String topic;
+    private final Errors before;
+    private final Errors after;
+    private final CountDownLatch asking = new CountDownLatch(READERS);
+
+    /** The answers to questions that were sent after the change was acknowledged. */
+    private final Map<Errors, Integer> answers = new ConcurrentHashMap<>();
+
+    private volatile boolean isChanged;
+
+    Questions(String topic, boolean deletes) {
+      this.topic = topic;
+      before = deletes ? Errors.TOPIC_ALREADY_EXISTS : Errors.NONE;
+      after = deletes ? Errors.NONE : Errors.TOPIC_ALREADY_EXISTS;
+    }
+
+    /** Asks from before the freeze until the node has given a right answer. */
+    void read(BrokerProcess node) throws IOException {
+      try (RawClient client = RawClient.connect(node.address())) {
+        var _ = ask(client, topic);
+        asking.countDown();
+        while (!isChanged) {
+          var _ = ask(client, topic);
+        }
+        askUntilRight(client);
+      }
+    }
+
+    void askUntilRight(RawClient client) throws IOException {
+      long began = System.nanoTime();
+      boolean wasRight = false;
+      for (int asked = 0; asked < QUESTIONS || !wasRight; asked++) {
+        if (Until.millisSince(began) > Until.LIMIT_MS) {
+          throw new IOException("too few right answers for " + topic + ": " + answers);
+        }
+        Errors answer = ask(client, topic);
+        count(answer);
+        wasRight |= answer == after;
+      }
+    }
+
+    void count(Errors answer) {
+      answers.merge(answer, 1, Integer::sum);
+    }
+  }
+
+  /** Adds a row to the report, and a complaint if an answer is from before. */
+  void carryOut(int number) throws IOException, InterruptedException {
+    String topic = "frozen-" + number;
+    boolean deletes = number % 2 == 1;
+    int old = awaitActive();
+    int other = old % cluster.size() + 1;
+    if (deletes) {
+      Until.holds("the topic is created", () -> isCreated(old, topic));
+    }
+    Questions questions = new Questions(topic, deletes);
+    long frozenMs = askAcross(cluster.node(old), questions, () -> change(other, topic, deletes));
+    Map<Errors, Integer> answers = questions.answers;
+    if (answers.containsKey(questions.before)) {
+      report.complain("run %s: node %s said %s".formatted(number, old, answers));
+    }
+    int right = answers.getOrDefault(questions.after, 0);
+    int all = answers.values().stream().mapToInt(Integer::intValue).sum();
+    report.row(
+        number,
+        old,
+        deletes ? "deleted" : "created",
+        frozenMs,
+        right,
+        all - right - answers.getOrDefault(questions.before, 0));
+  }
+
+  private interface Change {
+    void make() throws IOException, InterruptedException;
+  }
+
+  /** Returns for how many milliseconds the node was frozen. */
+  private static long askAcross(BrokerProcess node, Questions questions, Change change)
+      throws IOException, InterruptedException {
+    try (RawClient client = RawClient.connect(node.address())) {
+      Errors first = ask(client, questions.topic);
+      if (first != questions.before) {
+        throw new IOException("The active controller said " + first + " before it was frozen");
+      }
+      List<FutureTask<Boolean>> readers =
+          Stream.generate(() -> startReader(node, questions)).limit(READERS).toList();
+      Until.holds("all readers ask", () -> questions.asking.getCount() == 0);
+      long began = System.nanoTime();
+      node.pause();
+      try {
+        change.make();
+        questions.isChanged = true;
+        client.send(ApiKeys.CREATE_TOPICS, 7, creation(questions.topic));
+      } finally {
+        node.resume();
+      }
+      long frozenMs = Until.millisSince(began);
+      questions.count(answer(client));
+      questions.askUntilRight(client);
+      for (FutureTask<Boolean> reader : readers) {
+        var _ = reader.get();
+      }
+      return frozenMs;
+    } catch (ExecutionException e) {
+      throw new IOException("a reader failed", e);
+    }
+  }
+
+  private static FutureTask<Boolean> startReader(BrokerProcess node, Questions questions) {
+    FutureTask<Boolean> reader =
+        new FutureTask<>(
+            () -> {
+              questions.read(node);
+              return true;
+            });
+    Thread.ofPlatform().daemon().start(reader);
+    return reader;
+  }
+
+  private void change(int at, String topic, boolean deletes)
+      throws IOException, InterruptedException {
+    Until.holds(
+        "another controller has taken over, and the topic is changed",
+        () -> deletes ? isDeleted(at, topic) : isCreated(at, topic));
+  }
+
+  private int awaitActive() throws IOException, InterruptedException {
+    int[] active = {-1};
+    Until.holds(
+        "all nodes know the active controller, and all replicas are in sync",
+        () -> {
+          active[0] = ClusterView.activeController(cluster.node(1).address());
+          for (int id : cluster.ids()) {
+            if (ClusterView.activeController(cluster.node(id).address()) != active[0]) {
+              return false;
+            }
+          }
+          return active[0] > 0 && ClusterView.at(cluster.node(1).address()).isWhole();
+        });
+    return active[0];
+  }
+
+  private boolean isCreated(int at, String topic) throws IOException {
+    try (RawClient client = RawClient.connect(cluster.node(at).address())) {
+      client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic).setValidateOnly(false));
+      Errors answer = answer(client);
+      return answer == Errors.NONE || answer == Errors.TOPIC_ALREADY_EXISTS;
+    }
+  }
+
+  private boolean isDeleted(int at, String topic) throws IOException {
+    try (RawClient client = RawClient.connect(cluster.node(at).address())) {
+      DeleteTopicsRequestData deletion =
+          new DeleteTopicsRequestData()
+              .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(topic)))
+              .setTimeoutMs(TIMEOUT_MS);
+      Errors answer =
+          Errors.forCode(
+              client
+                  .call(ApiKeys.DELETE_TOPICS, 6, deletion, DeleteTopicsResponseData.class)
+                  .responses()
+                  .iterator()
+                  .next()
+                  .errorCode());
+      return answer == Errors.NONE || answer == Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+  }
+
+  /** Asks whether the topic could be created; nothing changes. */
+  private static CreateTopicsRequestData creation(String topic) {
+    CreateTopicsRequestData.CreatableTopicCollection topics =
+        new CreateTopicsRequestData.CreatableTopicCollection();
+    topics.add(
+        new CreateTopicsRequestData.CreatableTopic()
+            .setName(topic)
+            .setNumPartitions(1)
+            .setReplicationFactor((short) 1));
+    return new CreateTopicsRequestData()
+        .setTopics(topics)
+        .setTimeoutMs(TIMEOUT_MS)
+        .setValidateOnly(true);
+  }
+
+  private static Errors ask(RawClient client, String topic) throws IOException {
+    client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic));
+    return answer(client);
+  }
+
+  private static Errors answer(RawClient client) throws IOException {
+    CreateTopicsResponseData answer =
+        (CreateTopicsResponseData) client.receive(ApiKeys.CREATE_TOPICS, 7);
+    return Errors.forCode(answer.topics().iterator().next().errorCode());
+  }
+}

@@ -1,0 +1,61 @@
+package io.barnabas.chaos.scenario.operations;
+
+import io.barnabas.chaos.scenario.Report;
+import io.barnabas.chaos.scenario.Scenario;
+import io.barnabas.chaos.scenario.Testbed;
+import io.barnabas.chaos.scenario.workload.Traffic;
+import org.apache.kafka.clients.admin.NewTopic;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** An open cluster under load becomes a secured one; see {@link SecuringRun}. */
+@Command(
+    name = "securing",
+    header = "An open cluster gets TLS, authentication and ACLs under load.",
+    description = {
+      "Takes three open nodes through the steps of docs/security.md to TLS, logins and access"
+          + " rules, one node at a time, while clients write and read. Checks that no acknowledged"
+          + " record or commit is lost, that no client waits for long, and that no way in stays"
+          + " open."
+    })
+public final class SecuringScenario extends Scenario {
+
+  @Option(
+      names = "--longest-wait-ms",
+      defaultValue = "1000",
+      description = "How long a client may wait for an answer (default: ${DEFAULT-VALUE}).")
+  private long longestWaitMs;
+
+  @Option(
+      names = "--pause-ms",
+      defaultValue = "2000",
+      description = "How long the clients work between two restarts (default: ${DEFAULT-VALUE}).")
+  private long pauseMs;
+
+  @Option(
+      names = "--records-per-second",
+      defaultValue = "200",
+      description =
+          "Of each of two producers. They send 50 at a time, so fewer make longer gaps (default:"
+              + " ${DEFAULT-VALUE}).")
+  private int perSecond;
+
+  @Override
+  protected String run(Testbed bed, Report report) throws Exception {
+    try (SecuringCluster cluster = SecuringCluster.start(bed, report)) {
+      cluster
+          .open()
+          .createTopic(
+              new NewTopic(Traffic.TOPIC, Traffic.PARTITIONS, (short) SecuringCluster.NODES));
+      try (Traffic traffic =
+          new Traffic(cluster.open(), new Traffic.Plan(perSecond, pauseMs, true, 0))) {
+        new SecuringRun(cluster, traffic, report, longestWaitMs).run();
+      }
+    }
+    return "Every acknowledged record and commit is there, no node logged an error, and no way in"
+        + " is"
+        + " open. No client waited for more than %s ms.".formatted(longestWaitMs)
+        + " Two waits have no limit: that of a new producer's first records, and that of the"
+        + " consumers while they restart to move.";
+  }
+}

@@ -1,0 +1,221 @@
+package io.barnabas.chaos.scenario.operations;
+
+import io.barnabas.chaos.scenario.Report;
+import io.barnabas.chaos.scenario.Testbed;
+import io.barnabas.chaos.scenario.workload.ChangeClock;
+import io.barnabas.chaos.scenario.workload.LoggedErrors;
+import io.barnabas.chaos.scenario.workload.QuorumFiles;
+import io.barnabas.chaos.scenario.workload.RestingGroup;
+import io.barnabas.chaos.scenario.workload.TopicChanges;
+import io.barnabas.chaos.scenario.workload.TopicState;
+import io.barnabas.chaos.scenario.workload.Traffic;
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Until;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.FinalizedVersionRange;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+
+/** Three nodes whose build changes one node at a time, under load. For one thread. */
+final class UpgradeRun implements AutoCloseable {
+  private static final int NODES = 3;
+  private static final int CHANGE_PAUSE_MS = 100;
+  private static final int STOP_SECONDS = 60;
+
+  /** So few that each node writes a snapshot before its next stop. */
+  private static final int SNAPSHOT_AFTER_BYTES = 2_000;
+
+  /** A node logs this when it has written a snapshot, and not when it has received one. */
+  private static final String SNAPSHOT_TAKEN = "- Snapshot snapshot.";
+
+  private static final TopicState STATE = new TopicState(Traffic.PARTITIONS, 1_000_000_000L);
+  private static final String OFFSETS = "__consumer_offsets";
+  private static final TopicState OFFSETS_STATE = new TopicState(NODES, 604_800_000L);
+  private static final String LEVEL = "barnabas.version";
+
+  private final ClusterProcess cluster;
+  private final Traffic traffic;
+  private final Report report;
+  private final long longestWaitMs;
+  private final TopicChanges changes;
+  private final List<ChangeClock> clocks =
+      Stream.generate(() -> ChangeClock.ofOneClient(CHANGE_PAUSE_MS)).limit(NODES).toList();
+  private final List<RestingGroup> resting = new ArrayList<>();
+
+  /** The level that the release began with; 0 for the first release, which has none. */
+  private short releasedLevel;
+
+  UpgradeRun(
+      ClusterProcess cluster, Traffic traffic, Report report, long longestWaitMs, long seed) {
+    this.cluster = cluster;
+    this.traffic = traffic;
+    this.report = report;
+    this.longestWaitMs = longestWaitMs;
+    changes = new TopicChanges(cluster, seed);
+  }
+
+  /** Starts the released nodes, and creates the topic of the {@link Traffic}. */
+  static ClusterProcess startCluster(Testbed released) throws IOException, InterruptedException {
+    ClusterProcess cluster =
+        released.startCluster(
+            NODES,
+            Map.of(
+                "group.initial.rebalance.delay.ms",
+                "0",
+                "metadata.log.max.record.bytes.between.snapshots",
+                Integer.toString(SNAPSHOT_AFTER_BYTES),
+                "offsets.topic.num.partitions",
+                Integer.toString(OFFSETS_STATE.partitions())));
+    Map<String, String> retention = Map.of("retention.ms", Long.toString(STATE.retentionMs()));
+    cluster
+        .clients()
+        .createTopic(
+            new NewTopic(Traffic.TOPIC, STATE.partitions(), (short) NODES).configs(retention));
+    return cluster;
+  }
+
+  /** Starts the other clients, and returns when all are at work. */
+  void begin() throws IOException, InterruptedException, ExecutionException {
+    changes.expect(Traffic.TOPIC, STATE);
+    changes.expect(OFFSETS, OFFSETS_STATE);
+    clocks.forEach(clock -> changes.start(clock, NODES - 1));
+    traffic.awaitSteady();
+    releasedLevel = finalizedLevel();
+    addRestingGroups();
+    var _ = traffic.takeWaits();
+    clocks.forEach(ChangeClock::gapsBegin);
+    report.table(
+        "step",
+        "node ready after, ms",
+        "longest waits, ms: producers",
+        "readers",
+        "changes",
+        "a thread");
+  }
+
+  /** Has each node run the current build. */
+  void upgrade(List<String> current) throws IOException, InterruptedException, ExecutionException {
+    replaceAll("the current build", current, releasedLevel == 0);
+  }
+
+  /** Has each node run the release again. */
+  void goBack(List<String> released) throws IOException, InterruptedException, ExecutionException {
+    replaceAll("the release", released, false);
+  }
+
+  private void replaceAll(String build, List<String> launcher, boolean stopsFirstRelease)
+      throws IOException, InterruptedException, ExecutionException {
+    for (int id : cluster.ids()) {
+      String step = "node " + id + " to " + build;
+      BrokerProcess node = cluster.node(id);
+      // The other build then starts from a snapshot that this one wrote.
+      Until.holds(
+          "node " + id + " has taken a snapshot", () -> QuorumFiles.said(node, SNAPSHOT_TAKEN) > 0);
+      int knownErrorFrom =
+          stopsFirstRelease ? node.output().lines().toList().size() : Integer.MAX_VALUE;
+      if (!node.stop(STOP_SECONDS)) {
+        report.complain(step + ": it did not stop within " + STOP_SECONDS + " s");
+      }
+      LoggedErrors.in(node.output().lines().toList(), knownErrorFrom)
+          .forEach(line -> report.complain("before " + step + ": " + line));
+      cluster.relaunch(id, launcher);
+      node.awaitReady();
+      long readyMs = node.uptimeMs();
+      Until.holds(
+          "all replicas are in sync",
+          () -> cluster.clients().areInSync(List.of(Traffic.TOPIC, OFFSETS)));
+      endStep(step, readyMs);
+    }
+  }
+
+  private void endStep(String step, long readyMs)
+      throws IOException, InterruptedException, ExecutionException {
+    checkOffsets(step);
+    traffic.awaitProgress();
+    addRestingGroups();
+    Traffic.Waits waits = traffic.takeWaits();
+    long changesMs =
+        clocks.stream().mapToLong(ChangeClock::longestGapNanos).max().orElseThrow() / 1_000_000;
+    clocks.forEach(ChangeClock::gapsBegin);
+    report.row(step, readyMs, waits.ackMs(), waits.readMs(), changesMs, waits.threadMs());
+    long waitedMs = Math.max(changesMs, Math.max(waits.ackMs(), waits.readMs()));
+    if (waitedMs > longestWaitMs) {
+      report.complain(step + ": a client waited for " + waitedMs + " ms");
+    }
+  }
+
+  /** Two more groups commit once, with the builds that the nodes run now. */
+  private void addRestingGroups() throws IOException, InterruptedException {
+    String name = "resting-" + resting.size() / 2;
+    for (RestingGroup group :
+        RestingGroup.ofEachProtocol(
+            name, cluster.bootstrapServers(), Traffic.TOPIC, Traffic.PARTITIONS)) {
+      group.readOn().forEach(report::complain);
+      resting.add(group);
+    }
+  }
+
+  private void checkOffsets(String when) throws InterruptedException, ExecutionException {
+    try (Admin admin = cluster.clients().admin()) {
+      List<String> complaints = new ArrayList<>(traffic.checkOffsets(admin));
+      for (RestingGroup group : resting) {
+        complaints.addAll(group.checkOffsets(admin));
+      }
+      complaints.forEach(complaint -> report.complain(when + ": " + complaint));
+    }
+  }
+
+  private short finalizedLevel() throws InterruptedException, ExecutionException {
+    try (Admin admin = cluster.clients().admin()) {
+      FinalizedVersionRange range =
+          admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(LEVEL);
+      return range == null ? 0 : range.maxVersionLevel();
+    }
+  }
+
+  /** Has the cluster use the newest level of the current build. There is no way back then. */
+  void finalizeLevel() throws IOException, InterruptedException, ExecutionException {
+    short before = finalizedLevel();
+    if (before != releasedLevel) {
+      report.complain(LEVEL + " went from " + releasedLevel + " to " + before + " by itself");
+    }
+    try (Admin admin = cluster.clients().admin()) {
+      var supported = admin.describeFeatures().featureMetadata().get().supportedFeatures();
+      short newest = Objects.requireNonNull(supported.get(LEVEL), LEVEL).maxVersion();
+      FeatureUpdate update = new FeatureUpdate(newest, FeatureUpdate.UpgradeType.UPGRADE);
+      admin.updateFeatures(Map.of(LEVEL, update), new UpdateFeaturesOptions()).all().get();
+      endStep(LEVEL + " from " + before + " to " + newest, 0);
+    }
+  }
+
+  /** Ends the load, compares what is there with what was acknowledged, and stops the nodes. */
+  void conclude() throws IOException, InterruptedException, ExecutionException {
+    for (RestingGroup group : resting) {
+      group.readOn().forEach(report::complain);
+    }
+    clocks.forEach(ChangeClock::stop);
+    traffic.conclude(cluster.clients(), report);
+    changes.join(report);
+    checkOffsets("at the end");
+    changes.check(report);
+    cluster.close();
+    for (int id : cluster.ids()) {
+      LoggedErrors.of(cluster.node(id))
+          .forEach(line -> report.complain("node " + id + " at the end: " + line));
+    }
+  }
+
+  @Override
+  public void close() {
+    clocks.forEach(ChangeClock::stop);
+  }
+}

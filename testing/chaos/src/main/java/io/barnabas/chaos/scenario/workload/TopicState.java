@@ -1,0 +1,9 @@
+package io.barnabas.chaos.scenario.workload;
+
+/**
+ * A topic as clients see it.
+ *
+ * @param partitions how many it has
+ * @param retentionMs its setting {@code retention.ms}
+ */
+public record TopicState(int partitions, long retentionMs) {}

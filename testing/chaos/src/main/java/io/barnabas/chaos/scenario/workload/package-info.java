@@ -1,0 +1,10 @@
+/**
+ * The clients of scenarios, and the checks of what was acknowledged to them: records, commits and
+ * changes of topics. Also reads a node's metadata, files, log and memory.
+ *
+ * <p>Start reading at Ledger, Traffic and TopicChanges.
+ */
+@NullMarked
+package io.barnabas.chaos.scenario.workload;
+
+import org.jspecify.annotations.NullMarked;
