@@ -4,6 +4,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.net.server.ClientServer;
+import io.barnabas.server.api.Lifecycle;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
@@ -23,7 +24,7 @@ final class ChangedSettings {
   /** Adds the part of it that runs to those that the node stops. */
   ChangedSettings(
       World world,
-      Stopping stopping,
+      Lifecycle lifecycle,
       LiveSettings settings,
       LogDirectories directories,
       ClientServer server) {
@@ -31,7 +32,7 @@ final class ChangedSettings {
     this.directories = directories;
     this.server = server;
     known = settings.atStart();
-    hosts = stopping.add("The names of hosts", new NamedHosts(world, server::limitArrivals));
+    hosts = lifecycle.add("The names of hosts", new NamedHosts(world, server::limitArrivals));
     hosts.limit(known.arrivals());
   }
 

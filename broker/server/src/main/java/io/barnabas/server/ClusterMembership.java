@@ -4,11 +4,9 @@ import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
 import io.barnabas.control.membership.BrokerLifecycle;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
-import io.barnabas.control.membership.BrokerSessions;
 import io.barnabas.control.membership.ControllerRegistrar;
 import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.control.membership.NodeIdentity;
-import io.barnabas.control.membership.ReplicaEndOffsets;
 import io.barnabas.control.membership.RestoreElection;
 import io.barnabas.control.membership.RestoredFiles;
 import io.barnabas.control.membership.SessionSettings;
@@ -16,6 +14,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
+import io.barnabas.server.api.Lifecycle;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.world.World;
 import java.util.Optional;
@@ -27,9 +26,8 @@ import java.util.function.Consumer;
  * watch over other brokers while it is the active controller.
  */
 final class ClusterMembership implements AutoCloseable {
-  private final Stopping stopping = new Stopping();
-  private final BrokerSessions sessions;
-  private final MembershipRequests members;
+  private final Lifecycle lifecycle = new Lifecycle();
+
   private final DiskWatch disk;
   private final Optional<BrokerLifecycle> broker;
 
@@ -37,6 +35,7 @@ final class ClusterMembership implements AutoCloseable {
    * Begins to register the node.
    *
    * @param amongNodes the world whose network connects to other nodes
+   * @param sessions closed with the membership, so that a stopping node fences no broker
    */
   ClusterMembership(
       World world,
@@ -45,44 +44,31 @@ final class ClusterMembership implements AutoCloseable {
       ClusterSettings settings,
       Controller controller,
       LogDirectories directories,
-      DirectoryNews news) {
-    sessions =
-        stopping.add(
-            "The watch over brokers",
-            new BrokerSessions(
-                world,
-                self,
-                controller,
-                settings.sessionTimeoutMs(),
-                settings.heartbeatIntervalMs()));
-    Peers replicas =
-        stopping.add(
-            "The connections to replicas",
-            new Peers(amongNodes, "barnabas-newest", PeerLimits.forControl()));
-    members =
-        new MembershipRequests(world, controller, sessions, new ReplicaEndOffsets(self, replicas));
+      DirectoryNews news,
+      MemberSessions sessions) {
+    MembershipRequests members = lifecycle.add("The sessions of brokers", sessions).requests();
     Peers connections =
-        stopping.add(
+        lifecycle.add(
             "The connection to the controller",
             new Peers(amongNodes, "membership", PeerLimits.forControl()));
     ActiveController activeController =
         new ActiveController(
             controller, self.id(), self.peerListener(), connections, members::answer);
     if (settings.isController()) {
-      stopping.add(
+      lifecycle.add(
           "The controller's registration",
           new ControllerRegistrar(world, self, controller, activeController));
-      stopping.add(
+      lifecycle.add(
           "The search for the newest records",
           new RestoreElection(world, controller, members, members.replicas()));
     }
     disk =
-        stopping.add(
+        lifecycle.add(
             "The watch over the disk", new DiskWatch(world, health(world, directories, news)));
     broker =
         settings.isBroker()
             ? Optional.of(
-                stopping.add(
+                lifecycle.add(
                     "The broker's registration",
                     new BrokerLifecycle(
                         world,
@@ -125,16 +111,6 @@ final class ClusterMembership implements AutoCloseable {
         news.cordoned());
   }
 
-  /** Answers the membership requests of other nodes while this one is the active controller. */
-  MembershipRequests members() {
-    return members;
-  }
-
-  /** Called when a connection to this node has ended. */
-  void connectionGone(long connectionId) {
-    sessions.connectionGone(connectionId);
-  }
-
   /**
    * Waits until this broker has joined the cluster. Returns at once on a node without the broker
    * role.
@@ -172,6 +148,6 @@ final class ClusterMembership implements AutoCloseable {
 
   @Override
   public void close() {
-    stopping.stopAll();
+    lifecycle.stopAll();
   }
 }

@@ -7,6 +7,7 @@ import io.barnabas.log.DirectoryInUseException;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.server.api.Lifecycle;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;
@@ -40,14 +41,14 @@ final class DataDirectories {
   private final Map<Path, DirectoryIdentity> identities = new LinkedHashMap<>();
   private final List<Path> missing = new ArrayList<>();
   private final OwnDirectories.Found found;
-  private final Stopping stopping;
+  private final Lifecycle lifecycle;
   private final boolean hasMetadataOnDisk;
   private final Consumer<String> onFatalFailure;
 
   /**
    * Locks and checks the directories. Leaves out an unusable one if others are usable.
    *
-   * @param stopping closes the directories when the node stops
+   * @param lifecycle closes the directories when the node stops
    * @param hasMetadataOnDisk as in {@link OwnDirectories#check}
    * @param onFatalFailure gets a sentence for the operator after a failure without which the node
    *     cannot go on
@@ -58,13 +59,13 @@ final class DataDirectories {
   DataDirectories(
       World world,
       NodeSettings settings,
-      Stopping stopping,
+      Lifecycle lifecycle,
       boolean hasMetadataOnDisk,
       Consumer<String> onFatalFailure)
       throws SettingsException, StartupException {
     this.world = world;
     this.settings = settings;
-    this.stopping = stopping;
+    this.lifecycle = lifecycle;
     this.hasMetadataOnDisk = hasMetadataOnDisk;
     this.onFatalFailure = onFatalFailure;
     found = OwnDirectories.check(world.disk(), settings, hasMetadataOnDisk);
@@ -72,7 +73,7 @@ final class DataDirectories {
     if (settings.logDirs().contains(metadata)) {
       open(metadata);
     } else {
-      stopping.add("The directory of the metadata", hold(metadata));
+      lifecycle.add("The directory of the metadata", hold(metadata));
     }
     identities.put(metadata, identify(metadata));
     if (found.orphans().isEmpty()) {
@@ -113,7 +114,7 @@ final class DataDirectories {
       LogDirectory directory =
           LogDirectory.open(
               world, path, settings.logDirectoryOptions(), new DirectoryFormat(world.disk(), path));
-      opened.put(path, stopping.add("The data directory " + path, directory));
+      opened.put(path, lifecycle.add("The data directory " + path, directory));
       return true;
     } catch (DirectoryInUseException _) {
       throw inUse(path);

@@ -3,10 +3,8 @@ package io.barnabas.server;
 import io.barnabas.control.Controller;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
+import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.control.membership.NodeIdentity;
-import io.barnabas.coordinator.group.GroupCommand;
-import io.barnabas.coordinator.group.GroupsState;
-import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.CodecLibraries;
@@ -22,17 +20,32 @@ import io.barnabas.quorum.Quorum;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.StartProgress.Stage;
+import io.barnabas.server.api.AuditFeature;
 import io.barnabas.server.api.AuditLog;
-import io.barnabas.server.api.AuditTopic;
-import io.barnabas.server.api.ControlContext;
-import io.barnabas.server.api.GroupCoordination;
-import io.barnabas.server.api.Handlers;
+import io.barnabas.server.api.ConfigsFeature;
+import io.barnabas.server.api.DiscoveryFeature;
+import io.barnabas.server.api.Feature;
+import io.barnabas.server.api.FetchLimits;
+import io.barnabas.server.api.GroupsFeature;
+import io.barnabas.server.api.InternalClient;
+import io.barnabas.server.api.Lifecycle;
+import io.barnabas.server.api.LogDirsFeature;
+import io.barnabas.server.api.MetadataWriter;
+import io.barnabas.server.api.OffsetMarkers;
+import io.barnabas.server.api.PartitionsFeature;
+import io.barnabas.server.api.QuorumFeature;
+import io.barnabas.server.api.RecordsFeature;
+import io.barnabas.server.api.RequestPipeline;
+import io.barnabas.server.api.SecurityApis;
 import io.barnabas.server.api.StuckAppends;
-import io.barnabas.server.api.TransactionCoordination;
-import io.barnabas.server.api.TransactionUpkeep;
+import io.barnabas.server.api.TelemetryFeature;
+import io.barnabas.server.api.TopicsFeature;
+import io.barnabas.server.api.TransactionCoordinators;
+import io.barnabas.server.api.TransactionsFeature;
 import io.barnabas.server.forwarding.Forwarder;
 import io.barnabas.server.quotas.Quotas;
 import io.barnabas.server.replication.PeerLinks;
+import io.barnabas.server.verification.TransactionVerifier;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
@@ -47,6 +60,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
@@ -59,22 +73,29 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
+  private final World world;
+
+  /** The same world, with the network that connects to other nodes. */
+  private final World amongNodes;
+
   private final NodeSettings settings;
+  private final LiveSettings live;
   private final AclAdmission admission;
   private final StoredCredentials credentials = new StoredCredentials();
-  private final Stopping stopping;
+  private final Lifecycle lifecycle;
   private final CompletableFuture<Optional<String>> ended = new CompletableFuture<>();
   private final ReentrantLock closing = new ReentrantLock();
   private final String clusterId;
   private final MissingVoters missingVoters;
+  private final LogDirectories directories;
   private final Controller controller;
   private final Replicas replicas;
   private final Quotas quotas;
-  private final Coordinator<GroupsState, GroupCommand> groups;
+  private final AuditLog audit;
+  private final RequestPipeline pipeline;
   private final BoundListeners listeners;
   private final Optional<ClusterMembership> membership;
-  private final Optional<Peers> coordinators;
-  private final TransactionCoordination transactions;
+  private final Optional<MemberSessions> sessions;
   private final CompletableFuture<Void> ready;
   private final NodeWatch watch;
 
@@ -82,103 +103,164 @@ public final class Node implements AutoCloseable {
   private boolean handedOver;
 
   private Node(
-      World world, NodeSettings settings, Stopping stopping, QuorumFactory quorums, NodeWatch watch)
+      World world,
+      NodeSettings settings,
+      Lifecycle lifecycle,
+      QuorumFactory quorums,
+      NodeWatch watch)
       throws IOException, SettingsException, StartupException {
+    this.world = world;
     this.settings = settings;
-    this.stopping = stopping;
+    this.lifecycle = lifecycle;
     admission = new AclAdmission(settings, world);
     this.watch = watch;
-    LiveSettings live = new LiveSettings(settings);
+    live = new LiveSettings(settings);
     SecurityGaps.find(settings).forEach(LOG::warn);
     // Comes first, so that a node without certificates or ports leaves new directories empty.
-    Networks networks = networks(world, quorums);
-    World amongNodes = networks.amongNodes();
-    stopping.add(
+    Networks networks = networks(quorums);
+    amongNodes = networks.amongNodes();
+    lifecycle.add(
         "The look at certificates", new CertificateFiles(world, settings, networks, quorums));
     listeners =
-        stopping.add("The listeners", Listening.bind(world, settings, networks, credentials));
+        lifecycle.add("The listeners", Listening.bind(world, settings, networks, credentials));
     StartProgress progress = new StartProgress(world, settings, watch);
-    ClientServer server = stopping.add("The early server", progress.serve(listeners, admission));
-    stopping.add("The keys of tokens", networks.issuers().start());
+    ClientServer server = lifecycle.add("The early server", progress.serve(listeners, admission));
+    lifecycle.add("The keys of tokens", networks.issuers().start());
     DataDirectories data =
-        new DataDirectories(world, settings, stopping, quorums.isOnDisk(), this::fail);
+        new DataDirectories(world, settings, lifecycle, quorums.isOnDisk(), this::fail);
     progress.hasDirectories(data);
-    QuorumFactory.Opened opened = openQuorum(world, data, quorums);
-    LogDirectories directories = data.logs();
+    QuorumFactory.Opened opened = openQuorum(data, quorums);
+    directories = data.logs();
     progress.reached(Stage.WAITS_FOR_CONTROLLER);
     clusterId = opened.clusterId();
     CodecLibraries.place(world.disk(), directories.all().stream().map(LogDirectory::path).toList());
     missingVoters =
-        stopping.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
-    controller = stopping.add("The controller", startController(world, opened.quorum()));
+        lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
+    controller = lifecycle.add("The controller", startController(opened.quorum()));
     controller.onLeadership(missingVoters::heard);
-    followImages(networks);
+    admission.follow(controller::image);
+    networks.port().ifPresent(port -> port.follow(controller::image));
     CatchUp.await(world, opened.quorum(), controller, ended);
     data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());
-    NodeIdentity self = self(world, networks, directories);
+    NodeIdentity self = self(networks);
     replicas =
-        stopping.add(
+        lifecycle.add(
             "The replicas",
-            new Replicas(
-                world, directories, nodeId(), live::topicDefaults, links(amongNodes, self, live)));
+            new Replicas(world, directories, nodeId(), live::topicDefaults, links(self)));
     Reconciler reconciler = new Reconciler(replicas);
     controller.onImage(reconciler::accept);
-    groups =
-        stopping.add("The coordinator of groups", GroupCoordination.of(world, settings, replicas));
-    controller.onImage(groups::accept);
     quotas = new Quotas(world.clock(), controller::image);
-    watch.has(new NodeParts(controller, replicas, directories, groups, server, quotas));
-    controller.onImage(new ChangedSettings(world, stopping, live, directories, server)::accept);
-    coordinators = coordinators(amongNodes);
+    controller.onImage(new ChangedSettings(world, lifecycle, live, directories, server)::accept);
     UnsafeSettings.watch(controller, live, settings);
-    ControlContext context = context(world, live, directories, forwarder(amongNodes));
-    transactions =
-        stopping.add(
-            "The coordinator of transactions",
-            TransactionCoordination.start(context, groups, amongNodes));
-    DirectoryNews news = DirectoryNews.of(controller, replicas, live, directories);
-    membership = takePart(world, amongNodes, self, directories, news);
+    sessions = watchMembers(self);
+    audit = new AuditLog(world.clock(), admission.audit());
+    pipeline =
+        new RequestPipeline(world.clock(), controller, admission, quotas, audit, forwarder());
+    List<Feature> features = startFeatures(server);
+    membership = join(self);
     // Must follow the registration: until then the image describes the previous start.
     ready = reconciler.carriedOut();
-    ControllerTimers.start(world, settings, controller, stopping);
-    takeLogins(world);
+    takeLogins();
     // Must follow it too: clients would see no broker, or the addresses of the previous start.
-    serve(stopping.add("The server", server), context, amongNodes);
+    serve(server, features);
     membership.ifPresent(each -> each.onDisk(health -> standAside(health, server)));
     data.logHowTheyWereLeft();
     watch.serves(ready);
     progress.logEnd(ready, replicas);
   }
 
-  private Networks networks(World world, QuorumFactory quorums) throws StartupException {
+  /** Builds all features, then starts them in the order of the list. */
+  private List<Feature> startFeatures(ClientServer server) {
+    Supplier<ClusterImage> images = controller::image;
+    MetadataWriter writer =
+        new MetadataWriter(world, controller, () -> replicas.reconciled(DiskHealth.HUNG_NANOS));
+    InternalClient client =
+        new InternalClient(
+            amongNodes, nodeId(), settings.cluster().interBrokerListener(), pipeline);
+    TransactionCoordinators coordinators =
+        lifecycle.add(
+            "The connections to coordinators", new TransactionCoordinators(images, client));
+    TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
+    FetchLimits fetchLimits = FetchLimits.of(settings, settings.listenersForNodes());
+    Optional<MembershipRequests> members = sessions.map(MemberSessions::requests);
+    GroupsFeature groups =
+        new GroupsFeature(world, settings, controller, replicas, client, verifier);
+    OffsetMarkers offsets = groups.coordinator()::endTransaction;
+    List<Feature> features =
+        List.of(
+            new RecordsFeature(world, images, replicas, quotas, verifier, fetchLimits),
+            new DiscoveryFeature(settings, images, replicas, client),
+            new TopicsFeature(world.randomness(), live, images, writer, quotas),
+            new PartitionsFeature(
+                world, settings, controller, writer, members.map(MembershipRequests::replicas)),
+            new LogDirsFeature(world.disk(), live, images, replicas, directories),
+            new ConfigsFeature(live, images, writer, settings::hasTlsValue),
+            new QuorumFeature(world, settings, controller, members),
+            new TelemetryFeature(world, settings, images, watch.clientMetrics()),
+            new SecurityApis(world, settings, controller, writer, audit),
+            groups,
+            new TransactionsFeature(
+                world, settings, controller, replicas, client, coordinators, offsets),
+            new AuditFeature(world, settings, images, client, admission.audit()));
+    pipeline.install(features);
+    features.forEach(feature -> feature.start(lifecycle));
+    watch.has(
+        new NodeParts(controller, replicas, directories, groups.coordinator(), server, quotas));
+    return features;
+  }
+
+  /** Empty on a lone node. */
+  private Optional<MemberSessions> watchMembers(NodeIdentity self) {
+    return settings.cluster().hasQuorum()
+        ? Optional.of(
+            lifecycle.add(
+                "The sessions of brokers",
+                new MemberSessions(world, amongNodes, self, settings.cluster(), controller)))
+        : Optional.empty();
+  }
+
+  /** Joins the cluster. Empty if this node is the whole cluster. */
+  private Optional<ClusterMembership> join(NodeIdentity self) throws StartupException {
+    DirectoryNews news = DirectoryNews.of(controller, replicas, live, directories);
+    if (sessions.isEmpty()) {
+      new LoneBroker(self, controller, directories, news).join();
+      return Optional.empty();
+    }
+    ClusterMembership member =
+        lifecycle.add(
+            "The membership",
+            new ClusterMembership(
+                world,
+                amongNodes,
+                self,
+                settings.cluster(),
+                controller,
+                directories,
+                news,
+                sessions.get()));
+    member.join(ended);
+    return Optional.of(member);
+  }
+
+  private void serve(ClientServer server, List<Feature> features) {
+    // Added again, so that it stops before the coordinators and replicas that its requests use.
+    lifecycle.add("The server", server);
+    features.forEach(feature -> feature.startTasks(lifecycle));
+    server.open(
+        pipeline.byListener(
+            nodeId(), settings.listenersForNodes(), settings.cluster().security().listener()),
+        client -> sessions.ifPresent(each -> each.connectionGone(client.connectionId())));
+  }
+
+  private Networks networks(QuorumFactory quorums) throws StartupException {
     Optional<ControllerPort> port = quorums.port(world, settings);
-    port.ifPresent(each -> stopping.add("The controller listener", each));
+    port.ifPresent(each -> lifecycle.add("The controller listener", each));
     return Networks.of(world, settings, port);
   }
 
-  private void followImages(Networks networks) {
-    admission.follow(controller::image);
-    networks.port().ifPresent(port -> port.follow(controller::image));
-  }
-
-  private ControlContext context(
-      World world, LiveSettings live, LogDirectories directories, Optional<Forwarder> forwarder) {
-    return new ControlContext(
-        world,
-        live,
-        controller,
-        replicas,
-        directories,
-        () -> replicas.reconciled(DiskHealth.HUNG_NANOS),
-        admission,
-        forwarder,
-        quotas,
-        new AuditLog(world.clock(), admission.audit()));
-  }
-
-  private QuorumFactory.Opened openQuorum(World world, DataDirectories data, QuorumFactory quorums)
+  private QuorumFactory.Opened openQuorum(DataDirectories data, QuorumFactory quorums)
       throws IOException, SettingsException, StartupException {
     QuorumFactory.Opened opened;
     try {
@@ -202,7 +284,7 @@ public final class Node implements AutoCloseable {
   }
 
   /** The facts that this node proposes first when it becomes the active controller of a cluster. */
-  private List<MetadataRecord> firstDecisions(ClusterImage image, World world) {
+  private List<MetadataRecord> firstDecisions(ClusterImage image) {
     List<MetadataRecord> facts =
         new ArrayList<>(FirstUsers.facts(image, settings.firstUsers(), world.randomness()));
     if (settings.cluster().hasQuorum()) {
@@ -213,14 +295,13 @@ public final class Node implements AutoCloseable {
     return facts;
   }
 
-  private Controller startController(World world, Quorum quorum)
-      throws IOException, StartupException {
+  private Controller startController(Quorum quorum) throws IOException, StartupException {
     try {
       return Controller.start(
           world,
           quorum,
           clusterId,
-          image -> firstDecisions(image, world),
+          this::firstDecisions,
           cause -> fail("The cluster's metadata log has failed: " + cause.getMessage()));
     } catch (IOException e) {
       throw ofQuorum(e);
@@ -238,45 +319,38 @@ public final class Node implements AutoCloseable {
     return new StartupException(StartupException.sentence(failure), failure);
   }
 
-  private ReplicaLinks links(World world, NodeIdentity self, LiveSettings live) {
-    return stopping
+  private ReplicaLinks links(NodeIdentity self) {
+    return lifecycle
         .add(
             "The links to other replicas",
-            new PeerLinks(world, self, controller, settings.replication(), live.throttles()))
+            new PeerLinks(amongNodes, self, controller, settings.replication(), live.throttles()))
         .links();
   }
 
   /**
    * Takes requests to the active controller. Empty on a lone node, which is always active itself.
    */
-  private Optional<Forwarder> forwarder(World world) {
+  private Optional<Forwarder> forwarder() {
     if (!settings.cluster().hasQuorum()) {
       return Optional.empty();
     }
     return Optional.of(
         new Forwarder(
-            world,
+            amongNodes,
             controller,
             new Forwarder.Connections(
-                forwards(world, "barnabas-forward-"), forwards(world, "barnabas-forward-slow-")),
+                forwards("barnabas-forward-"), forwards("barnabas-forward-slow-")),
             nodeId(),
             settings.cluster().interBrokerListener(),
             admission));
   }
 
-  private Peers forwards(World world, String purpose) {
-    return stopping.add(
-        "Forwarding", new Peers(world, purpose + nodeId(), PeerLimits.forClients()));
+  private Peers forwards(String purpose) {
+    return lifecycle.add(
+        "Forwarding", new Peers(amongNodes, purpose + nodeId(), PeerLimits.forClients()));
   }
 
-  /** The connections to the coordinators of transactions. A lone node has none but itself. */
-  private Optional<Peers> coordinators(World world) {
-    return settings.cluster().hasQuorum()
-        ? Optional.of(forwards(world, TransactionUpkeep.CLIENT_ID))
-        : Optional.empty();
-  }
-
-  private void takeLogins(World world) {
+  private void takeLogins() {
     settings
         .delegationTokens()
         .ifPresent(tokens -> credentials.accept(new Delegations(world, tokens, controller::image)));
@@ -309,44 +383,25 @@ public final class Node implements AutoCloseable {
   public static Node start(
       World world, NodeSettings settings, QuorumFactory quorums, NodeWatch watch)
       throws StartupException {
-    Stopping stopping = new Stopping();
+    Lifecycle lifecycle = new Lifecycle();
     try {
-      return new Node(world, settings, stopping, quorums, watch);
+      return new Node(world, settings, lifecycle, quorums, watch);
     } catch (IOException e) {
-      stopping.stopAll();
+      lifecycle.stopAll();
       throw new StartupException(
           "The data directory %s cannot be used: %s."
               .formatted(settings.metadataLogDir(), DiskErrors.reason(e)),
           e);
     } catch (SettingsException e) {
-      stopping.stopAll();
+      lifecycle.stopAll();
       throw new StartupException(StartupException.sentence(e), e);
     } catch (StartupException | RuntimeException e) {
-      stopping.stopAll();
+      lifecycle.stopAll();
       throw e;
     }
   }
 
-  private void serve(ClientServer server, ControlContext context, World amongNodes) {
-    Handlers handlers =
-        Handlers.of(
-            context,
-            new Handlers.Parts(
-                membership.map(ClusterMembership::members),
-                groups,
-                transactions,
-                coordinators,
-                watch.clientMetrics()));
-    stopping.add(
-        "The look for hanging transactions",
-        TransactionUpkeep.start(context, handlers, groups, coordinators));
-    stopping.add("The audit", AuditTopic.start(context, amongNodes, handlers, admission.audit()));
-    server.open(
-        handlers.metered(context)::of,
-        client -> membership.ifPresent(each -> each.connectionGone(client.connectionId())));
-  }
-
-  private NodeIdentity self(World world, Networks networks, LogDirectories directories) {
+  private NodeIdentity self(Networks networks) {
     return new NodeIdentity(
         nodeId(),
         clusterId,
@@ -356,27 +411,6 @@ public final class Node implements AutoCloseable {
         settings.cluster().interBrokerListener(),
         List.copyOf(directories.byId().keySet()),
         Features.supported());
-  }
-
-  /** Joins the cluster. Empty if this node is the whole cluster. */
-  private Optional<ClusterMembership> takePart(
-      World world,
-      World amongNodes,
-      NodeIdentity self,
-      LogDirectories directories,
-      DirectoryNews news)
-      throws StartupException {
-    if (!settings.cluster().hasQuorum()) {
-      new LoneBroker(self, controller, directories, news).join();
-      return Optional.empty();
-    }
-    ClusterMembership member =
-        stopping.add(
-            "The membership",
-            new ClusterMembership(
-                world, amongNodes, self, settings.cluster(), controller, directories, news));
-    member.join(ended);
-    return Optional.of(member);
   }
 
   /**
@@ -482,7 +516,7 @@ public final class Node implements AutoCloseable {
       missingVoters.close();
       leave();
     } finally {
-      stopping.stopAll();
+      lifecycle.stopAll();
       closing.unlock();
     }
     if (ended.complete(Optional.empty())) {

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.transaction.Partitions;
@@ -7,6 +8,7 @@ import io.barnabas.coordinator.transaction.PartitionsAnswer;
 import io.barnabas.coordinator.transaction.TransactionCommand;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
+import io.barnabas.world.World;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,15 +37,18 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
   private static final int FIRST_WITH_FENCED = 2;
   private static final int CREATION_LIMIT_MS = 10_000;
 
-  private final ControlContext context;
-  private final Transactions transactions;
+  private final World world;
+  private final Controller controller;
   private final TopicCreator creator;
+  private final Transactions transactions;
 
-  AddOffsetsToTxnHandler(ControlContext context, Transactions transactions) {
+  AddOffsetsToTxnHandler(
+      World world, Controller controller, TopicCreator creator, Transactions transactions) {
     super(ApiKeys.ADD_OFFSETS_TO_TXN, 0, 4);
-    this.context = context;
+    this.world = world;
+    this.controller = controller;
+    this.creator = creator;
     this.transactions = transactions;
-    creator = new TopicCreator(context);
   }
 
   @Override
@@ -77,18 +82,18 @@ final class AddOffsetsToTxnHandler extends Handler<AddOffsetsToTxnRequestData> {
    * soon enough.
    */
   private CompletableFuture<TopicImage> offsets() {
-    Optional<TopicImage> known = context.image().topicByName(Topic.GROUP_METADATA_TOPIC_NAME);
+    Optional<TopicImage> known = controller.image().topicByName(Topic.GROUP_METADATA_TOPIC_NAME);
     if (known.isPresent()) {
       return CompletableFuture.completedFuture(known.get());
     }
     CompletableFuture<Void> seen =
         creator
             .create(Topic.GROUP_METADATA_TOPIC_NAME)
-            .thenCompose(created -> context.controller().readBarrier());
-    return Later.within(context.world(), CREATION_LIMIT_MS, seen)
+            .thenCompose(created -> controller.readBarrier());
+    return Later.within(world, CREATION_LIMIT_MS, seen)
         .handle(
             (done, failure) ->
-                context
+                controller
                     .image()
                     .topicByName(Topic.GROUP_METADATA_TOPIC_NAME)
                     .orElseThrow(

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
@@ -44,12 +45,12 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
   private static final int FIRST_WITH_FENCED = 2;
   private static final int FIRST_OF_BROKERS = 4;
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
   private final Transactions transactions;
 
-  AddPartitionsToTxnHandler(ControlContext context, Transactions transactions) {
+  AddPartitionsToTxnHandler(Supplier<ClusterImage> images, Transactions transactions) {
     super(ApiKeys.ADD_PARTITIONS_TO_TXN, 0, 5);
-    this.context = context;
+    this.images = images;
     this.transactions = transactions;
   }
 
@@ -132,7 +133,7 @@ final class AddPartitionsToTxnHandler extends Handler<AddPartitionsToTxnRequestD
 
   /** The error of each partition; NONE for a partition that may be added. */
   private Map<TopicPartition, Errors> check(AddPartitionsToTxnTransaction asked, Call call) {
-    ClusterImage image = context.image();
+    ClusterImage image = images.get();
     Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
     for (AddPartitionsToTxnTopic topic : asked.topics()) {
       Optional<TopicImage> found = image.topicByName(topic.name());

@@ -1,9 +1,11 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.net.Call;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.server.api.RaftVoters.Refusal;
+import io.barnabas.world.World;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
@@ -20,12 +22,14 @@ import org.apache.kafka.common.protocol.Errors;
  * node's address.
  */
 final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
-  private final ControlContext context;
+  private final World world;
+  private final Controller controller;
 
   /** Adds voters through the controller's quorum. */
-  AddRaftVoterHandler(ControlContext context) {
+  AddRaftVoterHandler(World world, Controller controller) {
     super(ApiKeys.ADD_RAFT_VOTER, 0, 1);
-    this.context = context;
+    this.world = world;
+    this.controller = controller;
   }
 
   @Override
@@ -44,14 +48,14 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
             address.port());
     RaftVoters.answer(
         call,
-        Later.within(context.world(), request.timeoutMs(), context.controller().addVoter(voter)),
+        Later.within(world, request.timeoutMs(), controller.addVoter(voter)),
         AddRaftVoterHandler::answer);
   }
 
   private Optional<Refusal> refusal(AddRaftVoterRequestData request) {
     Optional<Refusal> refusal =
         RaftVoters.refusal(
-            context, request.clusterId(), request.voterId(), request.voterDirectoryId(), "Add");
+            controller, request.clusterId(), request.voterId(), request.voterDirectoryId(), "Add");
     if (refusal.isPresent()) {
       return refusal;
     }
@@ -61,7 +65,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
               Errors.INVALID_REQUEST, "Add voter request didn't include the voter's endpoints"));
     }
     // A lone node knows no controllers. Its quorum refuses with a better reason.
-    Set<Integer> controllers = context.image().controllers().keySet();
+    Set<Integer> controllers = controller.image().controllers().keySet();
     if (!controllers.isEmpty() && !controllers.contains(request.voterId())) {
       return Optional.of(
           new Refusal(
@@ -72,7 +76,7 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
     }
     // The quorum could replace the old directory, but Kafka demands its removal first.
     boolean known =
-        context.controller().quorumStatus().voters().stream()
+        controller.quorumStatus().voters().stream()
             .map(QuorumStatus.Progress::member)
             .anyMatch(voter -> voter.nodeId() == request.voterId());
     return known

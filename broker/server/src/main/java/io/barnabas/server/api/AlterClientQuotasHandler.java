@@ -25,12 +25,12 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
  * <p>Versions 0 and 1. Version 1 has tagged fields.
  */
 final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestData> {
-  private final ControlContext context;
+  private final MetadataWriter writer;
 
   /** Changes through the controller. */
-  AlterClientQuotasHandler(ControlContext context) {
+  AlterClientQuotasHandler(MetadataWriter writer) {
     super(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1);
-    this.context = context;
+    this.writer = writer;
   }
 
   @Override
@@ -39,7 +39,7 @@ final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestDat
         request.entries().stream().map(AlterClientQuotasHandler::alteration).toList();
     Later.answer(
         call,
-        context.alter(new AlterClientQuotas(alterations, request.validateOnly())),
+        writer.submit(new AlterClientQuotas(alterations, request.validateOnly())),
         AlterClientQuotasHandler::answer,
         error ->
             answer(

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.config.AlterConfigs;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
@@ -8,6 +9,7 @@ import io.barnabas.settings.LiveSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
@@ -25,12 +27,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * <p>Versions 0 to 2. Version 1 changed nothing on the wire; 2 has tagged fields.
  */
 final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final MetadataWriter writer;
+  private final LiveSettings settings;
 
   /** Changes through the controller. */
-  AlterConfigsHandler(ControlContext context) {
+  AlterConfigsHandler(Supplier<ClusterImage> images, MetadataWriter writer, LiveSettings settings) {
     super(ApiKeys.ALTER_CONFIGS, 0, 2);
-    this.context = context;
+    this.images = images;
+    this.writer = writer;
+    this.settings = settings;
   }
 
   @Override
@@ -45,16 +51,16 @@ final class AlterConfigsHandler extends Handler<AlterConfigsRequestData> {
         new AlterConfigs(
             asked.stream().map(AlteredConfigs::change).toList(),
             request.validateOnly(),
-            context.settings().topicDefaults(context.image()),
+            settings.topicDefaults(images.get()),
             LiveSettings.ofBrokers(),
-            context.atStart().groups().bounds());
+            settings.atStart().groups().bounds());
     Later.answer(
         call,
-        context.change(
+        writer.submitAndReconcile(
             command,
             request.validateOnly(),
             ResourceResult::error,
-            IncrementalAlterConfigsHandler.MAX_WAIT_MS),
+            MetadataWriter.DEFAULT_TIMEOUT_MS),
         results -> answer(forbidden, AlteredConfigs.answers(asked, results)),
         error -> answer(forbidden, AlteredConfigs.answers(asked, error)));
   }

@@ -1,9 +1,11 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Result;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
 import io.barnabas.net.Call;
+import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -27,12 +29,14 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class AlterPartitionReassignmentsHandler
     extends Handler<AlterPartitionReassignmentsRequestData> {
-  private final ControlContext context;
+  private final World world;
+  private final Controller controller;
 
   /** Changes through the controller. */
-  AlterPartitionReassignmentsHandler(ControlContext context) {
+  AlterPartitionReassignmentsHandler(World world, Controller controller) {
     super(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1);
-    this.context = context;
+    this.world = world;
+    this.controller = controller;
   }
 
   @Override
@@ -41,10 +45,7 @@ final class AlterPartitionReassignmentsHandler
         new AlterPartitionReassignments(targets(request), request.allowReplicationFactorChange());
     Later.answer(
         call,
-        Later.within(
-            context.world(),
-            request.timeoutMs(),
-            context.controller().submit(command, request.timeoutMs())),
+        Later.within(world, request.timeoutMs(), controller.submit(command, request.timeoutMs())),
         results -> answer(request, results),
         error -> refusal(request, error));
   }

@@ -1,7 +1,11 @@
 package io.barnabas.server.api;
 
+import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.LiveSettings;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -9,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
@@ -26,12 +31,22 @@ import org.apache.kafka.common.protocol.Errors;
  * repeat it later.
  */
 final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final LiveSettings settings;
+  private final Replicas replicas;
+  private final LogDirectories directories;
 
   /** Moves the replicas of this node. */
-  AlterReplicaLogDirsHandler(ControlContext context) {
+  AlterReplicaLogDirsHandler(
+      Supplier<ClusterImage> images,
+      LiveSettings settings,
+      Replicas replicas,
+      LogDirectories directories) {
     super(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2);
-    this.context = context;
+    this.images = images;
+    this.settings = settings;
+    this.replicas = replicas;
+    this.directories = directories;
   }
 
   @Override
@@ -54,7 +69,7 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
     }
     Later.answer(
         call,
-        context.replicas().move(targets),
+        replicas.move(targets),
         moved -> answer(moved, refused),
         error -> {
           targets.keySet().forEach(each -> refused.put(each, error));
@@ -66,14 +81,14 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
     if (directory.failure().isPresent()) {
       return Errors.KAFKA_STORAGE_ERROR;
     }
-    return context.settings().isCordoned(directory.path(), context.image())
+    return settings.isCordoned(directory.path(), images.get())
         ? Errors.INVALID_REPLICA_ASSIGNMENT
         : Errors.NONE;
   }
 
   private Optional<LogDirectory> directory(String path) {
     try {
-      return context.directories().at(Path.of(path));
+      return directories.at(Path.of(path));
     } catch (InvalidPathException e) {
       return Optional.empty();
     }

@@ -20,12 +20,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * <p>Version 0.
  */
 final class AlterUserScramCredentialsHandler extends Handler<AlterUserScramCredentialsRequestData> {
-  private final ControlContext context;
+  private final MetadataWriter writer;
 
   /** Changes through the controller. */
-  AlterUserScramCredentialsHandler(ControlContext context) {
+  AlterUserScramCredentialsHandler(MetadataWriter writer) {
     super(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, 0);
-    this.context = context;
+    this.writer = writer;
   }
 
   @Override
@@ -36,7 +36,7 @@ final class AlterUserScramCredentialsHandler extends Handler<AlterUserScramCrede
         request.deletions().stream().map(d -> user(d.name(), d.mechanism())).toList();
     Later.answer(
         call,
-        context.alter(new AlterScramCredentials(upsertions, deletions)),
+        writer.submit(new AlterScramCredentials(upsertions, deletions)),
         AlterUserScramCredentialsHandler::answer,
         error ->
             answer(

@@ -27,7 +27,9 @@ public final class AuditLog {
   static final int MAX_LINES_OF_TOKENS = 100;
   static final int MAX_LINES_OF_STREAMS = 10;
 
-  private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+  /** Operators filter their logs by this name, so it does not follow the class. */
+  private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.server.api.AuditLog");
+
   private static final int MAX_LENGTH = 1_000;
 
   /** Further changes of a request are only counted. */

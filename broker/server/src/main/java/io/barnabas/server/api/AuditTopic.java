@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.peers.PeerLimits;
-import io.barnabas.net.peers.Peers;
 import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.server.audit.AuditTrail.Line;
 import io.barnabas.world.RareLog;
@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Writes the audit's records to their topic, on a thread of its own. The thread repeats a failed
  * write, so the topic may get a record twice. The trail limits the records that wait meanwhile.
  */
-public final class AuditTopic implements AutoCloseable {
+final class AuditTopic implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditTopic.class);
 
   /** The newest version that names topics. */
@@ -44,54 +45,33 @@ public final class AuditTopic implements AutoCloseable {
 
   private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  private final ControlContext context;
+  private final World world;
+  private final int nodeId;
+  private final Supplier<ClusterImage> images;
   private final AuditTrail trail;
   private final String name;
-  private final Optional<Peers> peers;
-  private final NodeRequests nodes;
+  private final InternalClient.Brokers nodes;
   private final TopicCreator creator;
   private final RareLog reminders;
   private final WorldThread thread;
 
-  private AuditTopic(
-      ControlContext context,
+  /** Begins to write to the topic of this name. */
+  AuditTopic(
+      World world,
+      int nodeId,
+      Supplier<ClusterImage> images,
+      InternalClient client,
       AuditTrail trail,
-      String name,
-      Optional<Peers> peers,
-      Handlers handlers) {
-    this.context = context;
+      String name) {
+    this.world = world;
+    this.nodeId = nodeId;
+    this.images = images;
     this.trail = trail;
     this.name = name;
-    this.peers = peers;
-    nodes =
-        new NodeRequests(
-            context, peers, api -> Optional.ofNullable(handlers.forClients().get(api)));
-    creator = new TopicCreator(context);
-    reminders = new RareLog(context.world().clock(), REMINDER_NANOS, Errors.values().length);
-    thread = context.world().threads().startVirtual("barnabas-audit", this::run);
-  }
-
-  /**
-   * Begins to write, if the settings name a topic.
-   *
-   * @param amongNodes connects to other nodes
-   * @param handlers answer for this node
-   * @return stops the writing when it is closed
-   */
-  public static AutoCloseable start(
-      ControlContext context, World amongNodes, Handlers handlers, AuditTrail trail) {
-    Optional<String> name = context.atStart().auditTopic();
-    if (name.isEmpty()) {
-      return () -> {};
-    }
-    Optional<Peers> peers =
-        context
-            .forwarder()
-            .map(
-                _ ->
-                    new Peers(
-                        amongNodes, "barnabas-audit-" + context.nodeId(), PeerLimits.forControl()));
-    return new AuditTopic(context, trail, name.get(), peers, handlers);
+    nodes = client.toBrokers("barnabas-audit-", PeerLimits.forControl());
+    creator = client.newTopicCreator();
+    reminders = new RareLog(world.clock(), REMINDER_NANOS, Errors.values().length);
+    thread = world.threads().startVirtual("barnabas-audit", this::run);
   }
 
   private void run() {
@@ -107,14 +87,14 @@ public final class AuditTopic implements AutoCloseable {
    * Repeats the write until it succeeds or is hopeless. Returns whether all records were written.
    */
   private boolean write(List<Line> lines) {
-    long beganNanos = context.world().clock().nanoTime();
+    long beganNanos = world.clock().nanoTime();
     boolean isLast = trail.isClosed();
     Errors error = tryToWrite(lines);
     while (mayPass(error) && !isLast) {
-      if (context.world().clock().nanoTime() - beganNanos > PATIENCE_NANOS) {
+      if (world.clock().nanoTime() - beganNanos > PATIENCE_NANOS) {
         tell(error);
       }
-      context.world().threads().sleep(PAUSE_NANOS);
+      world.threads().sleep(PAUSE_NANOS);
       isLast = trail.isClosed();
       error = tryToWrite(lines);
     }
@@ -144,13 +124,13 @@ public final class AuditTopic implements AutoCloseable {
   }
 
   private Errors tryToWrite(List<Line> lines) {
-    Optional<TopicImage> topic = context.image().topicByName(name);
+    Optional<TopicImage> topic = images.get().topicByName(name);
     try {
       if (topic.isEmpty()) {
-        Later.within(context.world(), TIMEOUT_MS, creator.create(name)).join();
+        Later.within(world, TIMEOUT_MS, creator.create(name)).join();
         return Errors.UNKNOWN_TOPIC_OR_PARTITION;
       }
-      int number = context.nodeId() % topic.get().partitions().size();
+      int number = nodeId % topic.get().partitions().size();
       PartitionImage partition = topic.get().partitions().get(number);
       if (partition == null) {
         return Errors.UNKNOWN_TOPIC_OR_PARTITION;
@@ -158,7 +138,7 @@ public final class AuditTopic implements AutoCloseable {
       ProduceResponseData answer =
           (ProduceResponseData)
               Later.within(
-                      context.world(),
+                      world,
                       TIMEOUT_MS,
                       nodes.send(
                           partition.leader(),
@@ -202,6 +182,6 @@ public final class AuditTopic implements AutoCloseable {
   public void close() {
     trail.close();
     thread.join();
-    peers.ifPresent(Peers::close);
+    nodes.close();
   }
 }

@@ -1,45 +1,43 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
-import org.apache.kafka.common.protocol.ApiKeys;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Has another handler carry out a client's request, and logs the changes. Runs on the node that has
- * the client's connection, and so knows the client's address.
+ * Audits the changes that a request makes. Runs on the node that has the client's connection, and
+ * so knows the client's address.
  */
-record AuditedHandler<Q extends ApiMessage>(ApiHandler<Q> handler, ControlContext context)
-    implements ApiHandler<Q> {
-  @Override
-  public ApiKeys api() {
-    return handler.api();
-  }
+final class AuditedHandler<Q extends ApiMessage> extends Handler<Q> {
+  private final Auditor auditor;
+  private final AuditLog log;
+  private final Supplier<ClusterImage> images;
+  private final ApiHandler<Q> next;
 
-  @Override
-  public short oldestVersion() {
-    return handler.oldestVersion();
-  }
-
-  @Override
-  public short newestVersion() {
-    return handler.newestVersion();
+  AuditedHandler(Auditor auditor, AuditLog log, Supplier<ClusterImage> images, ApiHandler<Q> next) {
+    super(next);
+    this.auditor = auditor;
+    this.log = log;
+    this.images = images;
+    this.next = next;
   }
 
   @Override
   public void handle(Q request, Call call) {
-    if (DataChanges.isRoutine(request, call)) {
-      handler.handle(request, call);
+    if (!auditor.covers(request, call)) {
+      next.handle(request, call);
       return;
     }
-    SettingChanges settings = new SettingChanges(context);
-    handler.handle(
+    ClusterImage before = images.get();
+    next.handle(
         request,
         new AnsweringCall(
             call,
-            answer -> {
-              context.audit().answered(call.client(), api(), Changes.of(request, answer, settings));
-              call.answer(answer);
+            response -> {
+              log.answered(call.client(), api(), auditor.list(request, response, before));
+              call.answer(response);
             }));
   }
 }

@@ -3,9 +3,12 @@ package io.barnabas.server.api;
 import io.barnabas.coordinator.group.ConsumerReads;
 import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.settings.NodeSettings;
 import java.util.LinkedHashSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
@@ -21,12 +24,15 @@ import org.apache.kafka.common.protocol.Errors;
  * the present and target assignment of each. Version 1 has each member's protocol.
  */
 final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final NodeSettings settings;
   private final Groups groups;
 
-  ConsumerGroupDescribeHandler(ControlContext context, Groups groups) {
+  ConsumerGroupDescribeHandler(
+      Supplier<ClusterImage> images, NodeSettings settings, Groups groups) {
     super(ApiKeys.CONSUMER_GROUP_DESCRIBE, 0, 1);
-    this.context = context;
+    this.images = images;
+    this.settings = settings;
     this.groups = groups;
   }
 
@@ -74,8 +80,7 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
   }
 
   private DescribedGroup describe(GroupsState state, String group) {
-    return ConsumerReads.describe(
-            state, group, context.image(), context.settings().atStart().groups().consumers())
+    return ConsumerReads.describe(state, group, images.get(), settings.groups().consumers())
         .orElseGet(
             () ->
                 refused(group, Errors.GROUP_ID_NOT_FOUND)

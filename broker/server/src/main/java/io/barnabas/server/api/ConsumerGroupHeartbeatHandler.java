@@ -8,6 +8,8 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.World;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -32,7 +35,9 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeatRequestData> {
 
-  private final ControlContext context;
+  private final World world;
+  private final Supplier<ClusterImage> images;
+
   private final Groups groups;
   private final RegexSearch search;
 
@@ -43,16 +48,19 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
 
   private record Submitted(CompletableFuture<ConsumerGroupHeartbeatResponseData> answer) {}
 
-  ConsumerGroupHeartbeatHandler(ControlContext context, Groups groups) {
+  ConsumerGroupHeartbeatHandler(
+      World world, Supplier<ClusterImage> images, NodeSettings settings, Groups groups) {
     super(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1);
-    this.context = context;
+    this.world = world;
+    this.images = images;
+
     this.groups = groups;
-    search = new RegexSearch(context.world(), context.atStart().groups().consumers().assignors());
+    search = new RegexSearch(world, settings.groups().consumers().assignors());
   }
 
   @Override
   public void handle(ConsumerGroupHeartbeatRequestData request, Call call) {
-    if (!context.image().features().containsKey(Features.GROUP_VERSION)) {
+    if (!images.get().features().containsKey(Features.GROUP_VERSION)) {
       call.answer(refusal(Errors.UNSUPPORTED_VERSION));
       return;
     }
@@ -61,11 +69,11 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
       call.answer(refusal(forbidden));
       return;
     }
-    ClusterImage image = context.image();
+    ClusterImage image = images.get();
     Access access = call.access();
     Predicate<String> isVisible = topic -> Rights.showsTopic(access, topic);
     GroupCommand.Client client = Groups.client(call);
-    String uniquePart = NewIds.draw(context.world().randomness()).toString();
+    String uniquePart = NewIds.draw(world.randomness()).toString();
     CompletableFuture<Submitted> submitted =
         inTurn(
             new Member(request.groupId(), request.memberId()),

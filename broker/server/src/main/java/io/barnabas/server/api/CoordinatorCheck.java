@@ -1,11 +1,14 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.Call;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.World;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,11 +40,17 @@ final class CoordinatorCheck {
   /** A barrier outlasts its check while this node's metadata stands still. */
   private static final int MOST_BARRIERS = 1_000;
 
-  private final ControlContext context;
+  private final World world;
+  private final Controller controller;
+  private final Replicas replicas;
+  private final int nodeId;
   private final Semaphore barriers = new Semaphore(MOST_BARRIERS);
 
-  CoordinatorCheck(ControlContext context) {
-    this.context = context;
+  CoordinatorCheck(World world, Controller controller, Replicas replicas, int nodeId) {
+    this.world = world;
+    this.controller = controller;
+    this.replicas = replicas;
+    this.nodeId = nodeId;
   }
 
   /**
@@ -61,14 +70,14 @@ final class CoordinatorCheck {
       TopicIdPartition id = partitionOf(group, topic);
       image
           .partition(id.topicId(), id.partition())
-          .filter(partition -> partition.leader() == context.nodeId())
+          .filter(partition -> partition.leader() == nodeId)
           .ifPresent(partition -> led.put(id, partition));
     }
     boolean hasOthers = led.values().stream().anyMatch(each -> each.replicas().size() > 1);
-    long beganNanos = context.world().clock().nanoTime();
+    long beganNanos = world.clock().nanoTime();
     Set<TopicIdPartition> confirmed =
         hasOthers ? byQuorum(led).orElseGet(() -> byReplicas(led)) : led.keySet();
-    call.waited(context.world().clock().nanoTime() - beganNanos);
+    call.waited(world.clock().nanoTime() - beganNanos);
     return group -> confirmed.contains(partitionOf(group, topic));
   }
 
@@ -83,11 +92,10 @@ final class CoordinatorCheck {
       return Optional.empty();
     }
     CompletableFuture<ClusterImage> barrier =
-        context
-            .controller()
+        controller
             .readBarrier()
             .whenComplete((_, _) -> barriers.release())
-            .thenApply(_ -> context.image());
+            .thenApply(_ -> controller.image());
     return inTime(barrier).join().map(newest -> unchanged(led, newest));
   }
 
@@ -114,7 +122,7 @@ final class CoordinatorCheck {
                 .put(id, partition.leaderEpoch());
           }
         });
-    epochsByBroker.remove(context.nodeId());
+    epochsByBroker.remove(nodeId);
     List<CompletableFuture<Set<TopicIdPartition>>> doubts =
         epochsByBroker.entrySet().stream()
             .map(each -> doubtsOf(each.getKey(), each.getValue()))
@@ -127,7 +135,7 @@ final class CoordinatorCheck {
   /** The partitions that a broker does not confirm: all of them if it does not answer. */
   private CompletableFuture<Set<TopicIdPartition>> doubtsOf(
       int broker, Map<TopicIdPartition, Integer> epochs) {
-    return inTime(context.replicas().withoutNewerEpoch(broker, epochs))
+    return inTime(replicas.withoutNewerEpoch(broker, epochs))
         .thenApply(
             confirmed -> {
               Set<TopicIdPartition> doubted = new HashSet<>(epochs.keySet());
@@ -138,7 +146,7 @@ final class CoordinatorCheck {
 
   /** The answer; empty if it fails or is late. The client asks again then, so no log tells why. */
   private <A> CompletableFuture<Optional<A>> inTime(CompletableFuture<A> answer) {
-    return Later.within(context.world(), WAIT_MS, answer)
+    return Later.within(world, WAIT_MS, answer)
         .thenApply(Optional::of)
         .exceptionally(_ -> Optional.empty());
   }

@@ -3,6 +3,7 @@ package io.barnabas.server.api;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.metadata.security.CreateAcls;
 import io.barnabas.net.Call;
+import io.barnabas.world.Randomness;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -33,12 +34,14 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
  */
 final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
-  private final ControlContext context;
+  private final MetadataWriter writer;
+  private final Randomness randomness;
 
   /** Changes through the controller. */
-  CreateAclsHandler(ControlContext context) {
+  CreateAclsHandler(MetadataWriter writer, Randomness randomness) {
     super(ApiKeys.CREATE_ACLS, 1, 3);
-    this.context = context;
+    this.writer = writer;
+    this.randomness = randomness;
   }
 
   @Override
@@ -57,7 +60,7 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
     }
     Later.answerWithReason(
         call,
-        context.alter(new CreateAcls(bindings, this::newId)),
+        writer.submit(new CreateAcls(bindings, this::newId)),
         results -> answer(refused, results),
         (error, reason) ->
             answer(
@@ -67,7 +70,7 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
   }
 
   private Uuid newId() {
-    return NewIds.draw(context.world().randomness());
+    return NewIds.draw(randomness);
   }
 
   private static AclBinding binding(AclCreation creation) {

@@ -4,6 +4,7 @@ import io.barnabas.control.identity.NewIds;
 import io.barnabas.metadata.security.CreateDelegationToken;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
+import io.barnabas.world.Randomness;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -27,11 +28,14 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  */
 final class CreateDelegationTokenHandler
     extends DelegationTokenHandler<CreateDelegationTokenRequestData> {
-  private final ControlContext context;
+  private final MetadataWriter writer;
+  private final Randomness randomness;
 
-  CreateDelegationTokenHandler(ControlContext context, Optional<DelegationTokens> tokens) {
+  CreateDelegationTokenHandler(
+      MetadataWriter writer, Randomness randomness, Optional<DelegationTokens> tokens) {
     super(ApiKeys.CREATE_DELEGATION_TOKEN, 3, tokens);
-    this.context = context;
+    this.writer = writer;
+    this.randomness = randomness;
   }
 
   @Override
@@ -66,10 +70,10 @@ final class CreateDelegationTokenHandler
   }
 
   private void create(CreateDelegationTokenRequestData request, Call call, KafkaPrincipal owner) {
-    String id = NewIds.draw(context.world().randomness()).toString();
+    String id = NewIds.draw(randomness).toString();
     Later.answer(
         call,
-        context.alter(
+        writer.submit(
             new CreateDelegationToken(
                 id,
                 owner.getName(),

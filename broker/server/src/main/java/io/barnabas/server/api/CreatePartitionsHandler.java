@@ -3,6 +3,7 @@ package io.barnabas.server.api;
 import io.barnabas.metadata.topic.CreatePartitions;
 import io.barnabas.metadata.topic.CreatePartitions.Growth;
 import io.barnabas.net.Call;
+import io.barnabas.server.quotas.Quotas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +26,14 @@ import org.apache.kafka.common.resource.ResourceType;
 final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData> {
   private static final int STRICT_SINCE = 3;
 
-  private final ControlContext context;
+  private final MetadataWriter writer;
+  private final Quotas quotas;
 
   /** Creates through the controller. */
-  CreatePartitionsHandler(ControlContext context) {
+  CreatePartitionsHandler(MetadataWriter writer, Quotas quotas) {
     super(ApiKeys.CREATE_PARTITIONS, 0, 3);
-    this.context = context;
+    this.writer = writer;
+    this.quotas = quotas;
   }
 
   @Override
@@ -47,10 +50,10 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
                 .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
       }
     }
-    MutationQuota quota = new MutationQuota(context.quotas(), call, STRICT_SINCE);
+    MutationQuota quota = new MutationQuota(quotas, call, STRICT_SINCE);
     Later.answerWithReason(
         call,
-        context.change(
+        writer.submitAndReconcile(
             new CreatePartitions(topics, request.validateOnly(), quota),
             request.validateOnly(),
             CreatePartitions.TopicResult::error,

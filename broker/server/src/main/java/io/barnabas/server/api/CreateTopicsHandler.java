@@ -1,14 +1,21 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.identity.NewIds;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.settings.TopicSetting;
 import io.barnabas.metadata.topic.CreateTopics;
+import io.barnabas.metadata.topic.TopicDefaults;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.server.quotas.Quotas;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.world.Randomness;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -31,14 +38,25 @@ import org.apache.kafka.common.resource.ResourceType;
 final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
   private static final int STRICT_SINCE = 6;
 
-  private final ControlContext context;
-  private final TopicCreator creator;
+  private final Supplier<ClusterImage> images;
+  private final MetadataWriter writer;
+  private final LiveSettings settings;
+  private final Quotas quotas;
+  private final Randomness randomness;
 
   /** Creates through the controller. */
-  CreateTopicsHandler(ControlContext context) {
+  CreateTopicsHandler(
+      Supplier<ClusterImage> images,
+      MetadataWriter writer,
+      LiveSettings settings,
+      Quotas quotas,
+      Randomness randomness) {
     super(ApiKeys.CREATE_TOPICS, 2, 7);
-    this.context = context;
-    creator = new TopicCreator(context);
+    this.images = images;
+    this.writer = writer;
+    this.settings = settings;
+    this.quotas = quotas;
+    this.randomness = randomness;
   }
 
   @Override
@@ -55,15 +73,25 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
         forbidden.add(forbidden(topic.name()));
       }
     }
-    MutationQuota quota = new MutationQuota(context.quotas(), call, STRICT_SINCE);
-    CreateTopics command = creator.command(topics, request.validateOnly(), quota);
+    MutationQuota quota = new MutationQuota(quotas, call, STRICT_SINCE);
+    CreateTopics command =
+        new CreateTopics(
+            topics, request.validateOnly(), defaults(), () -> NewIds.draw(randomness), quota);
     Later.answerWithReason(
         call,
-        context.change(
+        writer.submitAndReconcile(
             command, request.validateOnly(), CreateTopics.TopicResult::error, request.timeoutMs()),
         results ->
             with(forbidden, answer(results, access)).setThrottleTimeMs(quota.throttleTimeMs()),
         (error, reason) -> with(forbidden, refusal(topics, error, reason)));
+  }
+
+  private TopicDefaults defaults() {
+    ClusterImage image = images.get();
+    return new TopicDefaults(
+        settings.atStart().partitionsOfNewTopics(),
+        settings.atStart().replicasOfNewTopics(image),
+        settings.topicDefaults(image));
   }
 
   private static CreatableTopicResult forbidden(String topic) {
@@ -113,7 +141,7 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
 
   private CreateTopicsResponseData answer(List<CreateTopics.TopicResult> results, Access access) {
     CreateTopicsResponseData answer = new CreateTopicsResponseData();
-    ConfigDescriber describer = new ConfigDescriber(context.settings(), context.image());
+    ConfigDescriber describer = new ConfigDescriber(settings, images.get());
     for (CreateTopics.TopicResult result : results) {
       CreatableTopicResult topic =
           new CreatableTopicResult()

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.security.CreateDelegationToken;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
@@ -7,6 +8,7 @@ import io.barnabas.net.Client;
 import io.barnabas.settings.NodeSettings;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -17,7 +19,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * of the others.
  */
 final class DelegationTokenGate<Q extends ApiMessage> extends Handler<Q> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final NodeSettings settings;
   private final DelegationTokenHandler<Q> handler;
   private final ApiHandler<Q> next;
   private final AuditLog audit;
@@ -28,12 +31,14 @@ final class DelegationTokenGate<Q extends ApiMessage> extends Handler<Q> {
    * @param next the same handler, or one that takes its requests to the active controller
    */
   DelegationTokenGate(
-      ControlContext context,
+      Supplier<ClusterImage> images,
+      NodeSettings settings,
       DelegationTokenHandler<Q> handler,
       ApiHandler<Q> next,
       AuditLog audit) {
-    super(handler.api(), handler.oldestVersion(), handler.newestVersion());
-    this.context = context;
+    super(handler);
+    this.images = images;
+    this.settings = settings;
     this.handler = handler;
     this.next = next;
     this.audit = audit;
@@ -62,14 +67,14 @@ final class DelegationTokenGate<Q extends ApiMessage> extends Handler<Q> {
   }
 
   private Errors check(Q request, Client client) {
-    if (!hasProvedIdentity(context.atStart(), client)) {
+    if (!hasProvedIdentity(settings, client)) {
       return Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
     }
     Errors error = handler.check(client);
     if (error != Errors.NONE) {
       return error;
     }
-    if (!CreateDelegationToken.isPossible(context.image())) {
+    if (!CreateDelegationToken.isPossible(images.get())) {
       // Below the level of tokens, the active controller may be of a release that knows none.
       return Errors.UNSUPPORTED_VERSION;
     }

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.metadata.Command;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
@@ -68,12 +69,15 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
    * @param command gets the token's id
    */
   final CompletableFuture<Long> alter(
-      ControlContext context, byte[] hmac, Function<String, Command<Long>> command) {
+      Controller controller,
+      MetadataWriter writer,
+      byte[] hmac,
+      Function<String, Command<Long>> command) {
     // Only the active controller knows all tokens. NOT_CONTROLLER sends the request on to it.
-    boolean isActive = context.controller().isActive();
-    Optional<String> id = tokens().find(context.image(), hmac);
+    boolean isActive = controller.isActive();
+    Optional<String> id = tokens().find(controller.image(), hmac);
     return id.isPresent() || isActive
-        ? context.alter(command.apply(id.orElse(NO_ID)))
+        ? writer.submit(command.apply(id.orElse(NO_ID)))
         : CompletableFuture.failedFuture(Errors.NOT_CONTROLLER.exception());
   }
 

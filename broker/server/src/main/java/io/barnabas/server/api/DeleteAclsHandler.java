@@ -22,12 +22,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
  */
 final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
-  private final ControlContext context;
+  private final MetadataWriter writer;
 
   /** Changes through the controller. */
-  DeleteAclsHandler(ControlContext context) {
+  DeleteAclsHandler(MetadataWriter writer) {
     super(ApiKeys.DELETE_ACLS, 1, 3);
-    this.context = context;
+    this.writer = writer;
   }
 
   @Override
@@ -36,7 +36,7 @@ final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
         request.filters().stream().map(DeleteAclsHandler::filter).toList();
     Later.answerWithReason(
         call,
-        context.alter(new DeleteAcls(filters)),
+        writer.submit(new DeleteAcls(filters)),
         DeleteAclsHandler::answer,
         (error, reason) ->
             answer(

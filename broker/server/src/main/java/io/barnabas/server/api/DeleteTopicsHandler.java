@@ -6,9 +6,12 @@ import io.barnabas.metadata.topic.DeleteTopics;
 import io.barnabas.metadata.topic.DeleteTopics.Named;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.server.quotas.Quotas;
+import io.barnabas.settings.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -40,12 +43,19 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     HIDDEN
   }
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final MetadataWriter writer;
+  private final NodeSettings settings;
+  private final Quotas quotas;
 
   /** Deletes through the controller. */
-  DeleteTopicsHandler(ControlContext context) {
+  DeleteTopicsHandler(
+      Supplier<ClusterImage> images, MetadataWriter writer, NodeSettings settings, Quotas quotas) {
     super(ApiKeys.DELETE_TOPICS, 1, 6);
-    this.context = context;
+    this.images = images;
+    this.writer = writer;
+    this.settings = settings;
+    this.quotas = quotas;
   }
 
   @Override
@@ -56,7 +66,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
                 .map(topic -> new Named(Optional.ofNullable(topic.name()), topic.topicId()))
                 .toList()
             : request.topicNames().stream().map(Named::byName).toList();
-    if (!context.atStart().deletesTopics()) {
+    if (!settings.deletesTopics()) {
       boolean knowsTheError = call.version() >= DISABLED_SINCE;
       call.answer(
           refusal(topics, knowsTheError ? Errors.TOPIC_DELETION_DISABLED : Errors.INVALID_REQUEST));
@@ -65,7 +75,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     List<Named> allowed = new ArrayList<>();
     List<DeletableTopicResult> forbidden = new ArrayList<>();
     List<Named> unknown = new ArrayList<>();
-    ClusterImage image = context.image();
+    ClusterImage image = images.get();
     for (Named topic : topics) {
       switch (verdict(topic, image, call.access())) {
         case ALLOWED -> allowed.add(topic);
@@ -76,10 +86,10 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
     }
     // By this image: in the controller's next one they may exist, and would be deleted.
     List<DeleteTopics.TopicResult> notFound = new DeleteTopics(unknown).decide(image, 0).answer();
-    MutationQuota quota = new MutationQuota(context.quotas(), call, STRICT_SINCE);
+    MutationQuota quota = new MutationQuota(quotas, call, STRICT_SINCE);
     Later.answer(
         call,
-        context.change(
+        writer.submitAndReconcile(
             new DeleteTopics(allowed, quota),
             false,
             DeleteTopics.TopicResult::error,

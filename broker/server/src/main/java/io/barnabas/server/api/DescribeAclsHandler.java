@@ -1,10 +1,12 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
@@ -23,12 +25,12 @@ import org.apache.kafka.common.resource.ResourcePattern;
  * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
  */
 final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
 
   /** Answers from the controller's image. */
-  DescribeAclsHandler(ControlContext context) {
+  DescribeAclsHandler(Supplier<ClusterImage> images) {
     super(ApiKeys.DESCRIBE_ACLS, 1, 3);
-    this.context = context;
+    this.images = images;
   }
 
   @Override
@@ -53,7 +55,7 @@ final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {
       return;
     }
     Map<ResourcePattern, List<AclDescription>> found = new LinkedHashMap<>();
-    context.image().security().acls().values().stream()
+    images.get().security().acls().values().stream()
         .filter(filter::matches)
         .forEach(
             binding ->

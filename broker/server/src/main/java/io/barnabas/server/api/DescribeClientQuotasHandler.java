@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.security.ClientQuotas;
 import io.barnabas.net.Call;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -30,12 +32,12 @@ final class DescribeClientQuotasHandler extends Handler<DescribeClientQuotasRequ
   private static final byte DEFAULT = 1;
   private static final byte SPECIFIED = 2;
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
 
   /** Answers from the controller's image. */
-  DescribeClientQuotasHandler(ControlContext context) {
+  DescribeClientQuotasHandler(Supplier<ClusterImage> images) {
     super(ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1);
-    this.context = context;
+    this.images = images;
   }
 
   @Override
@@ -44,7 +46,7 @@ final class DescribeClientQuotasHandler extends Handler<DescribeClientQuotasRequ
       List<ClientQuotaFilterComponent> components =
           request.components().stream().map(DescribeClientQuotasHandler::component).toList();
       List<EntryData> entries = new ArrayList<>();
-      ClientQuotas.find(context.image().security(), components, request.strict())
+      ClientQuotas.find(images.get().security(), components, request.strict())
           .forEach((entity, quotas) -> entries.add(entry(entity, quotas)));
       call.answer(new DescribeClientQuotasResponseData().setEntries(entries));
     } catch (ApiException e) {

@@ -17,12 +17,14 @@ final class DescribeClusterHandler extends Handler<DescribeClusterRequestData> {
   private static final byte BROKERS = 1;
   private static final byte CONTROLLERS = 2;
 
-  private final ControlContext context;
+  private final PartitionView.Source views;
+  private final int nodeId;
 
   /** Answers from the controller's image. */
-  DescribeClusterHandler(ControlContext context) {
+  DescribeClusterHandler(PartitionView.Source views, int nodeId) {
     super(ApiKeys.DESCRIBE_CLUSTER, 0, 2);
-    this.context = context;
+    this.views = views;
+    this.nodeId = nodeId;
   }
 
   @Override
@@ -45,11 +47,11 @@ final class DescribeClusterHandler extends Handler<DescribeClusterRequestData> {
   }
 
   private DescribeClusterResponseData describe(DescribeClusterRequestData request, Call call) {
-    PartitionView view = context.view(call.client().listenerName());
+    PartitionView view = views.of(call.client().listenerName());
     DescribeClusterResponseData answer =
         new DescribeClusterResponseData()
             .setClusterId(view.image().clusterId())
-            .setControllerId(view.controllerId(context.nodeId()))
+            .setControllerId(view.controllerId(nodeId))
             .setEndpointType(BROKERS)
             .setClusterAuthorizedOperations(
                 request.includeClusterAuthorizedOperations()

@@ -4,12 +4,14 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.settings.LiveSettings;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -47,12 +49,14 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
       "At most %s groups and subscriptions to clients' metrics can be described at once."
           .formatted(MAX_OF_ANY_NAME);
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final LiveSettings settings;
 
   /** Answers from the settings and the controller's image. */
-  DescribeConfigsHandler(ControlContext context) {
+  DescribeConfigsHandler(Supplier<ClusterImage> images, LiveSettings settings) {
     super(ApiKeys.DESCRIBE_CONFIGS, 1, 4);
-    this.context = context;
+    this.images = images;
+    this.settings = settings;
   }
 
   @Override
@@ -62,8 +66,8 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
     request
         .resources()
         .forEach(r -> resources.putIfAbsent(new Key(r.resourceType(), r.resourceName()), r));
-    ClusterImage image = context.image();
-    ConfigDescriber describer = new ConfigDescriber(context.settings(), image);
+    ClusterImage image = images.get();
+    ConfigDescriber describer = new ConfigDescriber(settings, image);
     boolean tooMany =
         resources.keySet().stream().filter(key -> OF_ANY_NAME.contains(key.type())).count()
             > MAX_OF_ANY_NAME;
@@ -170,10 +174,10 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
     } catch (NumberFormatException e) {
       throw new InvalidRequestException("Broker id must be an integer, but it is: " + name);
     }
-    if (id != context.nodeId() || !Integer.toString(id).equals(name)) {
+    if (id != settings.atStart().nodeId() || !Integer.toString(id).equals(name)) {
       throw new InvalidRequestException(
           "Unexpected broker id, expected %s%s but received %s"
-              .formatted(context.nodeId(), orElse, name));
+              .formatted(settings.atStart().nodeId(), orElse, name));
     }
   }
 

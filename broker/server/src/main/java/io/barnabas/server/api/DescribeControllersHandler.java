@@ -1,9 +1,11 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.ControllerImage;
 import io.barnabas.net.Call;
+import io.barnabas.settings.NodeSettings;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
@@ -25,11 +27,13 @@ final class DescribeControllersHandler extends Handler<DescribeClusterRequestDat
   private static final byte CONTROLLERS = 2;
   private static final int NONE = -1;
 
-  private final ControlContext context;
+  private final Controller controller;
+  private final NodeSettings settings;
 
-  DescribeControllersHandler(ControlContext context) {
+  DescribeControllersHandler(Controller controller, NodeSettings settings) {
     super(ApiKeys.DESCRIBE_CLUSTER, 0, 2);
-    this.context = context;
+    this.controller = controller;
+    this.settings = settings;
   }
 
   @Override
@@ -55,7 +59,7 @@ final class DescribeControllersHandler extends Handler<DescribeClusterRequestDat
   }
 
   private DescribeClusterResponseData describe(DescribeClusterRequestData request, Call call) {
-    ClusterImage image = context.image();
+    ClusterImage image = controller.image();
     DescribeClusterResponseData answer =
         new DescribeClusterResponseData()
             .setClusterId(image.clusterId())
@@ -68,10 +72,10 @@ final class DescribeControllersHandler extends Handler<DescribeClusterRequestDat
       Optional<InetSocketAddress> address = ControllerEndpoints.controllerListener(controller);
       address.ifPresent(at -> answer.brokers().add(entry(controller.id(), at)));
     }
-    if (!context.atStart().cluster().hasQuorum()) {
-      answer.brokers().add(entry(context.nodeId(), call.client().localAddress()));
+    if (!settings.cluster().hasQuorum()) {
+      answer.brokers().add(entry(settings.nodeId(), call.client().localAddress()));
     }
-    int leader = context.controller().leadership().leaderId().orElse(NONE);
+    int leader = controller.leadership().leaderId().orElse(NONE);
     return answer.setControllerId(answer.brokers().find(leader) == null ? NONE : leader);
   }
 

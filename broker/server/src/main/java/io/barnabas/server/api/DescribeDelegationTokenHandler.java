@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
@@ -31,11 +33,11 @@ import org.apache.kafka.common.security.token.delegation.TokenInformation;
  */
 final class DescribeDelegationTokenHandler
     extends DelegationTokenHandler<DescribeDelegationTokenRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
 
-  DescribeDelegationTokenHandler(ControlContext context, Optional<DelegationTokens> tokens) {
+  DescribeDelegationTokenHandler(Supplier<ClusterImage> images, Optional<DelegationTokens> tokens) {
     super(ApiKeys.DESCRIBE_DELEGATION_TOKEN, 3, tokens);
-    this.context = context;
+    this.images = images;
   }
 
   @Override
@@ -44,8 +46,8 @@ final class DescribeDelegationTokenHandler
     String client = call.client().principal().getName();
     Access access = call.access();
     List<DelegationToken> shown = new ArrayList<>();
-    context
-        .image()
+    images
+        .get()
         .security()
         .delegationTokens()
         .forEach(

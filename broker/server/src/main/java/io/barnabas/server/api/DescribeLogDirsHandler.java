@@ -1,9 +1,14 @@
 package io.barnabas.server.api;
 
+import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.LogMove;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
 import io.barnabas.replica.Replica;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
@@ -37,30 +43,43 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
   private static final Logger LOG = LoggerFactory.getLogger(DescribeLogDirsHandler.class);
   private static final long UNKNOWN = -1;
 
-  private final ControlContext context;
+  private final Disk disk;
+  private final Supplier<ClusterImage> images;
+  private final LiveSettings settings;
+  private final Replicas replicas;
+  private final LogDirectories directories;
 
   /** Answers from the open replicas. */
-  DescribeLogDirsHandler(ControlContext context) {
+  DescribeLogDirsHandler(
+      Disk disk,
+      Supplier<ClusterImage> images,
+      LiveSettings settings,
+      Replicas replicas,
+      LogDirectories directories) {
     super(ApiKeys.DESCRIBE_LOG_DIRS, 1, 5);
-    this.context = context;
+    this.disk = disk;
+    this.images = images;
+    this.settings = settings;
+    this.replicas = replicas;
+    this.directories = directories;
   }
 
   @Override
   public void handle(DescribeLogDirsRequestData request, Call call) {
     Predicate<TopicPartition> wanted = wanted(Optional.ofNullable(request.topics()));
     List<DescribeLogDirsResult> results = new ArrayList<>();
-    for (LogDirectory directory : context.directories().all()) {
+    for (LogDirectory directory : directories.all()) {
       DescribeLogDirsResult result = result(directory.path());
       if (directory.failure().isPresent()) {
         result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
       } else {
         addDisk(result, directory.path());
-        result.setIsCordoned(context.settings().isCordoned(directory.path(), context.image()));
+        result.setIsCordoned(settings.isCordoned(directory.path(), images.get()));
         result.setTopics(topics(directory, wanted));
       }
       results.add(result);
     }
-    for (Path missing : context.directories().missing()) {
+    for (Path missing : directories.missing()) {
       results.add(result(missing).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()));
     }
     call.answer(new DescribeLogDirsResponseData().setResults(results));
@@ -75,8 +94,8 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
 
   private void addDisk(DescribeLogDirsResult result, Path directory) {
     try {
-      result.setTotalBytes(context.world().disk().totalBytes(directory));
-      result.setUsableBytes(context.world().disk().usableBytes(directory));
+      result.setTotalBytes(disk.totalBytes(directory));
+      result.setUsableBytes(disk.usableBytes(directory));
     } catch (IOException e) {
       LOG.warn("The size of the disk of {} is not known", directory, e);
     }
@@ -102,7 +121,7 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
   private List<DescribeLogDirsTopic> topics(
       LogDirectory directory, Predicate<TopicPartition> wanted) {
     Map<String, DescribeLogDirsTopic> topics = new TreeMap<>();
-    for (Replica replica : context.replicas().all()) {
+    for (Replica replica : replicas.all()) {
       TopicPartition partition = replica.id().topicPartition();
       if (replica.log().directory() == directory && wanted.test(partition)) {
         topics
@@ -111,7 +130,7 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
             .add(describe(replica));
       }
     }
-    for (LogMove move : context.replicas().moves()) {
+    for (LogMove move : replicas.moves()) {
       TopicPartition partition = move.id().topicPartition();
       if (move.target() == directory && wanted.test(partition)) {
         topics
@@ -125,8 +144,7 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
 
   /** A copy lags behind the replica whose place it is to take. */
   private DescribeLogDirsPartition describe(LogMove move) {
-    long end =
-        context.replicas().get(move.id()).map(replica -> replica.view().logEndOffset()).orElse(0L);
+    long end = replicas.get(move.id()).map(replica -> replica.view().logEndOffset()).orElse(0L);
     return new DescribeLogDirsPartition()
         .setPartitionIndex(move.id().partition())
         .setPartitionSize(move.sizeBytes())

@@ -1,11 +1,13 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import io.barnabas.net.Call;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ClusterSettings.Voter;
+import io.barnabas.settings.NodeSettings;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -33,12 +35,14 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
 
   private static final int FIRST_WITH_PLACES = 2;
 
-  private final ControlContext context;
+  private final Controller controller;
+  private final NodeSettings settings;
 
   /** Asks the controller's quorum. */
-  DescribeQuorumHandler(ControlContext context) {
+  DescribeQuorumHandler(Controller controller, NodeSettings settings) {
     super(ApiKeys.DESCRIBE_QUORUM, 0, 2);
-    this.context = context;
+    this.controller = controller;
+    this.settings = settings;
   }
 
   @Override
@@ -47,16 +51,16 @@ final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
       call.answer(refusal(request));
       return;
     }
-    QuorumStatus status = context.controller().quorumStatus();
+    QuorumStatus status = controller.quorumStatus();
     if (!status.leadership().active()) {
       call.answer(new DescribeQuorumResponseData().setErrorCode(Errors.NOT_CONTROLLER.code()));
       return;
     }
     DescribeQuorumResponseData answer = answer(status, call.version());
-    context.controller().upgrade().progress().addTo(answer);
-    ClusterSettings cluster = context.atStart().cluster();
+    controller.upgrade().progress().addTo(answer);
+    ClusterSettings cluster = settings.cluster();
     List<Integer> named = cluster.voters().stream().map(Voter::nodeId).toList();
-    IntendedVoters.of(context.image(), named, cluster.bootstrapServers().size()).addTo(answer);
+    IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(answer);
     call.answer(answer);
   }
 

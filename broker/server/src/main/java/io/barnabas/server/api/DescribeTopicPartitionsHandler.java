@@ -28,12 +28,12 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
   /** The most partitions of one page, even if the client wants more. */
   private static final int MAX_PARTITIONS = 2000;
 
-  private final ControlContext context;
+  private final PartitionView.Source views;
 
   /** Answers from the controller's image. */
-  DescribeTopicPartitionsHandler(ControlContext context) {
+  DescribeTopicPartitionsHandler(PartitionView.Source views) {
     super(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, 0);
-    this.context = context;
+    this.views = views;
   }
 
   @Override
@@ -43,7 +43,7 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
       call.close("The cursor of a DescribeTopicPartitions request has a negative partition");
       return;
     }
-    PartitionView view = context.view(call.client().listenerName());
+    PartitionView view = views.of(call.client().listenerName());
     SortedSet<String> names = names(request.topics(), view.image());
     List<DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic> forbidden =
         new ArrayList<>();

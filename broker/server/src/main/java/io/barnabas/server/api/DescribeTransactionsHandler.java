@@ -27,7 +27,7 @@ final class DescribeTransactionsHandler extends Handler<DescribeTransactionsRequ
   @Override
   public void handle(DescribeTransactionsRequestData request, Call call) {
     DescribeTransactionsResponseData answer = new DescribeTransactionsResponseData();
-    Access access = TransactionUpkeep.isNode(call) ? Access.UNLIMITED : call.access();
+    Access access = TransactionCoordinators.isNode(call) ? Access.UNLIMITED : call.access();
     request.transactionalIds().stream()
         .distinct()
         .forEach(id -> answer.transactionStates().add(describe(id, access)));

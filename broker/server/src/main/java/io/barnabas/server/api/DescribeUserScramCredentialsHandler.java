@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.UserName;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
@@ -29,17 +30,19 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  */
 final class DescribeUserScramCredentialsHandler
     extends Handler<DescribeUserScramCredentialsRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final NodeSettings settings;
 
   /** Answers from the controller's image. */
-  DescribeUserScramCredentialsHandler(ControlContext context) {
+  DescribeUserScramCredentialsHandler(Supplier<ClusterImage> images, NodeSettings settings) {
     super(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, 0);
-    this.context = context;
+    this.images = images;
+    this.settings = settings;
   }
 
   @Override
   public void handle(DescribeUserScramCredentialsRequestData request, Call call) {
-    Map<String, List<CredentialInfo>> known = known(context.image());
+    Map<String, List<CredentialInfo>> known = known(images.get());
     List<UserName> asked = request.users();
     Collection<String> users = known.keySet();
     Set<String> repeated = new HashSet<>();
@@ -77,7 +80,7 @@ final class DescribeUserScramCredentialsHandler
   }
 
   private void addRoles(Message result, String user, Call call) {
-    NodeSettings settings = context.atStart();
+
     String principal = "User:" + user;
     if (settings
         .nodesUser()

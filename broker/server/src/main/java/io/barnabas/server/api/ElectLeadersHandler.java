@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
@@ -27,7 +28,8 @@ import org.apache.kafka.common.protocol.Errors;
  * for the whole; 2 has tagged fields.
  */
 final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final MetadataWriter writer;
   private final Optional<ReplicaEndOffsets> replicas;
 
   /**
@@ -35,9 +37,11 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
    *
    * @param replicas asks other brokers for the ends of their logs; empty on a lone node
    */
-  ElectLeadersHandler(ControlContext context, Optional<ReplicaEndOffsets> replicas) {
+  ElectLeadersHandler(
+      Supplier<ClusterImage> images, MetadataWriter writer, Optional<ReplicaEndOffsets> replicas) {
     super(ApiKeys.ELECT_LEADERS, 0, 2);
-    this.context = context;
+    this.images = images;
+    this.writer = writer;
     this.replicas = replicas;
   }
 
@@ -54,7 +58,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
         compare(type.get(), partitions)
             .thenCompose(
                 comparison ->
-                    context.change(
+                    writer.submitAndReconcile(
                         new ElectLeaders(type.get(), partitions, comparison),
                         false,
                         Result::error,
@@ -69,7 +73,7 @@ final class ElectLeadersHandler extends Handler<ElectLeadersRequestData> {
     if (replicas.isEmpty() || type != ElectionType.UNCLEAN) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    ClusterImage image = context.image();
+    ClusterImage image = images.get();
     return replicas
         .get()
         .newestReachable(image, partitions)

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.metadata.security.ExpireDelegationToken;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
@@ -22,11 +23,14 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class ExpireDelegationTokenHandler
     extends DelegationTokenHandler<ExpireDelegationTokenRequestData> {
-  private final ControlContext context;
+  private final Controller controller;
+  private final MetadataWriter writer;
 
-  ExpireDelegationTokenHandler(ControlContext context, Optional<DelegationTokens> tokens) {
+  ExpireDelegationTokenHandler(
+      Controller controller, MetadataWriter writer, Optional<DelegationTokens> tokens) {
     super(ApiKeys.EXPIRE_DELEGATION_TOKEN, 2, tokens);
-    this.context = context;
+    this.controller = controller;
+    this.writer = writer;
   }
 
   @Override
@@ -44,7 +48,8 @@ final class ExpireDelegationTokenHandler
     Later.answer(
         call,
         alter(
-            context,
+            controller,
+            writer,
             request.hmac(),
             id -> new ExpireDelegationToken(id, user, isOperator, periodMs)),
         expiryMs -> new ExpireDelegationTokenResponseData().setExpiryTimestampMs(expiryMs),
@@ -61,7 +66,7 @@ final class ExpireDelegationTokenHandler
   @Override
   Function<ApiMessage, List<Change>> changes(
       ExpireDelegationTokenRequestData request, Client client) {
-    String token = tokens().name(context.image(), request.hmac());
+    String token = tokens().name(controller.image(), request.hmac());
     return message -> {
       ExpireDelegationTokenResponseData answer = (ExpireDelegationTokenResponseData) message;
       Errors error = Errors.forCode(answer.errorCode());

@@ -65,8 +65,7 @@ final class FetchHandler extends Handler<FetchRequestData> {
   private final boolean readsByRack;
 
   /** Serves fetches. */
-  FetchHandler(
-      World world, Replicas replicas, Supplier<ClusterImage> images, DataApis.Limits limits) {
+  FetchHandler(World world, Replicas replicas, Supplier<ClusterImage> images, FetchLimits limits) {
     super(ApiKeys.FETCH, 4, 18);
     this.world = world;
     this.replicas = replicas;
@@ -114,7 +113,7 @@ final class FetchHandler extends Handler<FetchRequestData> {
       FetchRequestData request,
       Call call,
       FetchContext context,
-      Function<FetchReader, FetchSource> sources) {
+      Function<FetchReader, FetchSource<FetchResult>> sources) {
     int replicaId = FetchRequest.replicaId(request);
     boolean follower = FetchRequest.isValidBrokerId(replicaId);
     boolean committedOnly =
@@ -137,14 +136,15 @@ final class FetchHandler extends Handler<FetchRequestData> {
               result,
               follower ? member(request, call) : OptionalInt.empty());
         };
-    FetchSource source = sources.apply(reader);
+    FetchSource<FetchResult> source = sources.apply(reader);
     FetchResult result = source.readFirst();
     if (request.maxWaitMs() <= 0 || result.isEnough(minBytes)) {
       answer.accept(result);
       return;
     }
     result.close();
-    FetchWait wait = new FetchWait(world, source, minBytes, delayedWatermark, answer, call::close);
+    FetchWait<FetchResult> wait =
+        new FetchWait<>(world, source, minBytes, delayedWatermark, answer, call::close);
     call.onDisconnect(wait::abandon);
     call.onDrain(wait::expire);
     wait.start(request.maxWaitMs(), result.hasNews());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The results of one pass over the partitions of a fetch, by their places in the list. Owns the
  * reads until they are taken or closed. For one thread at a time.
  */
-final class FetchResult {
+final class FetchResult implements FetchSource.Result {
   /** Means that no other replica is nearer to the client. */
   static final int NONE_NEARER = FetchResponse.INVALID_PREFERRED_REPLICA_ID;
 
@@ -169,13 +169,13 @@ final class FetchResult {
     return false;
   }
 
-  /** Whether there is a reason not to wait for more. */
-  boolean isEnough(int minBytes) {
+  @Override
+  public boolean isEnough(int minBytes) {
     return bytes >= minBytes || urgent || known == 0;
   }
 
-  /** Whether a follower lacks a newer high watermark or log start offset. */
-  boolean hasNews() {
+  @Override
+  public boolean hasNews() {
     return news;
   }
 
@@ -202,8 +202,8 @@ final class FetchResult {
     }
   }
 
-  /** Lets go of all files. */
-  void close() {
+  @Override
+  public void close() {
     for (ReplicaRead read : reads) {
       if (read != null) {
         read.close();

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Replicas and the clock only wake it. It reads on a thread of its own, one read at a time, and
  * hands over the last result once.
  */
-final class FetchWait {
+final class FetchWait<R extends FetchSource.Result> {
   private static final Logger LOG = LoggerFactory.getLogger(FetchWait.class);
 
   private static final long PAUSE_NANOS = 5_000_000;
@@ -28,10 +28,10 @@ final class FetchWait {
   }
 
   private final World world;
-  private final FetchSource source;
+  private final FetchSource<R> source;
   private final int minBytes;
   private final DelayedWatermark delayedWatermark;
-  private final Consumer<FetchResult> answer;
+  private final Consumer<R> answer;
   private final Consumer<String> close;
   private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
   private volatile long deadlineNanos;
@@ -47,10 +47,10 @@ final class FetchWait {
    */
   FetchWait(
       World world,
-      FetchSource source,
+      FetchSource<R> source,
       int minBytes,
       DelayedWatermark delayedWatermark,
-      Consumer<FetchResult> answer,
+      Consumer<R> answer,
       Consumer<String> close) {
     this.world = world;
     this.source = source;
@@ -125,7 +125,7 @@ final class FetchWait {
   private void readUntilEnough() {
     while (true) {
       boolean last = expired;
-      FetchResult result = source.read();
+      R result = source.read();
       if (last || result.isEnough(minBytes)) {
         end(result);
         return;
@@ -154,7 +154,7 @@ final class FetchWait {
     }
   }
 
-  private void end(FetchResult result) {
+  private void end(R result) {
     State before = state.getAndSet(State.ENDED);
     release();
     if (before == State.ENDED) {

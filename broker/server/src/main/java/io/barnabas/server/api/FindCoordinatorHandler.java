@@ -10,6 +10,7 @@ import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -41,13 +42,16 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
   private static final int FIRST_WITH_MANY = 4;
   private static final int NONE = -1;
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final PartitionView.Source views;
   private final TopicCreator creator;
 
-  FindCoordinatorHandler(ControlContext context) {
+  FindCoordinatorHandler(
+      Supplier<ClusterImage> images, PartitionView.Source views, TopicCreator creator) {
     super(ApiKeys.FIND_COORDINATOR, 0, 6);
-    this.context = context;
-    creator = new TopicCreator(context);
+    this.images = images;
+    this.views = views;
+    this.creator = creator;
   }
 
   /** The answer for one key. */
@@ -91,7 +95,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     if (forbidden != Errors.NONE) {
       return Found.none(forbidden, forbidden.message());
     }
-    ClusterImage image = context.image();
+    ClusterImage image = images.get();
     if (keyType == CoordinatorType.GROUP.id()) {
       String name = Topic.GROUP_METADATA_TOPIC_NAME;
       return find(name, image.topicByName(name), key, call);
@@ -115,7 +119,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     }
     int number = Coordinator.partitionOf(key, topic.get().partitions().size());
     PartitionImage partition = topic.get().partitions().get(number);
-    PartitionView view = context.view(call.client().listenerName());
+    PartitionView view = views.of(call.client().listenerName());
     if (partition == null || !view.brokers().containsKey(partition.leader())) {
       return notAvailable();
     }

@@ -4,6 +4,8 @@ import io.barnabas.control.identity.NewIds;
 import io.barnabas.net.Call;
 import io.barnabas.server.telemetry.ClientTelemetry;
 import io.barnabas.server.telemetry.PushingClient;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.Randomness;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
@@ -28,12 +30,15 @@ final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscri
           CompressionType.GZIP.id,
           CompressionType.SNAPPY.id);
 
-  private final ControlContext context;
+  private final Randomness randomness;
+  private final NodeSettings settings;
   private final ClientTelemetry telemetry;
 
-  GetTelemetrySubscriptionsHandler(ControlContext context, ClientTelemetry telemetry) {
+  GetTelemetrySubscriptionsHandler(
+      Randomness randomness, NodeSettings settings, ClientTelemetry telemetry) {
     super(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, 0, 0);
-    this.context = context;
+    this.randomness = randomness;
+    this.settings = settings;
     this.telemetry = telemetry;
   }
 
@@ -41,7 +46,7 @@ final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscri
   public void handle(GetTelemetrySubscriptionsRequestData request, Call call) {
     Uuid id =
         request.clientInstanceId().equals(Uuid.ZERO_UUID)
-            ? NewIds.draw(context.world().randomness())
+            ? NewIds.draw(randomness)
             : request.clientInstanceId();
     ClientTelemetry.Answer answer = telemetry.subscribe(PushingClient.of(id, call));
     GetTelemetrySubscriptionsResponseData response = new GetTelemetrySubscriptionsResponseData();
@@ -52,7 +57,7 @@ final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscri
           .setRequestedMetrics(answer.wanted().metrics())
           .setAcceptedCompressionTypes(COMPRESSIONS)
           .setPushIntervalMs(answer.wanted().intervalMs())
-          .setTelemetryMaxBytes(context.atStart().telemetryMaxBytes())
+          .setTelemetryMaxBytes(settings.telemetryMaxBytes())
           .setDeltaTemporality(false);
     }
     call.answer(response.setErrorCode(answer.error().code()));

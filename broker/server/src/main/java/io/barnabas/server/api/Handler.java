@@ -5,12 +5,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The base of all handlers. Holds the API and the versions that a handler serves. */
-abstract class Handler<Q extends ApiMessage> implements ApiHandler<Q> {
+public abstract class Handler<Q extends ApiMessage> implements ApiHandler<Q> {
   private final ApiKeys api;
   private final short oldestVersion;
   private final short newestVersion;
 
-  Handler(ApiKeys api, int oldestVersion, int newestVersion) {
+  /** Serves these versions, which the protocol must have. */
+  protected Handler(ApiKeys api, int oldestVersion, int newestVersion) {
     if (oldestVersion < api.oldestVersion()
         || newestVersion > api.latestVersion()
         || oldestVersion > newestVersion) {
@@ -20,6 +21,11 @@ abstract class Handler<Q extends ApiMessage> implements ApiHandler<Q> {
     this.api = api;
     this.oldestVersion = (short) oldestVersion;
     this.newestVersion = (short) newestVersion;
+  }
+
+  /** For a handler that wraps another one, and serves the same versions. */
+  protected Handler(ApiHandler<Q> next) {
+    this(next.api(), next.oldestVersion(), next.newestVersion());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.config.IncrementalAlterConfigs;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
@@ -8,6 +9,7 @@ import io.barnabas.settings.LiveSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
@@ -22,15 +24,18 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * <p>Versions 0 and 1. Version 1 has tagged fields.
  */
 final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfigsRequestData> {
-  /** The request has no time limit of its own; this is the usual one of clients. */
-  static final int MAX_WAIT_MS = 30_000;
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final MetadataWriter writer;
+  private final LiveSettings settings;
 
   /** Changes through the controller. */
-  IncrementalAlterConfigsHandler(ControlContext context) {
+  IncrementalAlterConfigsHandler(
+      Supplier<ClusterImage> images, MetadataWriter writer, LiveSettings settings) {
     super(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1);
-    this.context = context;
+    this.images = images;
+    this.writer = writer;
+    this.settings = settings;
   }
 
   @Override
@@ -45,12 +50,16 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
         new IncrementalAlterConfigs(
             asked.stream().map(AlteredConfigs::change).toList(),
             request.validateOnly(),
-            context.settings().topicDefaults(context.image()),
+            settings.topicDefaults(images.get()),
             LiveSettings.ofBrokers(),
-            context.atStart().groups().bounds());
+            settings.atStart().groups().bounds());
     Later.answer(
         call,
-        context.change(command, request.validateOnly(), ResourceResult::error, MAX_WAIT_MS),
+        writer.submitAndReconcile(
+            command,
+            request.validateOnly(),
+            ResourceResult::error,
+            MetadataWriter.DEFAULT_TIMEOUT_MS),
         results -> answer(forbidden, AlteredConfigs.answers(asked, results)),
         error -> answer(forbidden, AlteredConfigs.answers(asked, error)));
   }

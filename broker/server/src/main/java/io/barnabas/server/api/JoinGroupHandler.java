@@ -2,8 +2,11 @@ package io.barnabas.server.api;
 
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.coordinator.group.GroupCommand;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
+import io.barnabas.world.Randomness;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -32,18 +35,20 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
   private static final int FIRST_WITHOUT_PROTOCOL_NAME = 7;
   private static final int FIRST_WITHOUT_ASSIGNING = 9;
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
+  private final Randomness randomness;
   private final Groups groups;
 
-  JoinGroupHandler(ControlContext context, Groups groups) {
+  JoinGroupHandler(Supplier<ClusterImage> images, Randomness randomness, Groups groups) {
     super(ApiKeys.JOIN_GROUP, 0, 9);
-    this.context = context;
+    this.images = images;
+    this.randomness = randomness;
     this.groups = groups;
   }
 
   @Override
   public void handle(JoinGroupRequestData request, Call call) {
-    Uuid drawn = NewIds.draw(context.world().randomness());
+    Uuid drawn = NewIds.draw(randomness);
     GroupCommand.Client client = Groups.client(call);
     GroupCommand.Join join =
         new GroupCommand.Join(
@@ -52,7 +57,7 @@ final class JoinGroupHandler extends Handler<JoinGroupRequestData> {
             call.version() >= FIRST_WITH_KNOWN_IDS,
             call.version() >= FIRST_WITHOUT_ASSIGNING,
             new UUID(drawn.getMostSignificantBits(), drawn.getLeastSignificantBits()).toString(),
-            context.image());
+            images.get());
     // A member may wait for minutes, so the refusal must not keep the whole request.
     String memberId = request.memberId();
     groups.<JoinGroupResponseData>decide(

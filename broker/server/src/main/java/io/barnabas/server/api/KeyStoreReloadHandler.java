@@ -2,37 +2,36 @@ package io.barnabas.server.api;
 
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
-import io.barnabas.settings.NodeSettings;
+import java.util.function.BiPredicate;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Scripts make Kafka reload a listener's stores by setting their paths again. A node reloads
  * changed files by itself, so such a change is dropped from the request. That happens before the
  * request is forwarded, because only this node knows its paths.
- *
- * @param others checks the client's ACLs, and decides the rest of the request
  */
-record KeyStoreReloadHandler(
-    ApiHandler<IncrementalAlterConfigsRequestData> others, NodeSettings settings)
-    implements ApiHandler<IncrementalAlterConfigsRequestData> {
-  @Override
-  public ApiKeys api() {
-    return others.api();
-  }
+final class KeyStoreReloadHandler extends Handler<IncrementalAlterConfigsRequestData> {
+  private final ApiHandler<IncrementalAlterConfigsRequestData> others;
+  private final int nodeId;
+  private final BiPredicate<String, String> hasTlsValue;
 
-  @Override
-  public short oldestVersion() {
-    return others.oldestVersion();
-  }
-
-  @Override
-  public short newestVersion() {
-    return others.newestVersion();
+  /**
+   * Wraps the handler that checks the client's ACLs and decides the rest of the request.
+   *
+   * @param hasTlsValue whether a TLS setting of this node already has a value
+   */
+  KeyStoreReloadHandler(
+      ApiHandler<IncrementalAlterConfigsRequestData> others,
+      int nodeId,
+      BiPredicate<String, String> hasTlsValue) {
+    super(others);
+    this.others = others;
+    this.nodeId = nodeId;
+    this.hasTlsValue = hasTlsValue;
   }
 
   @Override
@@ -50,12 +49,12 @@ record KeyStoreReloadHandler(
 
   private boolean isThisNode(AlterConfigsResource resource) {
     return resource.resourceType() == ConfigResource.Type.BROKER.id()
-        && resource.resourceName().equals(Integer.toString(settings.nodeId()));
+        && resource.resourceName().equals(Integer.toString(nodeId));
   }
 
   private boolean changesNothing(AlterableConfig config) {
     return config.configOperation() == OpType.SET.id()
         && config.value() != null
-        && settings.hasTlsValue(config.name(), config.value());
+        && hasTlsValue.test(config.name(), config.value());
   }
 }

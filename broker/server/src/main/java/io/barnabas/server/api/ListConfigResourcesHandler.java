@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
@@ -30,12 +31,12 @@ final class ListConfigResourcesHandler extends Handler<ListConfigResourcesReques
           ConfigResource.Type.BROKER,
           ConfigResource.Type.TOPIC);
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
 
   /** Answers from the controller's image. */
-  ListConfigResourcesHandler(ControlContext context) {
+  ListConfigResourcesHandler(Supplier<ClusterImage> images) {
     super(ApiKeys.LIST_CONFIG_RESOURCES, 0, 1);
-    this.context = context;
+    this.images = images;
   }
 
   @Override
@@ -49,7 +50,7 @@ final class ListConfigResourcesHandler extends Handler<ListConfigResourcesReques
       call.answer(answer.setErrorCode(Errors.UNSUPPORTED_VERSION.code()));
       return;
     }
-    ClusterImage image = context.image();
+    ClusterImage image = images.get();
     Collection<ConfigResource.Type> types =
         call.version() == 0
             ? List.of(ConfigResource.Type.CLIENT_METRICS)

@@ -7,6 +7,7 @@ import io.barnabas.net.Call;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -19,17 +20,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
  */
 final class ListPartitionReassignmentsHandler
     extends Handler<ListPartitionReassignmentsRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
 
   /** Answers from the controller's image. */
-  ListPartitionReassignmentsHandler(ControlContext context) {
+  ListPartitionReassignmentsHandler(Supplier<ClusterImage> images) {
     super(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, 0);
-    this.context = context;
+    this.images = images;
   }
 
   @Override
   public void handle(ListPartitionReassignmentsRequestData request, Call call) {
-    ClusterImage image = context.image();
+    ClusterImage image = images.get();
     ListPartitionReassignmentsResponseData answer = new ListPartitionReassignmentsResponseData();
     if (request.topics() == null) {
       image.topics().values().stream()

@@ -43,7 +43,7 @@ final class ListTransactionsHandler extends Handler<ListTransactionsRequestData>
       transactions
           .readAll(state -> TransactionReads.list(state, filter, nowMs))
           .forEach(answer.transactionStates()::addAll);
-      if (!TransactionUpkeep.isNode(call)) {
+      if (!TransactionCoordinators.isNode(call)) {
         Access access = call.access();
         answer
             .transactionStates()

@@ -21,14 +21,13 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Changes the levels of this node's loggers itself, and leaves the settings of all other resources
  * of a request to the handler behind it. The levels last until the process ends.
  */
-final class LoggerLevelsHandler implements ApiHandler<IncrementalAlterConfigsRequestData> {
+final class LoggerLevelsHandler extends Handler<IncrementalAlterConfigsRequestData> {
   private static final byte LOGGERS = ConfigResource.Type.BROKER_LOGGER.id();
 
   private static final Set<String> LEVELS =
@@ -49,24 +48,10 @@ final class LoggerLevelsHandler implements ApiHandler<IncrementalAlterConfigsReq
       ApiHandler<IncrementalAlterConfigsRequestData> others,
       int nodeId,
       Optional<LoggerLevels> loggers) {
+    super(others);
     this.others = others;
     this.nodeId = nodeId;
     this.loggers = loggers;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return others.api();
-  }
-
-  @Override
-  public short oldestVersion() {
-    return others.oldestVersion();
-  }
-
-  @Override
-  public short newestVersion() {
-    return others.newestVersion();
   }
 
   @Override

@@ -1,9 +1,8 @@
 package io.barnabas.server.api;
 
 import io.barnabas.coordinator.transaction.MarkerQueues;
-import io.barnabas.net.peers.Peers;
+import io.barnabas.world.World;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
@@ -13,6 +12,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Sends markers to the leaders of partitions, on this node and on others. */
 final class MarkerLink implements MarkerQueues.Brokers {
+  /** The beginning of the client id with which coordinators send their markers. */
+  static final String CLIENT_ID = "barnabas-markers-";
+
   private static final short VERSION = 2;
 
   /** A little longer than the leaders' own time limit. */
@@ -22,27 +24,25 @@ final class MarkerLink implements MarkerQueues.Brokers {
   private static final int MOST_APPENDERS = 4;
 
   private final Semaphore appenders = new Semaphore(MOST_APPENDERS);
-  private final ControlContext context;
-  private final Handler<WriteTxnMarkersRequestData> here;
-  private final Optional<Peers> peers;
+  private final World world;
+  private final int nodeId;
+  private final InternalClient.Brokers brokers;
 
-  /**
-   * Sends nothing yet.
-   *
-   * @param here writes the markers of this node
-   * @param peers the connections to other nodes; empty on a lone node
-   */
-  MarkerLink(
-      ControlContext context, Handler<WriteTxnMarkersRequestData> here, Optional<Peers> peers) {
-    this.context = context;
-    this.here = here;
-    this.peers = peers;
+  MarkerLink(World world, int nodeId, InternalClient.Brokers brokers) {
+    this.world = world;
+    this.nodeId = nodeId;
+    this.brokers = brokers;
   }
 
   @Override
   public CompletableFuture<WriteTxnMarkersResponseData> write(
       int broker, WriteTxnMarkersRequestData request) {
-    return send(broker, request).thenApply(WriteTxnMarkersResponseData.class::cast);
+    return (broker == nodeId ? writeHere(request) : send(broker, request))
+        .thenApply(WriteTxnMarkersResponseData.class::cast);
+  }
+
+  private CompletableFuture<ApiMessage> send(int broker, WriteTxnMarkersRequestData request) {
+    return brokers.send(broker, ApiKeys.WRITE_TXN_MARKERS, VERSION, request, TIMEOUT_MS);
   }
 
   /**
@@ -56,30 +56,11 @@ final class MarkerLink implements MarkerQueues.Brokers {
     CompletableFuture<CompletableFuture<ApiMessage>> appended = new CompletableFuture<>();
     Runnable append =
         () -> {
-          CompletableFuture<ApiMessage> answer = context.askHere(here, VERSION, request);
+          CompletableFuture<ApiMessage> answer = send(nodeId, request);
           appenders.release();
           appended.complete(answer);
         };
-    context.world().threads().startVirtual("markers", append);
-    return Later.within(context.world(), TIMEOUT_MS, appended.thenCompose(answer -> answer));
-  }
-
-  private CompletableFuture<ApiMessage> send(int broker, WriteTxnMarkersRequestData request) {
-    if (broker == context.nodeId()) {
-      return writeHere(request);
-    }
-    return peers
-        .flatMap(
-            connections ->
-                context
-                    .brokerAddress(broker)
-                    .map(
-                        address ->
-                            connections.send(
-                                address, ApiKeys.WRITE_TXN_MARKERS, VERSION, request, TIMEOUT_MS)))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new IOException("The address of node %s is not known".formatted(broker))));
+    world.threads().startVirtual("markers", append);
+    return Later.within(world, TIMEOUT_MS, appended.thenCompose(answer -> answer));
   }
 }

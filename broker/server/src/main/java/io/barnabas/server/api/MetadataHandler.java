@@ -3,6 +3,7 @@ package io.barnabas.server.api;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
+import io.barnabas.settings.NodeSettings;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -33,14 +34,16 @@ import org.jspecify.annotations.Nullable;
  * authorized operations of the cluster; 12 can ask by topic id; 13 has an error for the whole.
  */
 final class MetadataHandler extends Handler<MetadataRequestData> {
-  private final ControlContext context;
+  private final PartitionView.Source views;
+  private final NodeSettings settings;
   private final TopicCreator creator;
 
   /** Answers from the controller's image. */
-  MetadataHandler(ControlContext context) {
+  MetadataHandler(PartitionView.Source views, NodeSettings settings, TopicCreator creator) {
     super(ApiKeys.METADATA, 0, 13);
-    this.context = context;
-    creator = new TopicCreator(context);
+    this.views = views;
+    this.settings = settings;
+    this.creator = creator;
   }
 
   @Override
@@ -52,11 +55,11 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
               .data());
       return;
     }
-    PartitionView view = context.view(call.client().listenerName());
+    PartitionView view = views.of(call.client().listenerName());
     MetadataResponseData answer =
         new MetadataResponseData()
             .setClusterId(view.image().clusterId())
-            .setControllerId(view.controllerId(context.nodeId()))
+            .setControllerId(view.controllerId(settings.nodeId()))
             .setClusterAuthorizedOperations(
                 request.includeClusterAuthorizedOperations()
                     ? Operations.onCluster(call.access())
@@ -114,8 +117,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
           .forEach(topic -> answer.mustAdd(found(topic, shown)));
       return;
     }
-    boolean creates =
-        request.allowAutoTopicCreation() && context.atStart().createsTopicsWhenAsked();
+    boolean creates = request.allowAutoTopicCreation() && settings.createsTopicsWhenAsked();
     for (Object key : keys(asked)) {
       answer.mustAdd(
           key instanceof Uuid id ? byId(id, shown) : byName((String) key, shown, creates, call));

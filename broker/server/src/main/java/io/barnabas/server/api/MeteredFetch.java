@@ -11,7 +11,6 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /**
@@ -25,7 +24,7 @@ final class MeteredFetch extends Handler<FetchRequestData> {
 
   /** The handler carries the requests out. */
   MeteredFetch(Quotas quotas, FetchHandler handler) {
-    super(ApiKeys.FETCH, handler.oldestVersion(), handler.newestVersion());
+    super(handler);
     this.quotas = quotas;
     this.handler = handler;
   }

@@ -11,7 +11,6 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Slows producers down to their quotas, producer_byte_rate. A request is carried out at once, and
@@ -23,7 +22,7 @@ final class MeteredProduce extends Handler<ProduceRequestData> {
 
   /** The handler carries the requests out. */
   MeteredProduce(Quotas quotas, ApiHandler<ProduceRequestData> handler) {
-    super(ApiKeys.PRODUCE, handler.oldestVersion(), handler.newestVersion());
+    super(handler);
     this.quotas = quotas;
     this.handler = handler;
   }

@@ -44,7 +44,7 @@ final class MeteredRequests<Q extends ApiMessage> extends Handler<Q> {
 
   /** The handler carries the requests out. */
   MeteredRequests(Clock clock, Quotas quotas, ApiHandler<Q> handler) {
-    super(handler.api(), handler.oldestVersion(), handler.newestVersion());
+    super(handler);
     this.clock = clock;
     this.quotas = quotas;
     this.handler = handler;

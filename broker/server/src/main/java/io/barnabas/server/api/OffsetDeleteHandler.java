@@ -1,7 +1,9 @@
 package io.barnabas.server.api;
 
 import io.barnabas.coordinator.group.GroupCommand;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
@@ -18,12 +20,12 @@ import org.apache.kafka.common.resource.ResourceType;
  * not read.
  */
 final class OffsetDeleteHandler extends Handler<OffsetDeleteRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
   private final Groups groups;
 
-  OffsetDeleteHandler(ControlContext context, Groups groups) {
+  OffsetDeleteHandler(Supplier<ClusterImage> images, Groups groups) {
     super(ApiKeys.OFFSET_DELETE, 0, 0);
-    this.context = context;
+    this.images = images;
     this.groups = groups;
   }
 
@@ -34,7 +36,7 @@ final class OffsetDeleteHandler extends Handler<OffsetDeleteRequestData> {
     for (OffsetDeleteRequestTopic topic : request.topics()) {
       if (!call.access().allows(AclOperation.READ, ResourceType.TOPIC, topic.name())) {
         unknown.topics().add(refused(topic, Errors.TOPIC_AUTHORIZATION_FAILED));
-      } else if (context.image().topicByName(topic.name()).isPresent()) {
+      } else if (images.get().topicByName(topic.name()).isPresent()) {
         known.add(topic.duplicate());
       } else {
         unknown.topics().add(refused(topic, Errors.UNKNOWN_TOPIC_OR_PARTITION));

@@ -24,6 +24,12 @@ final class PartitionView {
   private final SortedMap<Integer, Broker> reachable = new TreeMap<>();
   private final SortedMap<Integer, Broker> brokers = new TreeMap<>();
 
+  /** Gives views of the newest image. */
+  @FunctionalInterface
+  interface Source {
+    PartitionView of(String listenerName);
+  }
+
   /**
    * Shows an image.
    *

@@ -1,9 +1,12 @@
 package io.barnabas.server.api;
 
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.cluster.AllocateProducerIds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
+import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +34,8 @@ final class ProducerIds {
 
   /** A tenth of a block. */
   private static final long LOW = AllocateProducerIds.BLOCK_LENGTH / 10;
+
+  private static final long NOT_REGISTERED = -1;
 
   private record Range(long next, long end) {
     long left() {
@@ -95,6 +102,27 @@ final class ProducerIds {
           }
         });
     return next;
+  }
+
+  /** Ids from the blocks that the active controller gives this node. */
+  static ProducerIds of(int nodeId, Supplier<ClusterImage> images, InternalClient client) {
+    return new ProducerIds(
+        () -> {
+          MetadataRecord.BrokerImage self = images.get().brokers().get(nodeId);
+          return client
+              .sendToController(
+                  new AllocateProducerIdsRequestData()
+                      .setBrokerId(nodeId)
+                      .setBrokerEpoch(self == null ? NOT_REGISTERED : self.epoch()))
+              .thenApply(answer -> block((AllocateProducerIdsResponseData) answer));
+        });
+  }
+
+  private static AllocateProducerIds.Block block(AllocateProducerIdsResponseData answer) {
+    Errors error = Errors.forCode(answer.errorCode());
+    Optional<String> why = error == Errors.NONE ? Optional.empty() : Optional.of(error.message());
+    return new AllocateProducerIds.Block(
+        error, why, answer.producerIdStart(), answer.producerIdLen());
   }
 
   /** Gives ids to the waiting requests in their order, until the ids run out. */

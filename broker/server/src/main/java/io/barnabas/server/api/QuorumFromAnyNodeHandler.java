@@ -1,21 +1,19 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
+import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
-import io.barnabas.net.server.EnclosedRequest;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.QuorumStatus;
-import io.barnabas.server.forwarding.Forwarder;
 import io.barnabas.settings.ClusterSettings.Voter;
 import io.barnabas.world.Clock;
+import io.barnabas.world.World;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Asks the active controller to describe the quorum. Without an active controller, answers with
@@ -24,28 +22,28 @@ import org.slf4j.LoggerFactory;
  * <p>Versions 0 to 2, as {@link DescribeQuorumHandler}.
  */
 final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> {
-  private static final Logger LOG = LoggerFactory.getLogger(QuorumFromAnyNodeHandler.class);
-
   /** The pause between two checks that the quorum still has a leader. */
   private static final long PAUSE_NANOS = 200_000_000;
 
-  private final ControlContext context;
-  private final Forwarder forwarder;
-  private final DescribeQuorumHandler handler;
+  private final World world;
+  private final Controller controller;
+  private final int nodeId;
+  private final ApiHandler<DescribeQuorumRequestData> next;
   private final LeaderlessQuorum leaderless;
 
   /**
    * For a node in a cluster of several.
    *
-   * @param handler answers if the active controller is here
+   * @param next forwards the request to the active controller
    */
   QuorumFromAnyNodeHandler(
-      ControlContext context, Forwarder forwarder, DescribeQuorumHandler handler) {
-    super(ApiKeys.DESCRIBE_QUORUM, 0, 2);
-    this.context = context;
-    this.forwarder = forwarder;
-    this.handler = handler;
-    leaderless = new LeaderlessQuorum(context.world(), context.nodeId());
+      World world, Controller controller, int nodeId, ApiHandler<DescribeQuorumRequestData> next) {
+    super(next);
+    this.world = world;
+    this.controller = controller;
+    this.nodeId = nodeId;
+    this.next = next;
+    leaderless = new LeaderlessQuorum(world, nodeId);
   }
 
   @Override
@@ -57,45 +55,31 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
       forward(request, call, answer);
       giveUpOnceLeaderless(call, answer);
     }
-    CompletableFuture<ApiMessage> _ =
-        answer.whenComplete(
-            (message, failure) -> {
-              if (message != null) {
-                call.answer(message);
-              } else {
-                LOG.error("A defect: the quorum could not be described", failure);
-                call.close("The answer could not be made");
-              }
-            });
+    Later.answer(call, answer);
   }
 
   private void forward(
       DescribeQuorumRequestData request, Call call, CompletableFuture<ApiMessage> answer) {
-    EnclosedRequest enclosed =
-        new EnclosedRequest(api(), call.version(), 0, call.clientId(), request);
-    CompletableFuture<ApiMessage> _ =
-        forwarder
-            .forward(handler, enclosed, call.client())
-            .whenComplete(
-                (message, failure) -> {
-                  if (message == null) {
-                    answer.completeExceptionally(failure);
-                  } else if (isFromController(message)) {
-                    answer.complete(message);
-                  } else {
-                    answerAlone(call, answer);
-                  }
-                });
+    next.handle(
+        request,
+        new AnsweringCall(
+            call,
+            response -> {
+              if (isFromController(response)) {
+                answer.complete(response);
+              } else {
+                answerAlone(call, answer);
+              }
+            }));
   }
 
   private boolean isLeaderless() {
-    return context.controller().leadership().leaderId().isEmpty();
+    return controller.leadership().leaderId().isEmpty();
   }
 
   /** Checks the leader at intervals, until the request has an answer. */
   private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> answer) {
-    Clock.Timer _ =
-        context.world().clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, answer));
+    Clock.Timer _ = world.clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, answer));
   }
 
   /** Probes the leader, because an observer is not told when its leader is gone. */
@@ -103,7 +87,7 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
     if (answer.isDone()) {
       return;
     }
-    OptionalInt leader = context.controller().leadership().leaderId();
+    OptionalInt leader = controller.leadership().leaderId();
     CompletableFuture<Void> _ =
         leaderless
             .reachable(known())
@@ -128,10 +112,10 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
   }
 
   private LeaderlessQuorum.Known known() {
-    QuorumStatus status = context.controller().quorumStatus();
+    QuorumStatus status = controller.quorumStatus();
     return new LeaderlessQuorum.Known(
         Errors.NOT_CONTROLLER,
-        "Node %s knows of no active controller.".formatted(context.nodeId()),
+        "Node %s knows of no active controller.".formatted(nodeId),
         status.leadership().epoch(),
         status.voters().stream()
             .map(QuorumStatus.Progress::member)

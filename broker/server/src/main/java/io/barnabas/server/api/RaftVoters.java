@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.control.FutureFailures;
 import io.barnabas.net.Call;
 import io.barnabas.quorum.MembershipException;
@@ -22,19 +23,19 @@ final class RaftVoters {
 
   /** The reason to refuse a request before the quorum sees it, if there is one. */
   static Optional<Refusal> refusal(
-      ControlContext context,
+      Controller controller,
       @Nullable String clusterId,
       int voterId,
       Uuid directoryId,
       String what) {
-    if (clusterId != null && !clusterId.equals(context.image().clusterId())) {
+    if (clusterId != null && !clusterId.equals(controller.image().clusterId())) {
       return Optional.of(
           new Refusal(
               Errors.INCONSISTENT_CLUSTER_ID,
               "This is not the cluster %s but %s"
-                  .formatted(clusterId, context.image().clusterId())));
+                  .formatted(clusterId, controller.image().clusterId())));
     }
-    if (!context.controller().isActive()) {
+    if (!controller.isActive()) {
       return Optional.of(new Refusal(Errors.NOT_CONTROLLER, Errors.NOT_CONTROLLER.message()));
     }
     if (voterId < 0 || directoryId.equals(Uuid.ZERO_UUID)) {

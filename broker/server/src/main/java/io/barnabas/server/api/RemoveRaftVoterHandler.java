@@ -1,7 +1,9 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.net.Call;
 import io.barnabas.server.api.RaftVoters.Refusal;
+import io.barnabas.world.World;
 import java.util.Optional;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
@@ -19,19 +21,25 @@ final class RemoveRaftVoterHandler extends Handler<RemoveRaftVoterRequestData> {
   /** The request has no time-out of its own. */
   private static final int TIMEOUT_MS = 30_000;
 
-  private final ControlContext context;
+  private final World world;
+  private final Controller controller;
 
   /** Removes voters through the controller's quorum. */
-  RemoveRaftVoterHandler(ControlContext context) {
+  RemoveRaftVoterHandler(World world, Controller controller) {
     super(ApiKeys.REMOVE_RAFT_VOTER, 0, 0);
-    this.context = context;
+    this.world = world;
+    this.controller = controller;
   }
 
   @Override
   public void handle(RemoveRaftVoterRequestData request, Call call) {
     Optional<Refusal> refusal =
         RaftVoters.refusal(
-            context, request.clusterId(), request.voterId(), request.voterDirectoryId(), "Remove");
+            controller,
+            request.clusterId(),
+            request.voterId(),
+            request.voterDirectoryId(),
+            "Remove");
     if (refusal.isPresent()) {
       call.answer(answer(refusal.get().error(), refusal.get().message()));
       return;
@@ -39,11 +47,9 @@ final class RemoveRaftVoterHandler extends Handler<RemoveRaftVoterRequestData> {
     RaftVoters.answer(
         call,
         Later.within(
-            context.world(),
+            world,
             TIMEOUT_MS,
-            context
-                .controller()
-                .removeVoter(request.voterId(), RaftVoters.uuid(request.voterDirectoryId()))),
+            controller.removeVoter(request.voterId(), RaftVoters.uuid(request.voterDirectoryId()))),
         RemoveRaftVoterHandler::answer);
   }
 

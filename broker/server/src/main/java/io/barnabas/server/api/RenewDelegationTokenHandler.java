@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.metadata.security.RenewDelegationToken;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
@@ -20,11 +21,14 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class RenewDelegationTokenHandler
     extends DelegationTokenHandler<RenewDelegationTokenRequestData> {
-  private final ControlContext context;
+  private final Controller controller;
+  private final MetadataWriter writer;
 
-  RenewDelegationTokenHandler(ControlContext context, Optional<DelegationTokens> tokens) {
+  RenewDelegationTokenHandler(
+      Controller controller, MetadataWriter writer, Optional<DelegationTokens> tokens) {
     super(ApiKeys.RENEW_DELEGATION_TOKEN, 2, tokens);
-    this.context = context;
+    this.controller = controller;
+    this.writer = writer;
   }
 
   @Override
@@ -38,7 +42,8 @@ final class RenewDelegationTokenHandler
     long periodMs = tokens().settings().periodMs(request.renewPeriodMs());
     Later.answer(
         call,
-        alter(context, request.hmac(), id -> new RenewDelegationToken(id, user, periodMs)),
+        alter(
+            controller, writer, request.hmac(), id -> new RenewDelegationToken(id, user, periodMs)),
         expiryMs -> new RenewDelegationTokenResponseData().setExpiryTimestampMs(expiryMs),
         error -> refusal(request, call, error));
   }
@@ -53,7 +58,7 @@ final class RenewDelegationTokenHandler
   @Override
   Function<ApiMessage, List<Change>> changes(
       RenewDelegationTokenRequestData request, Client client) {
-    String token = tokens().name(context.image(), request.hmac());
+    String token = tokens().name(controller.image(), request.hmac());
     return message -> {
       RenewDelegationTokenResponseData answer = (RenewDelegationTokenResponseData) message;
       Errors error = Errors.forCode(answer.errorCode());

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A fetch in a session. It reads only the partitions that may have news for the client. The others
  * are quiet: the client knows all about them, and the session listens to their replicas.
  */
-final class SessionFetch implements FetchSource {
+final class SessionFetch implements FetchSource<FetchResult> {
   private final FetchReader reader;
   private final FetchSession session;
   private final Clock clock;

@@ -2,6 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
+import io.barnabas.net.Call;
 import io.barnabas.server.api.Change.Deed;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Printable;
@@ -28,35 +29,40 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Lists the {@link Changes} of settings. Only a change that was made shows old and new values, and
+ * Lists changed settings for the audit. Only a change that was made shows old and new values, and
  * never those of a password. A refused request may have a secret under any name.
  *
- * @param before this node's image when the request came
  * @param newest gives this node's image, which has a change once it is answered
  * @param node knows which settings of brokers are passwords
  */
-record SettingChanges(ClusterImage before, Supplier<ClusterImage> newest, NodeSettings node) {
+record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implements Auditor {
   /** Further settings of a resource are not named. */
   private static final int MAX_SETTINGS = 20;
 
   private static final int MAX_VALUE_LENGTH = 100;
   private static final String DEFAULT = "(default)";
 
-  /** For a request that comes now. */
-  SettingChanges(ControlContext context) {
-    this(context.image(), context::image, context.atStart());
+  @Override
+  public boolean covers(ApiMessage request, Call call) {
+    return request instanceof AlterConfigsRequestData all
+        ? !all.validateOnly()
+        : !((IncrementalAlterConfigsRequestData) request).validateOnly();
   }
 
-  Stream<Change> of(ApiMessage request, ApiMessage answer) {
+  @Override
+  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
     return switch (answer) {
       case AlterConfigsResponseData it -> {
         Map<ConfigResource, List<Op>> asked = new HashMap<>();
         for (var each : ((AlterConfigsRequestData) request).resources()) {
           AlteredConfigs all = AlterConfigsHandler.asked(each);
-          asked.put(all.resource(), withOmitted(all));
+          asked.put(all.resource(), withOmitted(before, all));
         }
         yield it.responses().stream()
-            .map(each -> change(each.resourceType(), each.resourceName(), asked, each.errorCode()));
+            .map(
+                each ->
+                    change(
+                        before, each.resourceType(), each.resourceName(), asked, each.errorCode()));
       }
       case IncrementalAlterConfigsResponseData it -> {
         Map<ConfigResource, List<Op>> asked = new HashMap<>();
@@ -65,14 +71,17 @@ record SettingChanges(ClusterImage before, Supplier<ClusterImage> newest, NodeSe
           asked.put(some.resource(), some.ops());
         }
         yield it.responses().stream()
-            .map(each -> change(each.resourceType(), each.resourceName(), asked, each.errorCode()));
+            .map(
+                each ->
+                    change(
+                        before, each.resourceType(), each.resourceName(), asked, each.errorCode()));
       }
       default -> Stream.empty();
     };
   }
 
   /** AlterConfigs deletes the settings that it does not name. */
-  private List<Op> withOmitted(AlteredConfigs all) {
+  private static List<Op> withOmitted(ClusterImage before, AlteredConfigs all) {
     Set<String> omitted = new TreeSet<>(before.configsOf(all.resource()).keySet());
     all.ops().forEach(op -> omitted.remove(op.name()));
     return Stream.concat(
@@ -82,14 +91,20 @@ record SettingChanges(ClusterImage before, Supplier<ClusterImage> newest, NodeSe
   }
 
   private Change change(
-      byte type, String name, Map<ConfigResource, List<Op>> asked, short errorCode) {
+      ClusterImage before,
+      byte type,
+      String name,
+      Map<ConfigResource, List<Op>> asked,
+      short errorCode) {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.forId(type), name);
     Errors error = Errors.forCode(errorCode);
     List<String> settings =
         asked.getOrDefault(resource, List.of()).stream()
-            .sorted(Comparator.comparing(op -> isUnchanged(resource, op)))
+            .sorted(Comparator.comparing(op -> isUnchanged(before, resource, op)))
             .limit(MAX_SETTINGS + 1L)
-            .map(op -> error == Errors.NONE ? made(resource, op) : Change.shortened(op.name()))
+            .map(
+                op ->
+                    error == Errors.NONE ? made(before, resource, op) : Change.shortened(op.name()))
             .collect(Collectors.toCollection(ArrayList::new));
     if (settings.size() > MAX_SETTINGS) {
       settings.set(MAX_SETTINGS, "and more");
@@ -99,11 +114,11 @@ record SettingChanges(ClusterImage before, Supplier<ClusterImage> newest, NodeSe
   }
 
   /** Tools write back all settings. The few that change must come first. */
-  private boolean isUnchanged(ConfigResource resource, Op op) {
+  private static boolean isUnchanged(ClusterImage before, ConfigResource resource, Op op) {
     return op.value().equals(value(before, resource, op));
   }
 
-  private String made(ConfigResource resource, Op op) {
+  private String made(ClusterImage before, ConfigResource resource, Op op) {
     if (resource.type() == ConfigResource.Type.BROKER && !isKnownAsPublic(op.name())) {
       return Change.shortened(op.name());
     }

@@ -4,11 +4,13 @@ import io.barnabas.coordinator.group.GroupReads;
 import io.barnabas.coordinator.group.GroupsState;
 import io.barnabas.coordinator.group.StreamsChecks;
 import io.barnabas.coordinator.group.StreamsReads;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
@@ -27,12 +29,12 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
   private static final int FIRST_WITH_ASSIGNOR = 1;
   private static final byte DESCRIPTION_NOT_STORED = 1;
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
   private final Groups groups;
 
-  StreamsGroupDescribeHandler(ControlContext context, Groups groups) {
+  StreamsGroupDescribeHandler(Supplier<ClusterImage> images, Groups groups) {
     super(ApiKeys.STREAMS_GROUP_DESCRIBE, 0, 1);
-    this.context = context;
+    this.images = images;
     this.groups = groups;
   }
 
@@ -58,7 +60,7 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
   }
 
   private DescribedGroup describe(String group, Call call) {
-    if (!context.image().features().containsKey(Features.STREAMS_VERSION)) {
+    if (!images.get().features().containsKey(Features.STREAMS_VERSION)) {
       return refused(group, Errors.UNSUPPORTED_VERSION);
     } else if (!Rights.allowsGroup(call, AclOperation.DESCRIBE, group)) {
       return refused(group, Errors.GROUP_AUTHORIZATION_FAILED);
@@ -79,7 +81,7 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
       return refused(group, Errors.TOPIC_AUTHORIZATION_FAILED)
           .setErrorMessage("The client lacks the right DESCRIBE on a topic of the group.");
     }
-    Optional<DescribedGroup> found = StreamsReads.describe(state, group, context.image());
+    Optional<DescribedGroup> found = StreamsReads.describe(state, group, images.get());
     return found.orElseGet(
         () ->
             refused(group, Errors.GROUP_ID_NOT_FOUND)

@@ -4,11 +4,13 @@ import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.StreamsAnswer;
 import io.barnabas.coordinator.group.StreamsChecks;
 import io.barnabas.coordinator.streams.Topology;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.Features;
 import io.barnabas.net.Call;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -24,15 +26,16 @@ import org.apache.kafka.common.protocol.Errors;
  * a broker ask for a description of the topology, which this one does not do.
  */
 final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRequestData> {
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
   private final Groups groups;
   private final StreamsTopics topics;
 
-  StreamsGroupHeartbeatHandler(ControlContext context, Groups groups) {
+  StreamsGroupHeartbeatHandler(
+      Supplier<ClusterImage> images, InternalClient client, Groups groups) {
     super(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 1);
-    this.context = context;
+    this.images = images;
     this.groups = groups;
-    topics = new StreamsTopics(context);
+    topics = new StreamsTopics(client);
   }
 
   @Override
@@ -57,7 +60,7 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
 
   /** Checks all that needs no state here, so that the coordinator's thread has less to do. */
   private GroupCommand command(StreamsGroupHeartbeatRequestData request, Call call) {
-    if (!context.image().features().containsKey(Features.STREAMS_VERSION)) {
+    if (!images.get().features().containsKey(Features.STREAMS_VERSION)) {
       throw new UnsupportedVersionException("The cluster's streams.version is 0.");
     }
     if (!Rights.allowsGroup(call, AclOperation.READ, request.groupId())) {

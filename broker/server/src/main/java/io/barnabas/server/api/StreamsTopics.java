@@ -38,14 +38,14 @@ final class StreamsTopics {
   /** The last creation for a group, and the reason if one has failed. */
   private record Attempt(boolean isUnderWay, Optional<String> failure) {}
 
-  private final ControlContext context;
+  private final InternalClient client;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Oldest first. Under the lock. */
   private final LinkedHashMap<String, Attempt> attempts = new LinkedHashMap<>();
 
-  StreamsTopics(ControlContext context) {
-    this.context = context;
+  StreamsTopics(InternalClient client) {
+    this.client = client;
   }
 
   /** Begins to create the topics that a group waits for, and returns the member's answer. */
@@ -93,8 +93,8 @@ final class StreamsTopics {
       CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
       topics.forEach(topic -> request.topics().add(creatable(topic)));
       var _ =
-          context
-              .askFor(call, new CreateTopicsHandler(context), request)
+          client
+              .sendToControllerFor(call, request)
               .thenApply(StreamsTopics::failureIn)
               .exceptionally(_ -> Optional.of("The controller has not answered"))
               .thenAccept(failure -> ended(group, failure));

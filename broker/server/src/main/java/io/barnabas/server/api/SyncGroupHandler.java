@@ -1,7 +1,9 @@
 package io.barnabas.server.api;
 
 import io.barnabas.coordinator.group.GroupCommand;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
@@ -23,12 +25,12 @@ import org.apache.kafka.common.protocol.Errors;
 final class SyncGroupHandler extends Handler<SyncGroupRequestData> {
   private static final int FIRST_WITH_PROTOCOL = 5;
 
-  private final ControlContext context;
+  private final Supplier<ClusterImage> images;
   private final Groups groups;
 
-  SyncGroupHandler(ControlContext context, Groups groups) {
+  SyncGroupHandler(Supplier<ClusterImage> images, Groups groups) {
     super(ApiKeys.SYNC_GROUP, 0, 5);
-    this.context = context;
+    this.images = images;
     this.groups = groups;
   }
 
@@ -44,7 +46,7 @@ final class SyncGroupHandler extends Handler<SyncGroupRequestData> {
         call,
         AclOperation.READ,
         request.groupId(),
-        new GroupCommand.Sync(request, context.image()),
+        new GroupCommand.Sync(request, images.get()),
         answer -> answer,
         error -> new SyncGroupResponseData().setErrorCode(error.code()));
   }

@@ -1,16 +1,10 @@
 package io.barnabas.server.api;
 
-import io.barnabas.control.identity.NewIds;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.TransactionTopic;
-import io.barnabas.metadata.topic.CreateTopics;
-import io.barnabas.metadata.topic.PartitionQuota;
-import io.barnabas.metadata.topic.TopicDefaults;
+import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Call;
-import io.barnabas.settings.GroupCoordinatorSettings;
-import io.barnabas.settings.TransactionSettings;
+import io.barnabas.world.Clock;
 import io.barnabas.world.RareLog;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +12,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -32,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the controller for topics, with this node's defaults. Thread-safe. */
+/**
+ * Creates topics on demand: a feature's as it declares them, others with the defaults. Thread-safe.
+ */
 final class TopicCreator {
   private static final Logger LOG = LoggerFactory.getLogger(TopicCreator.class);
 
@@ -43,30 +37,15 @@ final class TopicCreator {
   private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
   private static final int DEFAULT = -1;
 
-  private final ControlContext context;
+  private final InternalClient client;
+  private final RequestPipeline pipeline;
   private final RareLog reminders;
   private final Map<String, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
 
-  TopicCreator(ControlContext context) {
-    this.context = context;
-    reminders = new RareLog(context.world().clock(), REMINDER_NANOS, MAX_UNDER_WAY);
-  }
-
-  /** The command that creates these topics. */
-  CreateTopics command(
-      List<CreateTopics.NewTopic> topics, boolean validateOnly, PartitionQuota quota) {
-    return new CreateTopics(topics, validateOnly, defaults(), this::newId, quota);
-  }
-
-  private TopicDefaults defaults() {
-    return new TopicDefaults(
-        context.atStart().partitionsOfNewTopics(),
-        context.atStart().replicasOfNewTopics(context.image()),
-        context.settings().topicDefaults(context.image()));
-  }
-
-  private Uuid newId() {
-    return NewIds.draw(context.world().randomness());
+  TopicCreator(Clock clock, InternalClient client, RequestPipeline pipeline) {
+    this.client = client;
+    this.pipeline = pipeline;
+    reminders = new RareLog(clock, REMINDER_NANOS, MAX_UNDER_WAY);
   }
 
   /** Begins to create a topic because a client asked for it; the client will ask again. */
@@ -94,36 +73,48 @@ final class TopicCreator {
         || underWay.putIfAbsent(name, new CompletableFuture<>()) != null) {
       return;
     }
-    ClusterImage image = context.image();
-    if (name.equals(TransactionTopic.NAME) && TransactionTopic.isInTheWay(image)) {
-      deleteUnfit(image.topicByName(name).orElseThrow().id());
+    ClusterImage image = pipeline.image();
+    Optional<InternalTopic> internal = pipeline.topic(name);
+    if (internal.isPresent() && internal.get().lacksCompaction().test(image)) {
+      delete(image.topicByName(name).orElseThrow());
       return;
     }
+    CreatableTopic topic =
+        new CreatableTopic()
+            .setName(name)
+            .setNumPartitions(DEFAULT)
+            .setReplicationFactor((short) DEFAULT);
+    internal.ifPresent(declared -> describe(declared, image, topic));
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
-    request.topics().add(topic(name));
-    CreateTopicsHandler handler = new CreateTopicsHandler(context);
+    request.topics().add(topic);
     CompletableFuture<ApiMessage> _ =
-        call.map(asker -> context.askFor(asker, handler, request))
-            .orElseGet(() -> context.askAudited(handler, request))
+        call.map(asker -> client.sendToControllerFor(asker, request))
+            .orElseGet(() -> client.sendToController(request))
             .whenComplete(
                 (answer, failure) -> ended(name, (CreateTopicsResponseData) answer, failure));
   }
 
-  /**
-   * Deletes a topic that would forget transactions. The next request for it creates the right one.
-   */
-  private void deleteUnfit(Uuid topic) {
+  private static void describe(InternalTopic declared, ClusterImage image, CreatableTopic topic) {
+    topic
+        .setNumPartitions(declared.partitions())
+        .setReplicationFactor((short) declared.replicationFactor().applyAsInt(image));
+    new TreeMap<>(declared.configs())
+        .forEach(
+            (config, value) ->
+                topic.configs().add(new CreatableTopicConfig().setName(config).setValue(value)));
+  }
+
+  /** The next request for the topic creates it as it is declared. */
+  private void delete(TopicImage topic) {
     LOG.info(
         "Topic {} is replaced: an earlier release created it without cleanup.policy=compact",
-        TransactionTopic.NAME);
+        topic.name());
     DeleteTopicsRequestData request =
         new DeleteTopicsRequestData()
             .setTimeoutMs(TIMEOUT_MS)
-            .setTopics(List.of(new DeleteTopicState().setName(null).setTopicId(topic)));
+            .setTopics(List.of(new DeleteTopicState().setName(null).setTopicId(topic.id())));
     CompletableFuture<ApiMessage> _ =
-        context
-            .askAudited(new DeleteTopicsHandler(context), request)
-            .whenComplete((answer, failure) -> end(TransactionTopic.NAME));
+        client.sendToController(request).whenComplete((_, _) -> end(topic.name()));
   }
 
   private void end(String name) {
@@ -131,77 +122,6 @@ final class TopicCreator {
     if (ended != null) {
       ended.complete(null);
     }
-  }
-
-  private CreatableTopic topic(String name) {
-    if (context.atStart().auditTopic().filter(name::equals).isPresent()) {
-      return ofAudit(name);
-    }
-    return switch (name) {
-      case Topic.GROUP_METADATA_TOPIC_NAME -> ofOffsets();
-      case TransactionTopic.NAME -> ofTransactions();
-      default ->
-          new CreatableTopic()
-              .setName(name)
-              .setNumPartitions(DEFAULT)
-              .setReplicationFactor((short) DEFAULT);
-    };
-  }
-
-  private CreatableTopic ofOffsets() {
-    GroupCoordinatorSettings settings = context.atStart().groups();
-    return internal(
-        Topic.GROUP_METADATA_TOPIC_NAME,
-        settings.offsetsPartitions(),
-        context.atStart().replicasOfOffsets(context.image()),
-        Map.of(
-            "cleanup.policy",
-            "compact",
-            "compression.type",
-            "producer",
-            "segment.bytes",
-            Integer.toString(settings.offsetsSegmentBytes())));
-  }
-
-  /** One partition, so that the records are in order. */
-  private CreatableTopic ofAudit(String name) {
-    Map<String, String> configs = new HashMap<>();
-    configs.put("cleanup.policy", "delete");
-    configs.put("retention.ms", Long.toString(TimeUnit.DAYS.toMillis(365)));
-    configs.put("retention.bytes", Long.toString(10L << 30));
-    return internal(name, 1, context.atStart().replicasOfNewTopics(context.image()), configs);
-  }
-
-  private CreatableTopic ofTransactions() {
-    TransactionSettings settings = context.atStart().transactions();
-    Map<String, String> configs = new HashMap<>();
-    configs.put("cleanup.policy", "compact");
-    configs.put("compression.type", "uncompressed");
-    configs.put("unclean.leader.election.enable", "false");
-    configs.put("segment.bytes", Integer.toString(settings.segmentBytes()));
-    context
-        .atStart()
-        .minInsyncOfTransactionState()
-        .ifPresent(replicas -> configs.put("min.insync.replicas", Integer.toString(replicas)));
-    return internal(
-        TransactionTopic.NAME,
-        settings.partitions(),
-        context.atStart().replicasOfTransactionState(context.image()),
-        configs);
-  }
-
-  private static CreatableTopic internal(
-      String name, int partitions, int replicas, Map<String, String> configs) {
-    CreatableTopic topic =
-        new CreatableTopic()
-            .setName(name)
-            .setNumPartitions(partitions)
-            .setReplicationFactor((short) replicas);
-    new TreeMap<>(configs)
-        .forEach(
-            (config, value) ->
-                topic.configs().add(new CreatableTopicConfig().setName(config).setValue(value)));
-    return topic;
   }
 
   private void ended(

@@ -4,8 +4,8 @@ import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
-import io.barnabas.net.ApiHandler;
-import io.barnabas.net.peers.Peers;
+import io.barnabas.net.Call;
+import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.server.verification.CoordinatorLink;
 import io.barnabas.server.verification.KnownTransactions;
 import java.util.HashSet;
@@ -16,7 +16,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -32,32 +32,42 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The coordinators of transactions, on this node and on others. */
-final class TransactionCoordinators implements CoordinatorLink, KnownTransactions {
+public final class TransactionCoordinators
+    implements CoordinatorLink, KnownTransactions, AutoCloseable {
+  /** The beginning of the client id with which nodes ask coordinators. */
+  static final String CLIENT_ID = "barnabas-transactions-";
+
   private static final short ADD_VERSION = 5;
   private static final short LIST_VERSION = 0;
   private static final short DESCRIBE_VERSION = 0;
   private static final int TIMEOUT_MS = 5_000;
 
-  private final ControlContext context;
-  private final NodeRequests requests;
+  private final Supplier<ClusterImage> images;
+  private final InternalClient.Brokers requests;
+
+  /** Opens no connection yet. */
+  public TransactionCoordinators(Supplier<ClusterImage> images, InternalClient client) {
+    this.images = images;
+    requests = client.toBrokers(CLIENT_ID, PeerLimits.forClients());
+  }
 
   /**
-   * Asks nothing yet.
-   *
-   * @param peers the connections to other nodes; empty on a lone node
-   * @param here this node's own handler of an API
+   * Whether another node asks. A node must see all transactions, because it aborts those that no
+   * coordinator knows. Other clients see only the transactions that Kafka would show them, even
+   * with the rights of a node.
    */
-  TransactionCoordinators(
-      ControlContext context,
-      Optional<Peers> peers,
-      Function<ApiKeys, Optional<ApiHandler<?>>> here) {
-    this.context = context;
-    requests = new NodeRequests(context, peers, here);
+  static boolean isNode(Call call) {
+    return call.clientId().startsWith(CLIENT_ID) && call.access().mayBeNode();
+  }
+
+  @Override
+  public void close() {
+    requests.close();
   }
 
   @Override
   public OptionalInt coordinator(String transactionalId) {
-    ClusterImage image = context.image();
+    ClusterImage image = images.get();
     Optional<TopicImage> topic = image.topicByName(Topic.TRANSACTION_STATE_TOPIC_NAME);
     if (topic.isEmpty()) {
       return OptionalInt.empty();
@@ -97,8 +107,8 @@ final class TransactionCoordinators implements CoordinatorLink, KnownTransaction
   /** The nodes that coordinate transactions. */
   private Set<Integer> nodes() {
     Set<Integer> nodes = new HashSet<>();
-    context
-        .image()
+    images
+        .get()
         .topicByName(Topic.TRANSACTION_STATE_TOPIC_NAME)
         .ifPresent(topic -> topic.partitions().values().forEach(each -> nodes.add(each.leader())));
     return nodes;

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.metadata.cluster.UnregisterBroker;
 import io.barnabas.net.Call;
 import java.util.concurrent.CompletableFuture;
@@ -10,18 +11,17 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Takes a broker that is gone out of the cluster for good. Version 0. */
 final class UnregisterBrokerHandler extends Handler<UnregisterBrokerRequestData> {
-  private final ControlContext context;
+  private final Controller controller;
 
-  UnregisterBrokerHandler(ControlContext context) {
+  UnregisterBrokerHandler(Controller controller) {
     super(ApiKeys.UNREGISTER_BROKER, 0, 0);
-    this.context = context;
+    this.controller = controller;
   }
 
   @Override
   public void handle(UnregisterBrokerRequestData request, Call call) {
     CompletableFuture<?> _ =
-        context
-            .controller()
+        controller
             .submit(new UnregisterBroker(request.brokerId()))
             .whenComplete(
                 (done, failure) -> {

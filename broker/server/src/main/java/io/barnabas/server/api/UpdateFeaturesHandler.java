@@ -1,9 +1,11 @@
 package io.barnabas.server.api;
 
+import io.barnabas.control.Controller;
 import io.barnabas.metadata.cluster.UpdateFeatures;
 import io.barnabas.metadata.cluster.UpdateFeatures.Result;
 import io.barnabas.metadata.cluster.UpdateFeatures.Update;
 import io.barnabas.net.Call;
+import io.barnabas.world.World;
 import java.util.List;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
@@ -23,12 +25,16 @@ import org.apache.kafka.common.protocol.Errors;
 final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
   private static final int NO_RESULTS = 2;
 
-  private final ControlContext context;
+  private final World world;
+  private final Controller controller;
+  private final int nodeId;
 
   /** Changes through the controller. */
-  UpdateFeaturesHandler(ControlContext context) {
+  UpdateFeaturesHandler(World world, Controller controller, int nodeId) {
     super(ApiKeys.UPDATE_FEATURES, 0, 2);
-    this.context = context;
+    this.world = world;
+    this.controller = controller;
+    this.nodeId = nodeId;
   }
 
   @Override
@@ -41,11 +47,9 @@ final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
     Later.answer(
         call,
         Later.within(
-            context.world(),
+            world,
             request.timeoutMs(),
-            context
-                .controller()
-                .submit(new UpdateFeatures(context.nodeId(), updates, request.validateOnly()))),
+            controller.submit(new UpdateFeatures(nodeId, updates, request.validateOnly()))),
         result -> answer(result, features, call.version()),
         error ->
             new UpdateFeaturesResponseData()

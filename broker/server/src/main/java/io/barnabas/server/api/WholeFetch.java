@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A fetch of all partitions that its request names. */
-final class WholeFetch implements FetchSource {
+final class WholeFetch implements FetchSource<FetchResult> {
   private final FetchReader reader;
   private final List<FetchedPartition> partitions;
   private volatile @Nullable FetchResult last;

@@ -10,7 +10,6 @@ import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -52,13 +51,13 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
 
   private final World world;
   private final Replicas replicas;
-  private final Groups groups;
+  private final OffsetMarkers offsets;
 
-  WriteTxnMarkersHandler(World world, Replicas replicas, Groups groups) {
+  WriteTxnMarkersHandler(World world, Replicas replicas, OffsetMarkers offsets) {
     super(ApiKeys.WRITE_TXN_MARKERS, 1, 2);
     this.world = world;
     this.replicas = replicas;
-    this.groups = groups;
+    this.offsets = offsets;
   }
 
   @Override
@@ -122,10 +121,9 @@ final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
       }
       Replica replica = replicas.require(partition);
       if (partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
-        CompletableFuture<Object> _ =
-            groups
-                .coordinator()
-                .endTransaction(partition.partition(), end)
+        var _ =
+            offsets
+                .write(partition.partition(), end)
                 .whenComplete((done, failure) -> writing.accept(error(failure)));
       } else if (Topic.isInternal(partition.topic())) {
         throw new InvalidTopicException("There are no transactions in " + partition.topic());

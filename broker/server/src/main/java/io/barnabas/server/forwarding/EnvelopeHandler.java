@@ -7,6 +7,7 @@ import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.server.api.Handler;
 import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * requests of many clients, so it is never closed because of one of them. This handler trusts the
  * client's identity in the Envelope, so it must only be served on listeners for nodes.
  */
-public final class EnvelopeHandler implements ApiHandler<EnvelopeRequestData> {
+public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
   private static final Logger LOG = LoggerFactory.getLogger(EnvelopeHandler.class);
 
   private final Controller controller;
@@ -45,26 +46,12 @@ public final class EnvelopeHandler implements ApiHandler<EnvelopeRequestData> {
    */
   public EnvelopeHandler(
       Controller controller, Admission admission, Collection<? extends ApiHandler<?>> handlers) {
+    super(ApiKeys.ENVELOPE, 0, 0);
     this.controller = controller;
     this.admission = admission;
     for (ApiHandler<?> handler : handlers) {
       this.handlers.put(handler.api(), handler);
     }
-  }
-
-  @Override
-  public ApiKeys api() {
-    return ApiKeys.ENVELOPE;
-  }
-
-  @Override
-  public short oldestVersion() {
-    return 0;
-  }
-
-  @Override
-  public short newestVersion() {
-    return 0;
   }
 
   @Override

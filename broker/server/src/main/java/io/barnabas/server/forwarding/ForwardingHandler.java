@@ -3,8 +3,8 @@ package io.barnabas.server.forwarding;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.server.api.Handler;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Forwards the requests of one API to the active controller, where the wrapped handler carries them
  * out.
  */
-public final class ForwardingHandler<Q extends ApiMessage> implements ApiHandler<Q> {
+public final class ForwardingHandler<Q extends ApiMessage> extends Handler<Q> {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardingHandler.class);
 
   private final Forwarder forwarder;
@@ -21,23 +21,9 @@ public final class ForwardingHandler<Q extends ApiMessage> implements ApiHandler
 
   /** Forwards the requests that this handler serves. */
   public ForwardingHandler(Forwarder forwarder, ApiHandler<Q> handler) {
+    super(handler);
     this.forwarder = forwarder;
     this.handler = handler;
-  }
-
-  @Override
-  public ApiKeys api() {
-    return handler.api();
-  }
-
-  @Override
-  public short oldestVersion() {
-    return handler.oldestVersion();
-  }
-
-  @Override
-  public short newestVersion() {
-    return handler.newestVersion();
   }
 
   @Override

@@ -9,7 +9,9 @@ import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.net.ApiHandler;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.server.quotas.Quotas;
 import io.barnabas.server.verification.TransactionVerifier;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -24,6 +26,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The data handlers of node 1 on a log directory, led by whatever image a test makes. */
 final class DataNode {
@@ -54,7 +58,7 @@ final class DataNode {
             world,
             replicas,
             () -> image,
-            new DataApis.Limits(1 << 20, sessionSlots, "PLAINTEXT"::equals, true));
+            new FetchLimits(1 << 20, sessionSlots, "PLAINTEXT"::equals, true));
     apply(
         List.of(
             new MetadataRecord.BrokerRegistered(broker(1, "one")),
@@ -83,6 +87,25 @@ final class DataNode {
         new Uuid(0, id),
         Optional.of("rack-" + host),
         List.of(new MetadataRecord.Endpoint("PLAINTEXT", "PLAINTEXT", host, 9092)));
+  }
+
+  /** A new handler of one of the APIs for records. */
+  @SuppressWarnings("unchecked")
+  ApiHandler<ApiMessage> handler(ApiKeys api) {
+    Feature records =
+        new RecordsFeature(
+            world,
+            this::image,
+            replicas,
+            new Quotas(world.clock(), this::image),
+            new TransactionVerifier(world, coordinator),
+            new FetchLimits(1 << 20, 0, _ -> false, false));
+    return (ApiHandler<ApiMessage>)
+        records.routes().stream()
+            .map(Route::handler)
+            .filter(each -> each.api() == api)
+            .findFirst()
+            .orElseThrow();
   }
 
   ClusterImage image() {

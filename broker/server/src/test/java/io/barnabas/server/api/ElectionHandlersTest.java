@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import static io.barnabas.server.api.ControlHandlersTest.ask;
+import static io.barnabas.server.api.ControlNode.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.control.BrokerRequests;
@@ -34,30 +34,30 @@ class ElectionHandlersTest {
   private static final byte PREFERRED = 0;
 
   /** With the topic "t" of two partitions. */
-  private static void run(BiConsumer<ControlContext, TopicImage> body) {
-    ControlHandlersTest.run(
-        context -> {
+  private static void run(BiConsumer<ControlNode, TopicImage> body) {
+    ControlNode.run(
+        node -> {
           CreateTopics command =
               new CreateTopics(
                   List.of(new CreateTopics.NewTopic("t", 2, 1, List.of(), Map.of())),
                   false,
                   new TopicDefaults(1, 1, Map.of()),
                   () -> new Uuid(3, 4));
-          context.controller().submit(command).join();
-          body.accept(context, context.image().topicByName("t").orElseThrow());
+          node.controller().submit(command).join();
+          body.accept(node, node.image().topicByName("t").orElseThrow());
         });
   }
 
   @Test
   void electionsAreAnsweredByPartition() {
     run(
-        (context, topic) -> {
+        (node, topic) -> {
           ElectLeadersRequestData request =
               new ElectLeadersRequestData().setElectionType(PREFERRED).setTimeoutMs(1_000);
           request
               .topicPartitions()
               .add(new TopicPartitions().setTopic("t").setPartitions(List.of(1, 7)));
-          ElectLeadersResponseData answer = elect(context, request);
+          ElectLeadersResponseData answer = elect(node, request);
           assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
           assertThat(answer.replicaElectionResults())
               .singleElement()
@@ -68,17 +68,16 @@ class ElectionHandlersTest {
                           .extracting(result -> Errors.forCode(result.errorCode()))
                           .containsExactly(
                               Errors.ELECTION_NOT_NEEDED, Errors.UNKNOWN_TOPIC_OR_PARTITION));
-          assertThat(elect(context, request.setTopicPartitions(null)).replicaElectionResults())
+          assertThat(elect(node, request.setTopicPartitions(null)).replicaElectionResults())
               .isEmpty();
-          assertThat(elect(context, request.setElectionType((byte) 9)).errorCode())
+          assertThat(elect(node, request.setElectionType((byte) 9)).errorCode())
               .isEqualTo(Errors.INVALID_REQUEST.code());
         });
   }
 
-  private static ElectLeadersResponseData elect(
-      ControlContext context, ElectLeadersRequestData request) {
+  private static ElectLeadersResponseData elect(ControlNode node, ElectLeadersRequestData request) {
     return ask(
-        new ElectLeadersHandler(context, Optional.empty()),
+        new ElectLeadersHandler(node::image, node.writer(), Optional.empty()),
         ELECT,
         request,
         ElectLeadersResponseData.class);
@@ -87,13 +86,13 @@ class ElectionHandlersTest {
   @Test
   void theLeaderLearnsWhatItsPartitionIsLike() {
     run(
-        (context, topic) -> {
-          AlterPartitionRequestData request = alteration(context, topic);
-          AlterPartitionResponseData answer = alter(context, request);
+        (node, topic) -> {
+          AlterPartitionRequestData request = alteration(node, topic);
+          AlterPartitionResponseData answer = alter(node, request);
           assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
           AlterPartitionResponseData.PartitionData partition =
               answer.topics().getFirst().partitions().getFirst();
-          PartitionImage state = context.image().partition(topic.id(), 1).orElseThrow();
+          PartitionImage state = node.image().partition(topic.id(), 1).orElseThrow();
           assertThat(partition)
               .isEqualTo(
                   new AlterPartitionResponseData.PartitionData()
@@ -102,13 +101,13 @@ class ElectionHandlersTest {
                       .setLeaderEpoch(state.leaderEpoch())
                       .setIsr(List.of(1))
                       .setPartitionEpoch(state.partitionEpoch()));
-          assertThat(alter(context, request.setBrokerEpoch(99)).errorCode())
+          assertThat(alter(node, request.setBrokerEpoch(99)).errorCode())
               .isEqualTo(Errors.STALE_BROKER_EPOCH.code());
         });
   }
 
-  private static AlterPartitionRequestData alteration(ControlContext context, TopicImage topic) {
-    long epoch = context.image().broker(1).orElseThrow().epoch();
+  private static AlterPartitionRequestData alteration(ControlNode node, TopicImage topic) {
+    long epoch = node.image().broker(1).orElseThrow().epoch();
     return new AlterPartitionRequestData()
         .setBrokerId(1)
         .setBrokerEpoch(epoch)
@@ -128,9 +127,9 @@ class ElectionHandlersTest {
   }
 
   private static AlterPartitionResponseData alter(
-      ControlContext context, AlterPartitionRequestData request) {
+      ControlNode node, AlterPartitionRequestData request) {
     return ask(
-        new AlterPartitionHandler(new BrokerRequests(context.controller())),
+        new AlterPartitionHandler(new BrokerRequests(node.controller())),
         ALTER,
         request,
         AlterPartitionResponseData.class);
@@ -139,12 +138,12 @@ class ElectionHandlersTest {
   @Test
   void aBrokerSaysWhereItsReplicasAre() {
     run(
-        (context, topic) -> {
+        (node, topic) -> {
           Uuid directory = new Uuid(6, 6);
           AssignReplicasToDirsRequestData request =
               new AssignReplicasToDirsRequestData()
                   .setBrokerId(1)
-                  .setBrokerEpoch(context.image().broker(1).orElseThrow().epoch())
+                  .setBrokerEpoch(node.image().broker(1).orElseThrow().epoch())
                   .setDirectories(
                       List.of(
                           new DirectoryData()
@@ -154,14 +153,14 @@ class ElectionHandlersTest {
                                       new AssignReplicasToDirsRequestData.TopicData()
                                           .setTopicId(topic.id())
                                           .setPartitions(List.of(assigned(0), assigned(5)))))));
-          AssignReplicasToDirsResponseData answer = assign(context, request);
+          AssignReplicasToDirsResponseData answer = assign(node, request);
           assertThat(answer.directories().getFirst().id()).isEqualTo(directory);
           assertThat(answer.directories().getFirst().topics().getFirst().partitions())
               .extracting(each -> Errors.forCode(each.errorCode()))
               .containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-          assertThat(context.image().partition(topic.id(), 0).orElseThrow().directoryOf(1))
+          assertThat(node.image().partition(topic.id(), 0).orElseThrow().directoryOf(1))
               .isEqualTo(directory);
-          assertThat(assign(context, request.setBrokerEpoch(99)).errorCode())
+          assertThat(assign(node, request.setBrokerEpoch(99)).errorCode())
               .isEqualTo(Errors.STALE_BROKER_EPOCH.code());
         });
   }
@@ -171,9 +170,9 @@ class ElectionHandlersTest {
   }
 
   private static AssignReplicasToDirsResponseData assign(
-      ControlContext context, AssignReplicasToDirsRequestData request) {
+      ControlNode node, AssignReplicasToDirsRequestData request) {
     return ask(
-        new AssignReplicasToDirsHandler(new BrokerRequests(context.controller())),
+        new AssignReplicasToDirsHandler(new BrokerRequests(node.controller())),
         ASSIGN,
         request,
         AssignReplicasToDirsResponseData.class);

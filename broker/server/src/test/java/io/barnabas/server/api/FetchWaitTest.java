@@ -14,14 +14,14 @@ class FetchWaitTest {
   private static final long SECOND_NANOS = 1_000_000_000;
 
   /** Finds nothing at first, and then cannot be read. */
-  private record Defective(List<String> calls) implements FetchSource {
+  private record Defective(List<String> calls) implements FetchSource<FetchSource.Result> {
     @Override
-    public FetchResult readFirst() {
+    public FetchSource.Result readFirst() {
       return read();
     }
 
     @Override
-    public FetchResult read() {
+    public FetchSource.Result read() {
       throw new IllegalStateException("a defect");
     }
 
@@ -43,8 +43,8 @@ class FetchWaitTest {
     RunEnd end =
         world.run(
             () -> {
-              FetchWait wait =
-                  new FetchWait(
+              FetchWait<FetchSource.Result> wait =
+                  new FetchWait<>(
                       world,
                       new Defective(calls),
                       1,

@@ -3,9 +3,6 @@ package io.barnabas.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.control.Controller;
-import io.barnabas.coordinator.group.GroupCommand;
-import io.barnabas.coordinator.group.GroupsState;
-import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.LogDirectoryOptions;
@@ -119,42 +116,50 @@ class ForwardingTest {
               id,
               settings::topicDefaults,
               ReplicaLinks.none());
-      ControlContext context =
-          new ControlContext(
+      Forwarder forwarder =
+          new Forwarder(
               machine,
-              settings,
               controller,
-              replicas,
-              LogDirectories.of(directory),
-              () -> CompletableFuture.completedFuture(null),
+              new Forwarder.Connections(
+                  new Peers(machine, "forward", PeerLimits.forClients()),
+                  new Peers(machine, "forward-slow", PeerLimits.forClients())),
+              id,
+              LISTENER,
+              Admission.UNLIMITED);
+      Quotas quotas = new Quotas(machine.clock(), controller::image);
+      AuditLog audit = new AuditLog(machine.clock(), new AuditTrail(machine, id, false));
+      RequestPipeline pipeline =
+          new RequestPipeline(
+              machine.clock(),
+              controller,
               Admission.UNLIMITED,
-              Optional.of(
-                  new Forwarder(
-                      machine,
-                      controller,
-                      new Forwarder.Connections(
-                          new Peers(machine, "forward", PeerLimits.forClients()),
-                          new Peers(machine, "forward-slow", PeerLimits.forClients())),
-                      id,
-                      LISTENER,
-                      Admission.UNLIMITED)),
-              new Quotas(machine.clock(), controller::image),
-              new AuditLog(machine.clock(), new AuditTrail(machine, id, false)));
-      Coordinator<GroupsState, GroupCommand> groups =
-          GroupCoordination.of(machine, settings.atStart(), replicas);
+              quotas,
+              audit,
+              Optional.of(forwarder));
+      InternalClient client = new InternalClient(machine, id, LISTENER, pipeline);
+      MetadataWriter writer =
+          new MetadataWriter(machine, controller, () -> CompletableFuture.completedFuture(null));
+      NodeSettings atStart = settings.atStart();
+      pipeline.install(
+          List.of(
+              new DiscoveryFeature(atStart, controller::image, replicas, client),
+              new TopicsFeature(machine.randomness(), settings, controller::image, writer, quotas),
+              new PartitionsFeature(machine, atStart, controller, writer, Optional.empty()),
+              new ConfigsFeature(settings, controller::image, writer, (_, _) -> false),
+              new QuorumFeature(machine, atStart, controller, Optional.empty()),
+              new TransactionsFeature(
+                  machine,
+                  atStart,
+                  controller,
+                  replicas,
+                  client,
+                  _ -> new CompletableFuture<>(),
+                  (_, _) -> new CompletableFuture<>())));
       ClientServer.start(
           machine,
           new ConnectionLimits(100, 1 << 20, 10 << 20, 60_000),
           List.of(new ListenerBinding(LISTENER, new InetSocketAddress(PORT))),
-          Handlers.of(
-                  context,
-                  new Handlers.Parts(
-                      Optional.empty(),
-                      groups,
-                      TransactionCoordination.start(context, groups, machine),
-                      Optional.empty(),
-                      Optional.empty()))
-              .forNodes());
+          pipeline.byListener(id, Set.of(LISTENER), "CONTROLLER").apply(LISTENER));
     }
 
     private void register() {

@@ -45,7 +45,7 @@ class HangingTransactionsTest {
 
   /** With a transaction of producer 5 that is open. */
   private static void run(KnownTransactions known, Body body) {
-    run(known, TransactionUpkeep::write, body);
+    run(known, TransactionsFeature::write, body);
   }
 
   private static void run(
@@ -137,7 +137,7 @@ class HangingTransactionsTest {
           PartitionImage both = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
           node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 0, both)));
           CompletableFuture<?> abort =
-              TransactionUpkeep.write(replica, new TransactionEnd(5, (short) 0, 0, false, 1));
+              TransactionsFeature.write(replica, new TransactionEnd(5, (short) 0, 0, false, 1));
           node.world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           assertThat(abort).isNotDone();
           node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 0, DataNode.led(2, 2))));

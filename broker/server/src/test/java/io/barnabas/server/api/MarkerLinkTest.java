@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.Call;
-import java.util.Optional;
+import io.barnabas.net.peers.PeerLimits;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -17,19 +18,21 @@ class MarkerLinkTest {
   /** The caller may be the only thread of a healthy disk. */
   @Test
   void aMarkerForAHungDiskOfThisNodeDoesNotHoldItsCallerAndFailsInTime() {
-    ControlHandlersTest.run(
-        context -> {
+    ControlNode.run(
+        node -> {
           Handler<WriteTxnMarkersRequestData> hung =
               new Handler<>(ApiKeys.WRITE_TXN_MARKERS, 1, 2) {
                 @Override
                 public void handle(WriteTxnMarkersRequestData request, Call call) {
-                  context.world().threads().sleep(TimeUnit.MINUTES.toNanos(1));
+                  node.world().threads().sleep(TimeUnit.MINUTES.toNanos(1));
                   call.answer(new WriteTxnMarkersResponseData());
                 }
               };
+          node.install(() -> List.of(Route.local(hung)));
           CompletableFuture<WriteTxnMarkersResponseData> answer =
-              new MarkerLink(context, hung, Optional.empty())
-                  .write(context.nodeId(), new WriteTxnMarkersRequestData());
+              new MarkerLink(
+                      node.world(), 1, node.client().toBrokers("markers", PeerLimits.forClients()))
+                  .write(1, new WriteTxnMarkersRequestData());
           assertThat(answer).isNotDone();
           assertThatThrownBy(answer::join).hasCauseInstanceOf(TimeoutException.class);
         });

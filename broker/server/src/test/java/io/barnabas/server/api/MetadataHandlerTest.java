@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -25,9 +26,8 @@ class MetadataHandlerTest {
   private static final int LATEST = 13;
 
   /** Broker 1 has no listener at all, broker 2 the one that clients come in by. */
-  private static void createOn(ControlContext context, List<Integer> brokers) {
-    context
-        .controller()
+  private static void createOn(ControlNode node, List<Integer> brokers) {
+    node.controller()
         .submit(
             new RegisterBroker(
                 2,
@@ -43,15 +43,18 @@ class MetadataHandlerTest {
         .add(new CreatableReplicaAssignment().setPartitionIndex(0).setBrokerIds(brokers));
     CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(1_000);
     request.topics().add(topic);
-    ControlHandlersTest.ask(
-        new CreateTopicsHandler(context), CREATE_TOPICS, request, CreateTopicsResponseData.class);
+    ControlNode.ask(
+        node.handler(ApiKeys.CREATE_TOPICS),
+        CREATE_TOPICS,
+        request,
+        CreateTopicsResponseData.class);
   }
 
-  private static MetadataResponsePartition ask(ControlContext context, int version) {
+  private static MetadataResponsePartition ask(ControlNode node, int version) {
     MetadataRequestData request =
         new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName("t")));
-    return ControlHandlersTest.ask(
-            new MetadataHandler(context), version, request, MetadataResponseData.class)
+    return ControlNode.ask(
+            node.handler(ApiKeys.METADATA), version, request, MetadataResponseData.class)
         .topics()
         .find("t")
         .partitions()
@@ -60,11 +63,11 @@ class MetadataHandlerTest {
 
   @Test
   void aLeaderWithoutTheClientsListener() {
-    ControlHandlersTest.run(
-        context -> {
-          createOn(context, List.of(1));
+    ControlNode.run(
+        node -> {
+          createOn(node, List.of(1));
           for (int version = 0; version <= LATEST; version++) {
-            MetadataResponsePartition partition = ask(context, version);
+            MetadataResponsePartition partition = ask(node, version);
             assertThat(error(partition.errorCode()))
                 .as("version %s", version)
                 .isEqualTo(version < 6 ? Errors.LEADER_NOT_AVAILABLE : Errors.LISTENER_NOT_FOUND);
@@ -75,13 +78,13 @@ class MetadataHandlerTest {
 
   @Test
   void clientsOfTheFirstVersionHearOfNoBrokerWithoutAnAddress() {
-    ControlHandlersTest.run(
-        context -> {
-          createOn(context, List.of(2, 1));
-          assertThat(ask(context, 0).replicaNodes()).containsExactly(2);
-          assertThat(error(ask(context, 0).errorCode())).isEqualTo(Errors.REPLICA_NOT_AVAILABLE);
-          assertThat(ask(context, 1).replicaNodes()).containsExactly(2, 1);
-          assertThat(error(ask(context, 1).errorCode())).isEqualTo(Errors.NONE);
+    ControlNode.run(
+        node -> {
+          createOn(node, List.of(2, 1));
+          assertThat(ask(node, 0).replicaNodes()).containsExactly(2);
+          assertThat(error(ask(node, 0).errorCode())).isEqualTo(Errors.REPLICA_NOT_AVAILABLE);
+          assertThat(ask(node, 1).replicaNodes()).containsExactly(2, 1);
+          assertThat(error(ask(node, 1).errorCode())).isEqualTo(Errors.NONE);
         });
   }
 }

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import static io.barnabas.server.api.ControlHandlersTest.ask;
+import static io.barnabas.server.api.ControlNode.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.MetadataRecord;
@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -28,29 +29,29 @@ class RaftVoterHandlersTest {
 
   @Test
   void theQuorumIsDescribed() {
-    ControlHandlersTest.run(
-        context -> {
-          DescribeQuorumResponseData answer = describe(context, Topic.CLUSTER_METADATA_TOPIC_NAME);
+    ControlNode.run(
+        node -> {
+          DescribeQuorumResponseData answer = describe(node, Topic.CLUSTER_METADATA_TOPIC_NAME);
           assertThat(answer.errorCode()).isEqualTo(Errors.NONE.code());
           PartitionData partition = answer.topics().getFirst().partitions().getFirst();
-          assertThat(partition.leaderId()).isEqualTo(context.nodeId());
-          assertThat(partition.leaderEpoch()).isEqualTo(context.controller().leadership().epoch());
+          assertThat(partition.leaderId()).isEqualTo(1);
+          assertThat(partition.leaderEpoch()).isEqualTo(node.controller().leadership().epoch());
           assertThat(partition.highWatermark()).isGreaterThan(1);
           assertThat(partition.observers()).isEmpty();
           assertThat(partition.currentVoters())
               .singleElement()
               .satisfies(
                   voter -> {
-                    assertThat(voter.replicaId()).isEqualTo(context.nodeId());
+                    assertThat(voter.replicaId()).isEqualTo(1);
                     assertThat(voter.logEndOffset()).isEqualTo(partition.highWatermark());
                   });
           assertThat(answer.nodes()).hasSize(1);
-          assertThat(describe(context, "t").topics().getFirst().partitions().getFirst().errorCode())
+          assertThat(describe(node, "t").topics().getFirst().partitions().getFirst().errorCode())
               .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         });
   }
 
-  private static DescribeQuorumResponseData describe(ControlContext context, String topic) {
+  private static DescribeQuorumResponseData describe(ControlNode node, String topic) {
     DescribeQuorumRequestData request =
         new DescribeQuorumRequestData()
             .setTopics(
@@ -62,22 +63,22 @@ class RaftVoterHandlersTest {
                                 new DescribeQuorumRequestData.PartitionData()
                                     .setPartitionIndex(0)))));
     return ask(
-        new DescribeQuorumHandler(context), DESCRIBE, request, DescribeQuorumResponseData.class);
+        node.handler(ApiKeys.DESCRIBE_QUORUM), DESCRIBE, request, DescribeQuorumResponseData.class);
   }
 
   @Test
   void aRequestForAVoterIsChecked() {
-    ControlHandlersTest.run(
-        context -> {
+    ControlNode.run(
+        node -> {
           AddRaftVoterRequestData request =
               new AddRaftVoterRequestData()
                   .setClusterId("another")
                   .setTimeoutMs(1_000)
                   .setVoterId(2)
                   .setVoterDirectoryId(DIRECTORY);
-          assertAdded(context, request, Errors.INCONSISTENT_CLUSTER_ID);
-          request.setClusterId(context.image().clusterId());
-          assertAdded(context, request, Errors.INVALID_REQUEST);
+          assertAdded(node, request, Errors.INCONSISTENT_CLUSTER_ID);
+          request.setClusterId(node.image().clusterId());
+          assertAdded(node, request, Errors.INVALID_REQUEST);
           request
               .listeners()
               .add(
@@ -85,25 +86,23 @@ class RaftVoterHandlersTest {
                       .setName("CONTROLLER")
                       .setHost("there")
                       .setPort(9093));
-          assertAdded(context, request.setVoterId(context.nodeId()), Errors.DUPLICATE_VOTER);
-          assertAdded(context, request.setVoterDirectoryId(Uuid.ZERO_UUID), Errors.INVALID_REQUEST);
-          assertThat(
-                  add(context, request.setVoterId(2).setVoterDirectoryId(DIRECTORY)).errorMessage())
+          assertAdded(node, request.setVoterId(1), Errors.DUPLICATE_VOTER);
+          assertAdded(node, request.setVoterDirectoryId(Uuid.ZERO_UUID), Errors.INVALID_REQUEST);
+          assertThat(add(node, request.setVoterId(2).setVoterDirectoryId(DIRECTORY)).errorMessage())
               .contains("controller.quorum.voters");
         });
   }
 
   @Test
   void aNodeThatIsNoControllerGetsNoVote() {
-    ControlHandlersTest.run(
-        context -> {
+    ControlNode.run(
+        node -> {
           MetadataRecord.ControllerImage self =
-              new MetadataRecord.ControllerImage(
-                  context.nodeId(), new Uuid(7, 7), List.of(), List.of());
-          context.controller().submit(new RegisterController(self)).join();
+              new MetadataRecord.ControllerImage(1, new Uuid(7, 7), List.of(), List.of());
+          node.controller().submit(new RegisterController(self)).join();
           AddRaftVoterRequestData request =
               new AddRaftVoterRequestData()
-                  .setClusterId(context.image().clusterId())
+                  .setClusterId(node.image().clusterId())
                   .setTimeoutMs(1_000)
                   .setVoterId(2)
                   .setVoterDirectoryId(DIRECTORY);
@@ -114,34 +113,32 @@ class RaftVoterHandlersTest {
                       .setName("CONTROLLER")
                       .setHost("there")
                       .setPort(9093));
-          AddRaftVoterResponseData answer = add(context, request);
+          AddRaftVoterResponseData answer = add(node, request);
           assertThat(answer.errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
           assertThat(answer.errorMessage()).contains("Node 2", "process.roles");
         });
   }
 
-  private static void assertAdded(
-      ControlContext context, AddRaftVoterRequestData request, Errors error) {
-    assertThat(Errors.forCode(add(context, request).errorCode())).isEqualTo(error);
+  private static void assertAdded(ControlNode node, AddRaftVoterRequestData request, Errors error) {
+    assertThat(Errors.forCode(add(node, request).errorCode())).isEqualTo(error);
   }
 
-  private static AddRaftVoterResponseData add(
-      ControlContext context, AddRaftVoterRequestData request) {
-    return ask(new AddRaftVoterHandler(context), ADD, request, AddRaftVoterResponseData.class);
+  private static AddRaftVoterResponseData add(ControlNode node, AddRaftVoterRequestData request) {
+    return ask(node.handler(ApiKeys.ADD_RAFT_VOTER), ADD, request, AddRaftVoterResponseData.class);
   }
 
   @Test
   void theOnlyVoterStays() {
-    ControlHandlersTest.run(
-        context -> {
+    ControlNode.run(
+        node -> {
           RemoveRaftVoterRequestData request =
               new RemoveRaftVoterRequestData()
                   .setClusterId(null)
-                  .setVoterId(context.nodeId())
+                  .setVoterId(1)
                   .setVoterDirectoryId(DIRECTORY);
           RemoveRaftVoterResponseData answer =
               ask(
-                  new RemoveRaftVoterHandler(context),
+                  node.handler(ApiKeys.REMOVE_RAFT_VOTER),
                   REMOVE,
                   request,
                   RemoveRaftVoterResponseData.class);

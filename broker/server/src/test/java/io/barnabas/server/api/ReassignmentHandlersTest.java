@@ -17,6 +17,7 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.Re
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -54,10 +55,10 @@ class ReassignmentHandlersTest {
   }
 
   private static List<String> alter(
-      ControlContext context, boolean allowFactorChange, ReassignableTopic... topics) {
+      ControlNode node, boolean allowFactorChange, ReassignableTopic... topics) {
     AlterPartitionReassignmentsResponseData answer =
-        ControlHandlersTest.ask(
-            new AlterPartitionReassignmentsHandler(context),
+        ControlNode.ask(
+            node.handler(ApiKeys.ALTER_PARTITION_REASSIGNMENTS),
             1,
             new AlterPartitionReassignmentsRequestData()
                 .setTimeoutMs(WAIT_MS)
@@ -83,7 +84,7 @@ class ReassignmentHandlersTest {
     return results;
   }
 
-  private static List<String> list(ControlContext context, @Nullable String topic) {
+  private static List<String> list(ControlNode node, @Nullable String topic) {
     ListPartitionReassignmentsRequestData request =
         new ListPartitionReassignmentsRequestData().setTopics(null);
     if (topic != null) {
@@ -94,8 +95,8 @@ class ReassignmentHandlersTest {
                   .setPartitionIndexes(List.of(7, 1, 0))));
     }
     List<String> ongoing = new ArrayList<>();
-    ControlHandlersTest.ask(
-            new ListPartitionReassignmentsHandler(context),
+    ControlNode.ask(
+            node.handler(ApiKeys.LIST_PARTITION_REASSIGNMENTS),
             0,
             request,
             ListPartitionReassignmentsResponseData.class)
@@ -120,12 +121,12 @@ class ReassignmentHandlersTest {
   /** As Apache Kafka does: its admin client takes an error without the partitions for a bug. */
   @Test
   void whatTakesTooLongIsRefusedByPartition() {
-    ControlHandlersTest.run(
-        context -> {
-          context.controller().submit(topics()).join();
+    ControlNode.run(
+        node -> {
+          node.controller().submit(topics()).join();
           AlterPartitionReassignmentsResponseData answer =
-              ControlHandlersTest.ask(
-                  new AlterPartitionReassignmentsHandler(context),
+              ControlNode.ask(
+                  node.handler(ApiKeys.ALTER_PARTITION_REASSIGNMENTS),
                   1,
                   new AlterPartitionReassignmentsRequestData()
                       .setTimeoutMs(0)
@@ -144,12 +145,12 @@ class ReassignmentHandlersTest {
 
   @Test
   void eachPartitionIsAnsweredWhatIsUnderWayIsListedAndWhatIsCancelledNoLonger() {
-    ControlHandlersTest.run(
-        context -> {
-          context.controller().submit(topics()).join();
+    ControlNode.run(
+        node -> {
+          node.controller().submit(topics()).join();
           assertThat(
                   alter(
-                      context,
+                      node,
                       true,
                       topic("b", partition(1, 3, 2), partition(9, 1), partition(0, 4)),
                       topic("a", partition(1, 2, 9), partition(0, 2, 3, 4))))
@@ -159,24 +160,24 @@ class ReassignmentHandlersTest {
                   "b-0 NONE",
                   "a-1 INVALID_REPLICA_ASSIGNMENT",
                   "a-0 NONE");
-          assertThat(list(context, null))
+          assertThat(list(node, null))
               .containsExactly(
                   "a-0 [2, 3, 4, 1] +[3, 4] -[1]",
                   "b-0 [4, 1, 2] +[4] -[1, 2]",
                   "b-1 [3, 2, 1] +[3] -[1]");
-          assertThat(list(context, "b"))
+          assertThat(list(node, "b"))
               .containsExactly("b-0 [4, 1, 2] +[4] -[1, 2]", "b-1 [3, 2, 1] +[3] -[1]");
-          assertThat(list(context, "none")).isEmpty();
+          assertThat(list(node, "none")).isEmpty();
           Integer[] cancelled = null;
           assertThat(
                   alter(
-                      context,
+                      node,
                       false,
                       topic("b", partition(1, cancelled)),
                       topic("a", partition(1, cancelled), partition(1, 1, 2, 3))))
               .containsExactly(
                   "b-1 NONE", "a-1 NO_REASSIGNMENT_IN_PROGRESS", "a-1 INVALID_REPLICATION_FACTOR");
-          assertThat(list(context, "b")).containsExactly("b-0 [4, 1, 2] +[4] -[1, 2]");
+          assertThat(list(node, "b")).containsExactly("b-0 [4, 1, 2] +[4] -[1, 2]");
         });
   }
 }

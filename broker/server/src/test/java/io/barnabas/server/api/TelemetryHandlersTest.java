@@ -44,18 +44,20 @@ class TelemetryHandlersTest {
 
   /** The client of one test, which can ask and push. */
   private static final class Telemetry {
-    private final ControlContext context;
+    private final ControlNode node;
     private final GetTelemetrySubscriptionsHandler subscriptions;
     private final PushTelemetryHandler pushes;
     private final List<String> received = new ArrayList<>();
 
-    Telemetry(ControlContext context) {
-      this.context = context;
-      ClientTelemetry telemetry = new ClientTelemetry(context.world().clock(), context::image);
-      subscriptions = new GetTelemetrySubscriptionsHandler(context, telemetry);
+    Telemetry(ControlNode node) {
+      this.node = node;
+      ClientTelemetry telemetry = new ClientTelemetry(node.world().clock(), node::image);
+      subscriptions =
+          new GetTelemetrySubscriptionsHandler(
+              node.world().randomness(), node.settings().atStart(), telemetry);
       pushes =
           new PushTelemetryHandler(
-              context.world().clock(),
+              node.world().clock(),
               MAX_BYTES,
               telemetry,
               (client, metrics, isWanted, forNanos) -> {
@@ -83,7 +85,7 @@ class TelemetryHandlersTest {
               Map.of(),
               new BrokerSettings(new ConfigDef(), Set.of()),
               GroupBounds.DEFAULTS);
-      assertThat(context.controller().submit(command).join())
+      assertThat(node.controller().submit(command).join())
           .extracting(ResourceResult::error)
           .containsExactly(Errors.NONE);
     }
@@ -93,7 +95,7 @@ class TelemetryHandlersTest {
     }
 
     GetTelemetrySubscriptionsResponseData ask(Uuid client) {
-      return ControlHandlersTest.ask(
+      return ControlNode.ask(
           subscriptions,
           0,
           new GetTelemetrySubscriptionsRequestData().setClientInstanceId(client),
@@ -102,11 +104,11 @@ class TelemetryHandlersTest {
 
     Errors push(PushTelemetryRequestData request) {
       return Errors.forCode(
-          ControlHandlersTest.ask(pushes, 0, request, PushTelemetryResponseData.class).errorCode());
+          ControlNode.ask(pushes, 0, request, PushTelemetryResponseData.class).errorCode());
     }
 
     void sleepAnInterval() {
-      context.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS));
+      node.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS));
     }
   }
 
@@ -120,9 +122,9 @@ class TelemetryHandlersTest {
 
   @Test
   void clientsAreToldWhatTheSubscriptionsSay() {
-    ControlHandlersTest.run(
-        context -> {
-          Telemetry telemetry = new Telemetry(context);
+    ControlNode.run(
+        node -> {
+          Telemetry telemetry = new Telemetry(node);
           GetTelemetrySubscriptionsResponseData nothing = telemetry.ask(Uuid.ZERO_UUID);
           assertThat(nothing.requestedMetrics()).isEmpty();
           assertThat(nothing.pushIntervalMs()).isEqualTo(300_000);
@@ -149,9 +151,9 @@ class TelemetryHandlersTest {
 
   @Test
   void pushesComeOnceInAnInterval() {
-    ControlHandlersTest.run(
-        context -> {
-          Telemetry telemetry = new Telemetry(context);
+    ControlNode.run(
+        node -> {
+          Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "*");
           GetTelemetrySubscriptionsResponseData told = telemetry.ask(Uuid.ZERO_UUID);
           assertThat(telemetry.push(push(told, "1"))).isEqualTo(Errors.NONE);
@@ -167,9 +169,9 @@ class TelemetryHandlersTest {
 
   @Test
   void aClientAsksAgainAtOnceAfterAChange() {
-    ControlHandlersTest.run(
-        context -> {
-          Telemetry telemetry = new Telemetry(context);
+    ControlNode.run(
+        node -> {
+          Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "a");
           GetTelemetrySubscriptionsResponseData old = telemetry.ask(Uuid.ZERO_UUID);
           telemetry.subscribe("all", "", "b");
@@ -186,9 +188,9 @@ class TelemetryHandlersTest {
 
   @Test
   void onlyMetricsOfTheClientsSubscriptionsAreKept() {
-    ControlHandlersTest.run(
-        context -> {
-          Telemetry telemetry = new Telemetry(context);
+    ControlNode.run(
+        node -> {
+          Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("others", "client_id=other", "*");
           assertThat(telemetry.push(push(telemetry.ask(Uuid.ZERO_UUID), "a.x")))
               .isEqualTo(Errors.NONE);
@@ -204,9 +206,9 @@ class TelemetryHandlersTest {
 
   @Test
   void fewerClientsAreRememberedIfEachHasManyNames() {
-    ControlHandlersTest.run(
-        context -> {
-          Telemetry telemetry = new Telemetry(context);
+    ControlNode.run(
+        node -> {
+          Telemetry telemetry = new Telemetry(node);
           List<String> names = IntStream.range(0, 5_000).mapToObj(Integer::toString).toList();
           telemetry.subscribe("many", "", String.join(",", names));
           List<Uuid> clients = new ArrayList<>();
@@ -221,9 +223,9 @@ class TelemetryHandlersTest {
 
   @Test
   void badPushesAreRefused() {
-    ControlHandlersTest.run(
-        context -> {
-          Telemetry telemetry = new Telemetry(context);
+    ControlNode.run(
+        node -> {
+          Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "*");
           GetTelemetrySubscriptionsResponseData told = telemetry.ask(Uuid.ZERO_UUID);
           assertThat(telemetry.push(push(told, "x").setClientInstanceId(Uuid.ZERO_UUID)))
@@ -242,9 +244,9 @@ class TelemetryHandlersTest {
   /** A client may send as many of these as it likes. */
   @Test
   void anAddressGetsOneLogLineAboutUnreadableMetrics() {
-    ControlHandlersTest.run(
-        context -> {
-          PushTelemetryHandler pushes = new Telemetry(context).pushes;
+    ControlNode.run(
+        node -> {
+          PushTelemetryHandler pushes = new Telemetry(node).pushes;
           Client client = new FakeCall(0).client();
           InvalidRecordException reason = new InvalidRecordException(MALFORMED);
           assertThat(pushes.complaint(client, reason).orElseThrow()).endsWith(MALFORMED);
@@ -255,9 +257,9 @@ class TelemetryHandlersTest {
   @ParameterizedTest
   @EnumSource
   void whatIsPackedIsUnpackedUpToTheLimit(CompressionType type) {
-    ControlHandlersTest.run(
-        context -> {
-          Telemetry telemetry = new Telemetry(context);
+    ControlNode.run(
+        node -> {
+          Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "*");
           GetTelemetrySubscriptionsResponseData told = telemetry.ask(Uuid.ZERO_UUID);
           String most = "x".repeat(MAX_BYTES);

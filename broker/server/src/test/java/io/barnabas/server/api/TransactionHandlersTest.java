@@ -49,6 +49,7 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -88,7 +89,7 @@ class TransactionHandlersTest {
       DataNode node, String topic, long producerId, int epoch, boolean commits)
       throws SettingsException {
     try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
-      return end(node, new Groups(groups), topic, producerId, epoch, commits);
+      return end(node, groups, topic, producerId, epoch, commits);
     }
   }
 
@@ -99,7 +100,12 @@ class TransactionHandlersTest {
   }
 
   private static Errors end(
-      DataNode node, Groups groups, String topic, long producerId, int epoch, boolean commits) {
+      DataNode node,
+      Coordinator<GroupsState, GroupCommand> groups,
+      String topic,
+      long producerId,
+      int epoch,
+      boolean commits) {
     return send(node, groups, marker(topic, producerId, epoch, commits), 2);
   }
 
@@ -115,13 +121,18 @@ class TransactionHandlersTest {
             List.of(new WritableTxnMarkerTopic().setName(topic).setPartitionIndexes(List.of(0))));
   }
 
-  private static Errors send(DataNode node, Groups groups, WritableTxnMarker marker, int version) {
+  private static Errors send(
+      DataNode node,
+      Coordinator<GroupsState, GroupCommand> groups,
+      WritableTxnMarker marker,
+      int version) {
     WriteTxnMarkersRequestData sent = new WriteTxnMarkersRequestData().setMarkers(List.of(marker));
     WriteTxnMarkersRequestData received =
         new WriteTxnMarkersRequestData(
             MessageUtil.toByteBufferAccessor(sent, (short) version), (short) version);
     FakeCall call = new FakeCall(version);
-    new WriteTxnMarkersHandler(node.world, node.replicas, groups).handle(received, call);
+    new WriteTxnMarkersHandler(node.world, node.replicas, groups::endTransaction)
+        .handle(received, call);
     WriteTxnMarkersResponseData answer = call.await(WriteTxnMarkersResponseData.class);
     assertThat(answer.markers().getFirst().producerId()).isEqualTo(marker.producerId());
     return Errors.forCode(
@@ -143,7 +154,7 @@ class TransactionHandlersTest {
                                 new ListOffsetsRequestData.ListOffsetsPartition()
                                     .setCurrentLeaderEpoch(-1)
                                     .setTimestamp(-1)))));
-    new ListOffsetsHandler(node.replicas).handle(request, call);
+    node.handler(ApiKeys.LIST_OFFSETS).handle(request, call);
     return call.await(ListOffsetsResponseData.class)
         .topics()
         .getFirst()
@@ -193,7 +204,7 @@ class TransactionHandlersTest {
               List.of(marker("hung", 4, 1, true), marker(TOPIC, 5, 1, true));
           FakeCall call = new FakeCall(2);
           try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
-            new WriteTxnMarkersHandler(node.world, node.replicas, new Groups(groups))
+            new WriteTxnMarkersHandler(node.world, node.replicas, groups::endTransaction)
                 .handle(new WriteTxnMarkersRequestData().setMarkers(markers), call);
           }
           world.disk().heal();
@@ -262,8 +273,7 @@ class TransactionHandlersTest {
         node -> {
           node.topic(TOPIC, 1, Map.of());
           write(node, 5, 1, 0, "a");
-          try (Coordinator<GroupsState, GroupCommand> coordinator = groups(node)) {
-            Groups groups = new Groups(coordinator);
+          try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
             WritableTxnMarker marker = marker(TOPIC, 5, 2, true);
             assertThat(send(node, groups, marker, 1)).isEqualTo(Errors.NONE);
             assertThat(latest(node, COMMITTED)).isEqualTo(2);
@@ -280,9 +290,8 @@ class TransactionHandlersTest {
         node -> {
           node.topic(TOPIC, 1, Map.of());
           node.topic(OFFSETS, 1, Map.of());
-          try (Coordinator<GroupsState, GroupCommand> coordinator = groups(node)) {
-            Groups groups = new Groups(coordinator);
-            coordinator.accept(node.image());
+          try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
+            groups.accept(node.image());
             while (end(node, groups, OFFSETS, 7, 1, false) != Errors.NONE) {
               node.world.threads().sleep(1_000_000);
             }
@@ -304,7 +313,7 @@ class TransactionHandlersTest {
             new DescribeProducersRequestData.TopicRequest()
                 .setName(topic)
                 .setPartitionIndexes(List.of(0)));
-    new DescribeProducersHandler(node.replicas).handle(request, call);
+    node.handler(ApiKeys.DESCRIBE_PRODUCERS).handle(request, call);
     return call.await(DescribeProducersResponseData.class)
         .topics()
         .getFirst()
@@ -354,11 +363,12 @@ class TransactionHandlersTest {
     append(node, OFFSETS, batch, Origin.COORDINATOR);
   }
 
-  private static OffsetFetchResponsePartitions fetch(Groups groups, boolean requireStable) {
+  private static OffsetFetchResponsePartitions fetch(
+      Coordinator<GroupsState, GroupCommand> groups, boolean requireStable) {
     FakeCall call = new FakeCall(9);
     OffsetFetchRequestTopics topic =
         new OffsetFetchRequestTopics().setName(TOPIC).setPartitionIndexes(List.of(0));
-    new OffsetFetchHandler(groups, (_, _, asked) -> asked::contains)
+    GroupHandlers.offsetFetch(groups)
         .handle(
             new OffsetFetchRequestData()
                 .setRequireStable(requireStable)
@@ -383,11 +393,10 @@ class TransactionHandlersTest {
           node.topic(OFFSETS, 1, Map.of());
           commit(node, 5, 10);
           commit(node, 6, 20);
-          try (Coordinator<GroupsState, GroupCommand> coordinator = groups(node)) {
-            Groups groups = new Groups(coordinator);
+          try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
             assertThat(end(node, groups, OFFSETS, 5, 1, true))
                 .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-            coordinator.accept(node.image());
+            groups.accept(node.image());
             while (end(node, groups, OFFSETS, 6, 1, false) != Errors.NONE) {
               node.world.threads().sleep(1_000_000);
             }
@@ -401,9 +410,8 @@ class TransactionHandlersTest {
             assertThat(end(node, groups, OFFSETS, 5, 0, true))
                 .isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
           }
-          try (Coordinator<GroupsState, GroupCommand> next = groups(node)) {
-            next.accept(node.image());
-            Groups groups = new Groups(next);
+          try (Coordinator<GroupsState, GroupCommand> groups = groups(node)) {
+            groups.accept(node.image());
             while (end(node, groups, OFFSETS, 7, 1, false) != Errors.NONE) {
               node.world.threads().sleep(1_000_000);
             }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 /** On a secured cluster, nodes see all transactions with nothing but the right of nodes. */
 class TransactionRightsTest {
   private static final String ID = "writer";
-  private static final String NODE = TransactionUpkeep.CLIENT_ID + "2";
+  private static final String NODE = TransactionCoordinators.CLIENT_ID + "2";
 
   /** What an administrator allows the nodes' user that is no super user. */
   private static final Access OF_NODES =

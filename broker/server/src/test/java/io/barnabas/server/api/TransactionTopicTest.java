@@ -10,12 +10,15 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.TransactionTopic;
+import io.barnabas.net.ApiHandler;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.junit.jupiter.api.Test;
@@ -24,10 +27,10 @@ import org.junit.jupiter.api.Test;
 class TransactionTopicTest {
   private static final Uuid UNFIT = new Uuid(7, 7);
 
-  private static Errors findCoordinator(ControlContext context, FindCoordinatorHandler handler) {
-    context.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
+  private static Errors findCoordinator(ControlNode node, ApiHandler<ApiMessage> handler) {
+    node.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
     FindCoordinatorResponseData answer =
-        ControlHandlersTest.ask(
+        ControlNode.ask(
             handler,
             4,
             new FindCoordinatorRequestData()
@@ -37,7 +40,7 @@ class TransactionTopicTest {
     return Errors.forCode(answer.coordinators().getFirst().errorCode());
   }
 
-  private static void decide(ControlContext context, MetadataRecord... facts) {
+  private static void decide(ControlNode node, MetadataRecord... facts) {
     Command<Boolean> command =
         new Command<>() {
           @Override
@@ -45,30 +48,28 @@ class TransactionTopicTest {
             return new Decision<>(List.of(facts), true);
           }
         };
-    assertThat(context.controller().submit(command).join()).isTrue();
+    assertThat(node.controller().submit(command).join()).isTrue();
   }
 
   /** In the first release a client's question created the topic as any other. */
   @Test
   void aTopicThatWouldForgetTransactionsIsReplaced() {
-    ControlHandlersTest.run(
-        context -> {
+    ControlNode.run(
+        node -> {
           decide(
-              context,
+              node,
               new MetadataRecord.TopicCreated(TransactionTopic.NAME, UNFIT),
               new MetadataRecord.PartitionAdded(
                   UNFIT, 0, new PartitionImage(List.of(1), List.of(1), 1, 0, 0)));
-          FindCoordinatorHandler handler = new FindCoordinatorHandler(context);
-          while (TransactionTopic.find(context.image()).isEmpty()) {
-            assertThat(findCoordinator(context, handler))
-                .isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+          ApiHandler<ApiMessage> handler = node.handler(ApiKeys.FIND_COORDINATOR);
+          while (TransactionTopic.find(node.image()).isEmpty()) {
+            assertThat(findCoordinator(node, handler)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
           }
-          TopicImage topic = TransactionTopic.find(context.image()).orElseThrow();
+          TopicImage topic = TransactionTopic.find(node.image()).orElseThrow();
           assertThat(topic.id()).isNotEqualTo(UNFIT);
           assertThat(topic.partitions()).hasSize(50);
           assertThat(
-                  context
-                      .image()
+                  node.image()
                       .configsOf(
                           new ConfigResource(ConfigResource.Type.TOPIC, TransactionTopic.NAME)))
               .containsEntry("cleanup.policy", "compact")
@@ -78,15 +79,15 @@ class TransactionTopicTest {
 
   @Test
   void transactionsWaitUntilNoNodeOfTheFirstReleaseCanCome() {
-    ControlHandlersTest.run(
-        context -> {
-          decide(context, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 0));
-          FindCoordinatorHandler handler = new FindCoordinatorHandler(context);
-          assertThat(findCoordinator(context, handler)).isEqualTo(Errors.UNSUPPORTED_VERSION);
-          decide(context, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1));
-          assertThat(findCoordinator(context, handler)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
-          assertThat(findCoordinator(context, handler)).isNotEqualTo(Errors.UNSUPPORTED_VERSION);
-          assertThat(TransactionTopic.find(context.image())).isPresent();
+    ControlNode.run(
+        node -> {
+          decide(node, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 0));
+          ApiHandler<ApiMessage> handler = node.handler(ApiKeys.FIND_COORDINATOR);
+          assertThat(findCoordinator(node, handler)).isEqualTo(Errors.UNSUPPORTED_VERSION);
+          decide(node, new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1));
+          assertThat(findCoordinator(node, handler)).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+          assertThat(findCoordinator(node, handler)).isNotEqualTo(Errors.UNSUPPORTED_VERSION);
+          assertThat(TransactionTopic.find(node.image())).isPresent();
         });
   }
 }

@@ -25,7 +25,9 @@ import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.replica.throttle.ThrottleSettings;
 import io.barnabas.server.ServedVersions;
-import io.barnabas.server.api.DataApis;
+import io.barnabas.server.api.FetchLimits;
+import io.barnabas.server.api.RecordsFeature;
+import io.barnabas.server.api.Route;
 import io.barnabas.server.quotas.Quotas;
 import io.barnabas.server.verification.CoordinatorLink;
 import io.barnabas.server.verification.TransactionVerifier;
@@ -98,12 +100,14 @@ final class ReplicaNode {
       replicas = opened;
       Supplier<ClusterImage> images = () -> image;
       List<ApiHandler<?>> handlers =
-          DataApis.handlers(
-              machine,
-              opened,
-              new Quotas(machine.clock(), images),
-              new DataApis.Others(images, new TransactionVerifier(machine, CoordinatorLink.none())),
-              new DataApis.Limits(1 << 20, 100, LISTENER::equals, true));
+          new RecordsFeature(
+                  machine,
+                  images,
+                  opened,
+                  new Quotas(machine.clock(), images),
+                  new TransactionVerifier(machine, CoordinatorLink.none()),
+                  new FetchLimits(1 << 20, 100, LISTENER::equals, true))
+              .routes().stream().<ApiHandler<?>>map(Route::handler).toList();
       ClientServer _ =
           ClientServer.start(
               machine,

@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.api;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -8,21 +8,21 @@ import org.slf4j.LoggerFactory;
 /**
  * The running parts of a node, to be stopped in the opposite order of their start. Not thread-safe.
  */
-final class Stopping {
-  private static final Logger LOG = LoggerFactory.getLogger(Stopping.class);
+public final class Lifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
   private record Started(String what, AutoCloseable part) {}
 
   private final Deque<Started> started = new ArrayDeque<>();
 
   /** Adds a part that runs now. */
-  <P extends AutoCloseable> P add(String what, P part) {
+  public <P extends AutoCloseable> P add(String what, P part) {
     started.push(new Started(what, part));
     return part;
   }
 
   /** Stops all parts. A part that fails to stop does not keep the others running. */
-  void stopAll() {
+  public void stopAll() {
     while (!started.isEmpty()) {
       Started last = started.pop();
       try {

@@ -1,0 +1,60 @@
+package io.barnabas.server;
+
+import io.barnabas.control.Controller;
+import io.barnabas.control.membership.BrokerSessions;
+import io.barnabas.control.membership.MembershipRequests;
+import io.barnabas.control.membership.NodeIdentity;
+import io.barnabas.control.membership.ReplicaEndOffsets;
+import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.net.peers.Peers;
+import io.barnabas.server.api.Lifecycle;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.world.World;
+
+/**
+ * Watches the other nodes and answers their registrations, while this node is the active
+ * controller.
+ */
+final class MemberSessions implements AutoCloseable {
+  private final Lifecycle lifecycle = new Lifecycle();
+  private final BrokerSessions sessions;
+  private final MembershipRequests requests;
+
+  MemberSessions(
+      World world,
+      World amongNodes,
+      NodeIdentity self,
+      ClusterSettings settings,
+      Controller controller) {
+    sessions =
+        lifecycle.add(
+            "The watch over brokers",
+            new BrokerSessions(
+                world,
+                self,
+                controller,
+                settings.sessionTimeoutMs(),
+                settings.heartbeatIntervalMs()));
+    Peers replicas =
+        lifecycle.add(
+            "The connections to replicas",
+            new Peers(amongNodes, "barnabas-newest", PeerLimits.forControl()));
+    requests =
+        new MembershipRequests(world, controller, sessions, new ReplicaEndOffsets(self, replicas));
+  }
+
+  MembershipRequests requests() {
+    return requests;
+  }
+
+  /** Called when a connection to this node has ended. */
+  void connectionGone(long connectionId) {
+    sessions.connectionGone(connectionId);
+  }
+
+  /** Safe to repeat. */
+  @Override
+  public void close() {
+    lifecycle.stopAll();
+  }
+}

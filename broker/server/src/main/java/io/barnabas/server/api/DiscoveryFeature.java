@@ -1,0 +1,25 @@
+package io.barnabas.server.api;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.NodeSettings;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Tells clients the brokers, the leaders of partitions and their coordinators. */
+public record DiscoveryFeature(
+    NodeSettings settings, Supplier<ClusterImage> images, Replicas replicas, InternalClient client)
+    implements Feature {
+  @Override
+  public List<Route<?>> routes() {
+    // A node that stands aside as a leader hides itself. Otherwise its clients would keep asking
+    // it, and it is the last to learn of new leaders.
+    PartitionView.Source views =
+        listener -> new PartitionView(images.get(), listener, replicas::standsAside);
+    return List.of(
+        Route.local(new MetadataHandler(views, settings, client.newTopicCreator())),
+        Route.local(new DescribeTopicPartitionsHandler(views)),
+        Route.local(new DescribeClusterHandler(views, settings.nodeId())),
+        Route.local(new FindCoordinatorHandler(images, views, client.newTopicCreator())));
+  }
+}

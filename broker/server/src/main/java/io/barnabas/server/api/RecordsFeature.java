@@ -1,0 +1,31 @@
+package io.barnabas.server.api;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.server.quotas.Quotas;
+import io.barnabas.server.verification.TransactionVerifier;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Appends to, reads from and looks into the partitions on this node. */
+public record RecordsFeature(
+    World world,
+    Supplier<ClusterImage> images,
+    Replicas replicas,
+    Quotas quotas,
+    TransactionVerifier verifier,
+    FetchLimits limits)
+    implements Feature {
+  @Override
+  public List<Route<?>> routes() {
+    return List.of(
+        Route.local(
+            new MeteredProduce(quotas, new ProduceHandler(world, replicas, images, verifier))),
+        Route.local(new MeteredFetch(quotas, new FetchHandler(world, replicas, images, limits))),
+        Route.local(new ListOffsetsHandler(replicas)),
+        Route.local(new OffsetForLeaderEpochHandler(replicas)),
+        Route.local(new DeleteRecordsHandler(world, replicas)).audited(new RecordDeletions()),
+        Route.local(new DescribeProducersHandler(replicas)));
+  }
+}

@@ -1,0 +1,57 @@
+package io.barnabas.server.api;
+
+import io.barnabas.control.Controller;
+import io.barnabas.control.TokenExpiry;
+import io.barnabas.settings.DelegationTokenSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** The APIs for authentication, ACLs, SCRAM credentials and delegation tokens. */
+public record SecurityApis(
+    World world,
+    NodeSettings settings,
+    Controller controller,
+    MetadataWriter writer,
+    AuditLog audit)
+    implements Feature {
+  @Override
+  public List<Route<?>> routes() {
+    Auditor auditor = new UserChanges();
+    // A reference to the constructor would load its class also on a node without the key.
+    Optional<DelegationTokenSettings> key = settings.delegationTokens();
+    Optional<DelegationTokens> tokens =
+        key.isPresent() ? Optional.of(new DelegationTokens(key.get())) : Optional.empty();
+    return List.of(
+        Route.local(new SaslHandshakeHandler()),
+        Route.local(new SaslAuthenticateHandler()),
+        Route.local(new DescribeAclsHandler(controller::image)),
+        Route.forwarded(new CreateAclsHandler(writer, world.randomness())).audited(auditor),
+        Route.forwarded(new DeleteAclsHandler(writer)).audited(auditor),
+        Route.local(new DescribeUserScramCredentialsHandler(controller::image, settings)),
+        Route.forwarded(new AlterUserScramCredentialsHandler(writer)).audited(auditor),
+        gated(new DescribeDelegationTokenHandler(controller::image, tokens), Route.Scope.LOCAL),
+        gated(
+            new CreateDelegationTokenHandler(writer, world.randomness(), tokens),
+            Route.Scope.FORWARDED),
+        gated(new RenewDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED),
+        gated(new ExpireDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED));
+  }
+
+  private <Q extends ApiMessage> Route<Q> gated(
+      DelegationTokenHandler<Q> handler, Route.Scope scope) {
+    return Route.of(handler, scope)
+        .onArrival(
+            next -> new DelegationTokenGate<>(controller::image, settings, handler, next, audit));
+  }
+
+  @Override
+  public void startTasks(Lifecycle lifecycle) {
+    settings
+        .delegationTokens()
+        .map(tokens -> TokenExpiry.start(world, controller, tokens.checkInterval()))
+        .ifPresent(timer -> lifecycle.add("The removal of expired tokens", timer));
+  }
+}
