@@ -158,11 +158,6 @@
       </dependency>
       <dependency>
         <groupId>io.barnabas</groupId>
-        <artifactId>barnabas-conformance</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.barnabas</groupId>
         <artifactId>barnabas-bench</artifactId>
         <version>${project.version}</version>
       </dependency>

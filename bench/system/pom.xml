@@ -29,7 +29,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
-      <version>${jackson.version}</version>
     </dependency>
     <!-- For the order of the build only: its programs run as processes, with class paths of their own. -->
     <dependency>

@@ -31,10 +31,6 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
     <!-- Barnabas's own log output, which the parent would leave to tests. -->
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -70,34 +66,9 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- What Barnabas may see when it runs as a child process: its own class path, without the oracle's jars. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <id>barnabas-class-path</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <excludeArtifactIds>barnabas-world-simulated</excludeArtifactIds>
-              <outputFile>${project.build.directory}/barnabas.classpath</outputFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>kafka-class-path</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <includeScope>test</includeScope>
-              <excludeGroupIds>io.barnabas</excludeGroupIds>
-              <outputFile>${project.build.directory}/kafka.classpath</outputFile>
-            </configuration>
-          </execution>
           <!-- Client libraries of old releases, for programs that run with them. -->
           <execution>
             <id>old-clients</id>
@@ -118,100 +89,6 @@
                   <artifactId>kafka-clients</artifactId>
                   <version>2.8.2</version>
                   <outputDirectory>${project.build.directory}/old-clients/2.8</outputDirectory>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-          <!-- The command line tools need their own release of everything, so they stay off every class path of this build. -->
-          <execution>
-            <id>kafka-tools</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/kafka-tools</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-tools</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-tools-api</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka_2.13</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-clients</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server-common</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-storage</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-storage-api</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-metadata</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-raft</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-coordinator-common</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator-api</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-transaction-coordinator</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-share-coordinator</artifactId>
-                  <version>${kafka.tools.version}</version>
-                </artifactItem>
-                <!-- Reads the plans of resetting groups. -->
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.dataformat</groupId>
-                  <artifactId>jackson-dataformat-csv</artifactId>
-                  <version>2.21.7</version>
                 </artifactItem>
               </artifactItems>
             </configuration>

@@ -13,8 +13,7 @@ public final class Launchers {
   private static final List<List<String>> WARM_UPS =
       List.of(
           List.of("--version"),
-          List.of("dev", "--nodes", "3", "--help"),
-          List.of("start", "-o", "controller.quorum.voters=", "--help"));
+          List.of("dev", "--nodes", "3", "--help"));
 
   private Launchers() {}
 
