@@ -11,9 +11,7 @@ import java.util.List;
 public final class Launchers {
   /** One command for each AOT cache: of single nodes and commands, and of a cluster's nodes. */
   private static final List<List<String>> WARM_UPS =
-      List.of(
-          List.of("--version"),
-          List.of("dev", "--nodes", "3", "--help"));
+      List.of(List.of("--version"), List.of("dev", "--nodes", "3", "--help"));
 
   private Launchers() {}
 

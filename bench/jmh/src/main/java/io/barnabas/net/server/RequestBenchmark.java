@@ -1,6 +1,6 @@
 package io.barnabas.net.server;
 
-import io.barnabas.log.BenchLog;
+import io.barnabas.bench.micro.BenchLog;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.net.MalformedRequestException;

@@ -1,6 +1,6 @@
 package io.barnabas.net.server;
 
-import io.barnabas.log.BenchLog;
+import io.barnabas.bench.micro.BenchLog;
 import io.barnabas.log.segment.LogSlice;
 import io.barnabas.net.StoredRecords;
 import java.io.IOException;

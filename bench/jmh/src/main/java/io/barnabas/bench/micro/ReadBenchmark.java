@@ -1,5 +1,6 @@
-package io.barnabas.log;
+package io.barnabas.bench.micro;
 
+import io.barnabas.log.LogView;
 import io.barnabas.log.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.barnabas.log;
+package io.barnabas.bench.micro;
 
 import io.barnabas.log.batch.BatchValidator;
 import io.barnabas.log.batch.Origin;

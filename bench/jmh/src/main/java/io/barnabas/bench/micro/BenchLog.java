@@ -1,5 +1,7 @@
-package io.barnabas.log;
+package io.barnabas.bench.micro;
 
+import io.barnabas.log.LogDirectory;
+import io.barnabas.log.PartitionLog;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.partition.Appended;

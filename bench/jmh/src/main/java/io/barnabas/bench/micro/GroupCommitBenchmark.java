@@ -1,4 +1,4 @@
-package io.barnabas.log;
+package io.barnabas.bench.micro;
 
 import io.barnabas.log.partition.Appended;
 import java.io.IOException;
@@ -16,28 +16,42 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** One thread appends to a log that does not wait for the disk: checks, offsets, one write. */
+/**
+ * Appends that are acknowledged, so on disk: a thread waits for each of its own before the next.
+ * One thread pays for a force of the file alone; sixteen share them.
+ */
 @State(Scope.Benchmark)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.MICROSECONDS)
+@BenchmarkMode(Mode.Throughput)
+@OutputTimeUnit(TimeUnit.SECONDS)
 @Fork(1)
-@Warmup(iterations = 10, time = 300, timeUnit = TimeUnit.MILLISECONDS)
-@Measurement(iterations = 10, time = 300, timeUnit = TimeUnit.MILLISECONDS)
-public class AppendBenchmark {
+@Warmup(iterations = 3, time = 1)
+@Measurement(iterations = 5, time = 1)
+public class GroupCommitBenchmark {
   /** What is appended: records and the bytes of a value. */
   @Param({"16x1000", "1x100"})
   public String batch = "";
 
-  private ByteBuffer bytes;
   private BenchLog log;
+
+  /** A thread's own buffer, because the log writes into it. */
+  @State(Scope.Thread)
+  public static class Producer {
+    private ByteBuffer bytes;
+
+    /** Before its first append. */
+    @Setup
+    public void make(GroupCommitBenchmark benchmark) {
+      bytes = BenchLog.batch(benchmark.batch);
+    }
+  }
 
   /** Before the first append. */
   @Setup
   public void open() throws IOException {
-    bytes = BenchLog.batch(batch);
-    log = BenchLog.open(Long.toString(Long.MAX_VALUE));
+    log = BenchLog.open("1");
   }
 
   /** Before each iteration. */
@@ -52,10 +66,17 @@ public class AppendBenchmark {
     log.close();
   }
 
-  /** Appends a batch. */
+  /** One thread. */
   @Benchmark
-  public Appended append() throws IOException {
-    log.emptyIfLarge();
-    return log.append(bytes);
+  @Threads(1)
+  public Appended alone(Producer producer) throws IOException {
+    return log.appendAndWait(producer.bytes);
+  }
+
+  /** Sixteen of them; the figure is that of all together. */
+  @Benchmark
+  @Threads(16)
+  public Appended together(Producer producer) throws IOException {
+    return log.appendAndWait(producer.bytes);
   }
 }
