@@ -1,7 +1,7 @@
 package io.barnabas.settings;
 
-import io.barnabas.coordinator.group.ConsumerLimits;
-import io.barnabas.coordinator.group.StreamsLimits;
+import io.barnabas.coordinator.group.consumer.ConsumerLimits;
+import io.barnabas.coordinator.group.streams.StreamsLimits;
 import io.barnabas.metadata.settings.GroupBounds;
 import java.util.Locale;
 

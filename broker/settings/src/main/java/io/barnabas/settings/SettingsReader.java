@@ -1,6 +1,6 @@
 package io.barnabas.settings;
 
-import io.barnabas.coordinator.group.ConsumerLimits;
+import io.barnabas.coordinator.group.consumer.ConsumerLimits;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsSettings;

@@ -4,7 +4,7 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 
-import io.barnabas.coordinator.group.StreamsLimits;
+import io.barnabas.coordinator.group.streams.StreamsLimits;
 import io.barnabas.metadata.settings.GroupBounds;
 import org.apache.kafka.common.config.ConfigDef;
 

@@ -1,8 +1,8 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.group.ConsumerReads;
 import io.barnabas.coordinator.group.GroupReads;
-import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.group.consumer.ConsumerReads;
+import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;

@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
 import io.barnabas.control.identity.NewIds;
-import io.barnabas.coordinator.group.GroupCommand;
-import io.barnabas.coordinator.group.RegexMatches;
-import io.barnabas.coordinator.group.RegexSearch;
+import io.barnabas.coordinator.group.consumer.RegexSearch;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.RegexMatches;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.net.Access;

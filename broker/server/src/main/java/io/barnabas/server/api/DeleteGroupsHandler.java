@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.control.FutureFailures;
-import io.barnabas.coordinator.group.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.net.Call;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.group.GroupCommand;
-import io.barnabas.coordinator.group.GroupLimits;
 import io.barnabas.coordinator.group.GroupMachine;
-import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupLimits;
+import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.runtime.CoordinatorOptions;
 import io.barnabas.coordinator.runtime.StateMemory;

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.control.identity.NewIds;
-import io.barnabas.coordinator.group.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
 import io.barnabas.world.Randomness;

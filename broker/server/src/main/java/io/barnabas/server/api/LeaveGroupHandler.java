@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.group.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.net.Call;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
 import io.barnabas.coordinator.OpenTransaction;
-import io.barnabas.coordinator.group.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;

@@ -1,6 +1,6 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.group.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
 import java.util.function.Supplier;

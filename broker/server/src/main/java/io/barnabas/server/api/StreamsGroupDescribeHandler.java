@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
 import io.barnabas.coordinator.group.GroupReads;
-import io.barnabas.coordinator.group.GroupsState;
-import io.barnabas.coordinator.group.StreamsChecks;
-import io.barnabas.coordinator.group.StreamsReads;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.group.streams.StreamsChecks;
+import io.barnabas.coordinator.group.streams.StreamsReads;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.net.Access;

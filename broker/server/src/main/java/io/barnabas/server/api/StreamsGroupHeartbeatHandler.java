@@ -1,9 +1,9 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.group.GroupCommand;
-import io.barnabas.coordinator.group.StreamsAnswer;
-import io.barnabas.coordinator.group.StreamsChecks;
-import io.barnabas.coordinator.streams.Topology;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.streams.StreamsChecks;
+import io.barnabas.coordinator.group.streams.StreamsResult;
+import io.barnabas.coordinator.topology.Topology;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.Features;
@@ -45,17 +45,17 @@ final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRe
       command = command(request, call);
     } catch (ApiException e) {
       call.answer(
-          StreamsAnswer.refusal(Errors.forException(e), ErrorMessages.messageOf(e)).response());
+          StreamsResult.refusal(Errors.forException(e), ErrorMessages.messageOf(e)).response());
       return;
     }
     groups.<StreamsGroupHeartbeatResponseData>answer(
         call,
         groups
             .coordinator()
-            .<StreamsAnswer>submit(request.groupId(), command)
+            .<StreamsResult>submit(request.groupId(), command)
             .thenApply(answer -> topics.create(request.groupId(), answer, call)),
         response -> response,
-        error -> StreamsAnswer.refusal(error, error.message()).response());
+        error -> StreamsResult.refusal(error, error.message()).response());
   }
 
   /** Checks all that needs no state here, so that the coordinator's thread has less to do. */

@@ -1,8 +1,8 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.group.StreamsAnswer;
-import io.barnabas.coordinator.streams.TopicPlan;
-import io.barnabas.coordinator.streams.Topology.InternalTopic;
+import io.barnabas.coordinator.group.streams.StreamsResult;
+import io.barnabas.coordinator.topology.TopicPlan;
+import io.barnabas.coordinator.topology.Topology.InternalTopic;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import java.util.LinkedHashMap;
@@ -49,7 +49,7 @@ final class StreamsTopics {
   }
 
   /** Begins to create the topics that a group waits for, and returns the member's answer. */
-  StreamsGroupHeartbeatResponseData create(String group, StreamsAnswer answer, Call call) {
+  StreamsGroupHeartbeatResponseData create(String group, StreamsResult answer, Call call) {
     if (answer.toCreate().isEmpty()) {
       return answer.response();
     }

@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import io.barnabas.coordinator.group.GroupCommand;
-import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.net.ApiHandler;
 import org.apache.kafka.common.message.OffsetFetchRequestData;

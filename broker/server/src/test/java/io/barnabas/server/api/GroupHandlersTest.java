@@ -2,8 +2,8 @@ package io.barnabas.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.group.GroupCommand;
-import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.settings.NodeSettings;

@@ -6,8 +6,8 @@ import static io.barnabas.server.api.Wire.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.coordinator.group.GroupCommand;
-import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.producer.TransactionStart;

@@ -2,10 +2,10 @@ package io.barnabas.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.group.CommittedOffset;
-import io.barnabas.coordinator.group.GroupCommand;
 import io.barnabas.coordinator.group.GroupReads;
-import io.barnabas.coordinator.group.GroupsState;
+import io.barnabas.coordinator.group.state.CommittedOffset;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.server.verification.TransactionVerifier;

@@ -288,7 +288,7 @@ final class SafetyRules {
             Moment.NONE,
             "commit, ",
             Mutation.body(
-                "io.barnabas.coordinator.group.ClassicGroup",
+                "io.barnabas.coordinator.group.state.ClassicGroup",
                 "commitError",
                 code -> code.getstatic(ERRORS, "NONE", ERRORS).areturn())),
         ofGroups(
@@ -296,9 +296,9 @@ final class SafetyRules {
             Moment.NONE,
             "was heard of|but since then",
             Mutation.call(
-                "io.barnabas.coordinator.group.Reconciliation",
+                "io.barnabas.coordinator.group.consumer.Reconciliation",
                 "removeHeld",
-                ClassDesc.of("io.barnabas.coordinator.group.ConsumerGroup"),
+                ClassDesc.of("io.barnabas.coordinator.group.consumer.ConsumerGroup"),
                 "heldByOthers",
                 code -> code.pop2().invokestatic(SET, "of", MethodTypeDesc.of(SET), true))),
         ofGroups(
@@ -354,7 +354,7 @@ final class SafetyRules {
             "The offsets of a committed transaction count",
             "offsets of",
             Mutation.call(
-                "io.barnabas.coordinator.group.GroupsState",
+                "io.barnabas.coordinator.group.state.GroupsState",
                 "ended",
                 OPTIONAL,
                 "isPresent",

@@ -7,6 +7,34 @@ import io.barnabas.coordinator.HeapGrowth;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.Producer;
 import io.barnabas.coordinator.StateMachine;
+import io.barnabas.coordinator.group.classic.ClassicJoins;
+import io.barnabas.coordinator.group.classic.ClassicMembers;
+import io.barnabas.coordinator.group.classic.ClassicRebalance;
+import io.barnabas.coordinator.group.consumer.ConsumerGroup;
+import io.barnabas.coordinator.group.consumer.ConsumerHeartbeats;
+import io.barnabas.coordinator.group.consumer.ConsumerLimits;
+import io.barnabas.coordinator.group.consumer.ConsumerMembership;
+import io.barnabas.coordinator.group.consumer.GroupDowngrade;
+import io.barnabas.coordinator.group.consumer.MixedJoins;
+import io.barnabas.coordinator.group.consumer.MixedMembers;
+import io.barnabas.coordinator.group.epoch.Membership;
+import io.barnabas.coordinator.group.offset.DeletedTopics;
+import io.barnabas.coordinator.group.offset.OffsetManager;
+import io.barnabas.coordinator.group.state.ClassicGroup;
+import io.barnabas.coordinator.group.state.ClassicRecords;
+import io.barnabas.coordinator.group.state.Group;
+import io.barnabas.coordinator.group.state.GroupBytes;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupLimits;
+import io.barnabas.coordinator.group.state.GroupStep;
+import io.barnabas.coordinator.group.state.GroupTimer;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.group.state.OffsetRecords;
+import io.barnabas.coordinator.group.state.RecordKey;
+import io.barnabas.coordinator.group.streams.StreamsHeartbeats;
+import io.barnabas.coordinator.group.streams.StreamsLimits;
+import io.barnabas.coordinator.group.streams.StreamsMembership;
+import io.barnabas.coordinator.group.streams.StreamsResult;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
 import java.util.List;
@@ -22,14 +50,14 @@ import org.apache.kafka.common.protocol.Errors;
 public final class GroupMachine implements StateMachine<GroupsState, GroupCommand, GroupTimer> {
   private final GroupLimits limits;
   private final StreamsHeartbeats streams;
-  private final Rebalance rebalance;
-  private final Joining joining;
+  private final ClassicRebalance rebalance;
+  private final ClassicJoins joining;
   private final ClassicMembers members;
-  private final Offsets offsets;
-  private final Downgrade downgrade;
+  private final OffsetManager offsets;
+  private final GroupDowngrade downgrade;
   private final ConsumerMembership consumers;
   private final ConsumerHeartbeats heartbeats;
-  private final MixedJoining mixedJoining;
+  private final MixedJoins mixedJoining;
   private final MixedMembers mixedMembers;
 
   /** One for each type of group with epochs. Each ignores the groups of other types. */
@@ -39,14 +67,14 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   public GroupMachine(
       GroupLimits limits, ConsumerLimits consumerLimits, StreamsLimits streamsLimits) {
     this.limits = limits;
-    rebalance = new Rebalance(limits);
-    joining = new Joining(limits, rebalance);
+    rebalance = new ClassicRebalance(limits);
+    joining = new ClassicJoins(limits, rebalance);
     members = new ClassicMembers(rebalance);
-    offsets = new Offsets(limits);
-    downgrade = new Downgrade(limits, consumerLimits, rebalance);
+    offsets = new OffsetManager(limits);
+    downgrade = new GroupDowngrade(limits, consumerLimits, rebalance);
     consumers = new ConsumerMembership(consumerLimits, downgrade);
     heartbeats = new ConsumerHeartbeats(consumerLimits, consumers);
-    mixedJoining = new MixedJoining(limits, consumerLimits, consumers);
+    mixedJoining = new MixedJoins(limits, consumerLimits, consumers);
     mixedMembers = new MixedMembers(consumers);
     StreamsMembership applications = new StreamsMembership(streamsLimits);
     streams = new StreamsHeartbeats(streamsLimits, applications);
@@ -83,7 +111,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
               .orElseGet(() -> state.without(group, partition));
       case RecordKey.OfGroup(String group) ->
           value
-              .map(bytes -> state.with(GroupRecords.decode(group, bytes)))
+              .map(bytes -> state.with(ClassicRecords.decode(group, bytes)))
               .orElseGet(() -> withoutClassic(state, group));
       case RecordKey.Other key -> {
         GroupsState next = state;
@@ -103,7 +131,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   @Override
   public CoordinatorDecision<GroupsState, GroupTimer> loaded(
       GroupsState state, ClusterImage image, long nowMs) {
-    Step step = new Step(state, nowMs);
+    GroupStep step = new GroupStep(state, nowMs);
     for (Group group : state.groups().values()) {
       if (group instanceof ClassicGroup classic) {
         classic.members().values().forEach(member -> step.heard(classic, member));
@@ -118,7 +146,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   @Override
   public CoordinatorDecision<GroupsState, GroupTimer> deleted(
       GroupsState state, Set<NamedTopic> topics, long nowMs) {
-    Step step = new Step(state, nowMs);
+    GroupStep step = new GroupStep(state, nowMs);
     DeletedTopics.deleted(step, topics);
     return step.decision();
   }
@@ -126,7 +154,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   @Override
   public CoordinatorDecision<GroupsState, GroupTimer> decide(
       GroupsState state, GroupCommand command, long waiter, ClusterImage image, long nowMs) {
-    Step step = new Step(state, nowMs);
+    GroupStep step = new GroupStep(state, nowMs);
     switch (command) {
       case GroupCommand.Join join -> join(step, join, waiter);
       case GroupCommand.Sync sync ->
@@ -150,7 +178,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
             step,
             waiter,
             () -> streams.decide(step, beat, image),
-            e -> StreamsAnswer.refusal(Errors.forException(e), ErrorMessages.messageOf(e)));
+            e -> StreamsResult.refusal(Errors.forException(e), ErrorMessages.messageOf(e)));
       }
       case GroupCommand.Leave leave ->
           state
@@ -165,7 +193,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     return step.decision();
   }
 
-  private void join(Step step, GroupCommand.Join join, long waiter) {
+  private void join(GroupStep step, GroupCommand.Join join, long waiter) {
     String id = join.request().groupId();
     Optional<ConsumerGroup> consumer = step.state().group(id, ConsumerGroup.class);
     if (consumer.isPresent() && !consumer.get().isVacant()) {
@@ -179,7 +207,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     }
     Optional<Group> other = step.state().group(id).filter(it -> !(it instanceof ClassicGroup));
     if (other.isPresent() && !other.get().isVacant()) {
-      step.answer(waiter, Step.refusedJoin("", Errors.INCONSISTENT_GROUP_PROTOCOL));
+      step.answer(waiter, GroupStep.refusedJoin("", Errors.INCONSISTENT_GROUP_PROTOCOL));
       return;
     }
     other.ifPresent(_ -> step.forget(id));
@@ -188,13 +216,16 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
 
   /** A refused heartbeat changes nothing. */
   private static CoordinatorDecision<GroupsState, GroupTimer> heartbeat(
-      Step step, long waiter, Supplier<Object> decide, Function<ApiException, Object> refusal) {
+      GroupStep step,
+      long waiter,
+      Supplier<Object> decide,
+      Function<ApiException, Object> refusal) {
     GroupsState before = step.state();
     try {
       step.answer(waiter, decide.get());
       return step.decision();
     } catch (ApiException e) {
-      Step refused = new Step(before, step.nowMs());
+      GroupStep refused = new GroupStep(before, step.nowMs());
       refused.answer(waiter, refusal.apply(e));
       return refused.decision();
     }
@@ -203,7 +234,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   @Override
   public CoordinatorDecision<GroupsState, GroupTimer> expired(
       GroupsState state, GroupTimer timer, long nowMs) {
-    Step step = new Step(state, nowMs);
+    GroupStep step = new GroupStep(state, nowMs);
     switch (timer) {
       case GroupTimer.Session(String id, String member) -> {
         ifClassic(step, id, (s, group) -> rebalance.sessionTimedOut(s, group, member));
@@ -226,7 +257,8 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     return step.decision();
   }
 
-  private static void ifClassic(Step step, String id, BiConsumer<Step, ClassicGroup> action) {
+  private static void ifClassic(
+      GroupStep step, String id, BiConsumer<GroupStep, ClassicGroup> action) {
     step.state().classic(id).ifPresent(group -> action.accept(step, group));
   }
 

@@ -1,7 +1,13 @@
 package io.barnabas.coordinator.group;
 
 import io.barnabas.coordinator.NamedTopic;
-import io.barnabas.coordinator.group.ClassicGroup.State;
+import io.barnabas.coordinator.group.offset.DeletedTopics;
+import io.barnabas.coordinator.group.state.ClassicGroup;
+import io.barnabas.coordinator.group.state.ClassicGroup.State;
+import io.barnabas.coordinator.group.state.ClassicMember;
+import io.barnabas.coordinator.group.state.CommittedOffset;
+import io.barnabas.coordinator.group.state.Group;
+import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 /**
- * Groups and the offsets that they commit: the state machine of a partition of {@code
- * __consumer_offsets}, with Kafka's record formats. Promises that its decisions depend on nothing
- * but their arguments. Start at {@link io.barnabas.coordinator.group.GroupMachine}; {@link
- * io.barnabas.coordinator.group.GroupCommand} lists the commands.
+ * Owns the state machine of a partition of {@code __consumer_offsets}: groups and their committed
+ * offsets, in Kafka's record formats. Its decisions depend only on their arguments. Start at {@link
+ * io.barnabas.coordinator.group.GroupMachine}, which hands each command to the package of its
+ * protocol.
  */
 @NullMarked
 package io.barnabas.coordinator.group;

@@ -2,6 +2,7 @@ package io.barnabas.coordinator.group;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.barnabas.coordinator.group.state.GroupCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,16 +20,16 @@ import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssi
 import org.jspecify.annotations.Nullable;
 
 /** Commands as tests need them, for one group. */
-final class Commands {
-  static final String GROUP = "g";
-  static final int SESSION_MS = 10_000;
-  static final int REBALANCE_MS = 60_000;
+public final class Commands {
+  public static final String GROUP = "g";
+  public static final int SESSION_MS = 10_000;
+  public static final int REBALANCE_MS = 60_000;
   private static final int NEWEST_COMMIT = 10;
 
   private int ids;
 
   /** A newcomer's, or of one who has an id. */
-  GroupCommand.Join join(String memberId, @Nullable String instanceId, String... protocols) {
+  public GroupCommand.Join join(String memberId, @Nullable String instanceId, String... protocols) {
     JoinGroupRequestData request =
         new JoinGroupRequestData()
             .setGroupId(GROUP)
@@ -54,7 +55,8 @@ final class Commands {
         Topics.NONE);
   }
 
-  static GroupCommand.Sync sync(String memberId, int generation, Map<String, String> assignments) {
+  public static GroupCommand.Sync sync(
+      String memberId, int generation, Map<String, String> assignments) {
     List<SyncGroupRequestAssignment> given = new ArrayList<>();
     assignments.forEach(
         (id, text) ->
@@ -71,7 +73,7 @@ final class Commands {
         Topics.NONE);
   }
 
-  static GroupCommand.Heartbeat heartbeat(String memberId, int generation) {
+  public static GroupCommand.Heartbeat heartbeat(String memberId, int generation) {
     return new GroupCommand.Heartbeat(
         new HeartbeatRequestData()
             .setGroupId(GROUP)
@@ -79,14 +81,14 @@ final class Commands {
             .setGenerationId(generation));
   }
 
-  static GroupCommand.Leave leave(String memberId) {
+  public static GroupCommand.Leave leave(String memberId) {
     return new GroupCommand.Leave(
         new LeaveGroupRequestData()
             .setGroupId(GROUP)
             .setMembers(List.of(new MemberIdentity().setMemberId(memberId))));
   }
 
-  static GroupCommand.Commit commit(
+  public static GroupCommand.Commit commit(
       String memberId, int generation, TopicPartition partition, long offset, String metadata) {
     OffsetCommitRequestTopic topic =
         new OffsetCommitRequestTopic()

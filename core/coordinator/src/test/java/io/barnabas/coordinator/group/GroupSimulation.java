@@ -2,7 +2,9 @@ package io.barnabas.coordinator.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.coordinator.group.ClassicGroup.State;
+import io.barnabas.coordinator.group.state.ClassicGroup.State;
+import io.barnabas.coordinator.group.state.CommittedOffset;
+import io.barnabas.coordinator.group.state.GroupLimits;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;

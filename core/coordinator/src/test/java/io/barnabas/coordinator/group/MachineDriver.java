@@ -9,7 +9,20 @@ import io.barnabas.coordinator.Effect;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.OpenTransaction;
 import io.barnabas.coordinator.Producer;
-import io.barnabas.coordinator.group.ClassicGroup.State;
+import io.barnabas.coordinator.group.consumer.ConsumerGroup;
+import io.barnabas.coordinator.group.consumer.ConsumerLimits;
+import io.barnabas.coordinator.group.consumer.OwnedPartitions;
+import io.barnabas.coordinator.group.state.ClassicGroup;
+import io.barnabas.coordinator.group.state.ClassicGroup.State;
+import io.barnabas.coordinator.group.state.CommittedOffset;
+import io.barnabas.coordinator.group.state.Group;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupLimits;
+import io.barnabas.coordinator.group.state.GroupTimer;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.group.state.OffsetRecords;
+import io.barnabas.coordinator.group.streams.StreamsGroup;
+import io.barnabas.coordinator.group.streams.StreamsLimits;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.settings.GroupBounds;
@@ -31,7 +44,7 @@ import org.apache.kafka.common.Uuid;
  * and the records that were written. Every command must be answered exactly once, and what is
  * replayed from the records must be the same as what was decided.
  */
-final class MachineDriver {
+public final class MachineDriver {
   private final GroupMachine machine;
   private final Map<GroupTimer, Long> timers = new LinkedHashMap<>();
 
@@ -47,13 +60,15 @@ final class MachineDriver {
   private long nextWaiter;
 
   /** As Kafka has them, but that nobody waits for a new assignment. */
-  static final ConsumerLimits CONSUMERS = consumers(0, ConsumerLimits.Migration.BIDIRECTIONAL);
+  public static final ConsumerLimits CONSUMERS =
+      consumers(0, ConsumerLimits.Migration.BIDIRECTIONAL);
 
   /** As Kafka has them, but for ten members at most. */
-  static final StreamsLimits STREAMS =
+  public static final StreamsLimits STREAMS =
       new StreamsLimits(45_000, 5_000, 1_000, 3_000, 0, 10, GroupBounds.DEFAULTS.streams());
 
-  static ConsumerLimits consumers(int assignmentIntervalMs, ConsumerLimits.Migration migration) {
+  public static ConsumerLimits consumers(
+      int assignmentIntervalMs, ConsumerLimits.Migration migration) {
     return new ConsumerLimits(
         45_000,
         45_000,
@@ -68,26 +83,26 @@ final class MachineDriver {
         600_000);
   }
 
-  MachineDriver(GroupLimits limits) {
+  public MachineDriver(GroupLimits limits) {
     this(limits, CONSUMERS);
   }
 
-  MachineDriver(GroupLimits limits, ConsumerLimits consumers) {
+  public MachineDriver(GroupLimits limits, ConsumerLimits consumers) {
     machine = new GroupMachine(limits, consumers, STREAMS);
     state = machine.initial();
     take(machine.loaded(state, ClusterImage.empty("c"), nowMs));
   }
 
-  GroupsState state() {
+  public GroupsState state() {
     return state;
   }
 
-  long nowMs() {
+  public long nowMs() {
     return nowMs;
   }
 
   /** Asks, and returns the number by which the answer is found. */
-  long ask(GroupCommand command) {
+  public long ask(GroupCommand command) {
     long waiter = nextWaiter++;
     unanswered.add(waiter);
     if (command instanceof GroupCommand.Commit commit) {
@@ -106,7 +121,7 @@ final class MachineDriver {
   }
 
   /** Deletes a topic, and tells of that unless nobody coordinates the groups. */
-  void delete(String topic, boolean isTold) {
+  public void delete(String topic, boolean isTold) {
     NamedTopic gone = new NamedTopic(topic, image.topicByName(topic).orElseThrow().id());
     deleted.add(topic);
     image = image.apply(List.of(new MetadataRecord.TopicDeleted(gone.id())));
@@ -116,22 +131,22 @@ final class MachineDriver {
   }
 
   /** Creates a topic, perhaps once more. */
-  void create(String topic, Uuid id) {
+  public void create(String topic, Uuid id) {
     image = image.apply(List.of(new MetadataRecord.TopicCreated(topic, id)));
   }
 
   /** Changes the cluster's topics or settings. */
-  void change(UnaryOperator<ClusterImage> change) {
+  public void change(UnaryOperator<ClusterImage> change) {
     image = change.apply(image);
   }
 
   /** The answer, if there is one yet. */
-  <A> Optional<A> answer(long waiter, Class<A> type) {
+  public <A> Optional<A> answer(long waiter, Class<A> type) {
     return Optional.ofNullable(answers.get(waiter)).map(type::cast);
   }
 
   /** The answer, which must be there. */
-  <A> A answered(long waiter, Class<A> type) {
+  public <A> A answered(long waiter, Class<A> type) {
     return answer(waiter, type).orElseThrow(() -> new AssertionError("no answer"));
   }
 
@@ -163,7 +178,7 @@ final class MachineDriver {
   }
 
   /** Appends a record to the log, as another release may have written it. */
-  void store(CoordinatorRecord record) {
+  public void store(CoordinatorRecord record) {
     append(before -> machine.replay(before, record));
   }
 
@@ -173,18 +188,19 @@ final class MachineDriver {
   }
 
   /** Commits an offset in a transaction, as Kafka writes that. */
-  void commitIn(long producerId, String group, TopicPartition partition, CommittedOffset offset) {
+  public void commitIn(
+      long producerId, String group, TopicPartition partition, CommittedOffset offset) {
     CoordinatorRecord record = OffsetRecords.of(group, partition, offset, (short) 1);
     append(before -> machine.replay(before, record, new Producer(producerId, (short) 0)));
   }
 
   /** Ends a transaction. */
-  void end(long producerId, boolean commits) {
+  public void end(long producerId, boolean commits) {
     append(before -> machine.ended(before, new Producer(producerId, (short) 1), commits));
   }
 
   /** Lets time pass, and timers run out in their order. */
-  void advance(long millis) {
+  public void advance(long millis) {
     long end = nowMs + millis;
     while (true) {
       Optional<Map.Entry<GroupTimer, Long>> next =
@@ -201,12 +217,12 @@ final class MachineDriver {
   }
 
   /** Another node goes on from the records. The commands that waited get no answer. */
-  void failOver() {
+  public void failOver() {
     failOver(image);
   }
 
   /** The same, with settings of groups. */
-  void failOver(ClusterImage now) {
+  public void failOver(ClusterImage now) {
     GroupsState replayed = replayed();
     unanswered.clear();
     timers.clear();
@@ -223,7 +239,7 @@ final class MachineDriver {
   }
 
   /** Compares what the records say with what was decided. */
-  void checkRecords() {
+  public void checkRecords() {
     GroupsState replayed = replayed();
     assertThat(replayed.offsets()).isEqualTo(state.offsets());
     assertThat(replayed.pending().byGroup().keySet()).isEqualTo(state.pending().byGroup().keySet());
@@ -273,15 +289,15 @@ final class MachineDriver {
     return text.toString();
   }
 
-  ClassicGroup group(String id) {
+  public ClassicGroup group(String id) {
     return state.classic(id).orElseThrow();
   }
 
-  ConsumerGroup consumers(String id) {
+  public ConsumerGroup consumers(String id) {
     return state.group(id, ConsumerGroup.class).orElseThrow();
   }
 
-  Optional<CommittedOffset> offset(String group, TopicPartition partition) {
+  public Optional<CommittedOffset> offset(String group, TopicPartition partition) {
     return state.offsets().find(group, partition);
   }
 }

@@ -2,6 +2,7 @@ package io.barnabas.coordinator.group;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.barnabas.coordinator.group.state.CommittedOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

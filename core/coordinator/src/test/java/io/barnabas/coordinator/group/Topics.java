@@ -7,18 +7,18 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /** Images of clusters that have topics of these names. */
-final class Topics {
-  static final ClusterImage NONE = ClusterImage.empty("c");
+public final class Topics {
+  public static final ClusterImage NONE = ClusterImage.empty("c");
 
   private Topics() {}
 
   /** The id that a topic of this name has here. */
-  static Uuid id(String name) {
+  public static Uuid id(String name) {
     return new Uuid(0x4000L, 0x8000_0000_0000_0000L | (name.hashCode() & 0xffff_ffffL));
   }
 
   /** With one topic more, or one that has grown. */
-  static ClusterImage with(ClusterImage image, String name, int partitions) {
+  public static ClusterImage with(ClusterImage image, String name, int partitions) {
     ClusterImage changed = image;
     int there = 0;
     if (image.topicByName(name).isEmpty()) {
@@ -33,7 +33,7 @@ final class Topics {
     return changed;
   }
 
-  static ClusterImage without(ClusterImage image, String name) {
+  public static ClusterImage without(ClusterImage image, String name) {
     return image.apply(List.of(new MetadataRecord.TopicDeleted(id(name))));
   }
 }

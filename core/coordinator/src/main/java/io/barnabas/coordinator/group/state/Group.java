@@ -1,0 +1,49 @@
+package io.barnabas.coordinator.group.state;
+
+import io.barnabas.coordinator.CoordinatorRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * A group of one of the protocols by which members share out work. Immutable. Offsets, expiry and
+ * listings know groups only through this interface.
+ */
+public interface Group {
+  /** The name by which clients know the group. */
+  String id();
+
+  /** The group's type, as the protocol names it. */
+  String type();
+
+  /** The group's state, as the protocol names it. */
+  String stateText();
+
+  /** The members' protocol type; empty if the group has never had members. */
+  String purpose();
+
+  /** The members, by id. */
+  Map<String, ?> members();
+
+  /** Whether the group has no members. Then it may be deleted, or change its type. */
+  boolean isVacant();
+
+  /** The topics that the members read; empty if they are not known. */
+  Optional<Set<String>> subscribedTopics();
+
+  /** The error of a member's commit for each partition, or NONE. */
+  Function<TopicIdPartition, Errors> checkCommit(GroupStep step, GroupCommand.Commit command);
+
+  /** The error for a member that fetches offsets, or NONE. */
+  Errors checkFetch(Optional<String> memberId, int memberEpoch);
+
+  /** An upper estimate of the heap that the group's content takes. */
+  long heapBytes();
+
+  /** The records that delete the group. */
+  List<CoordinatorRecord> tombstones();
+}

@@ -1,0 +1,25 @@
+package io.barnabas.coordinator.group.streams;
+
+import io.barnabas.coordinator.topology.Topology;
+import java.util.List;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of a heartbeat of a streams group.
+ *
+ * @param response for the member
+ * @param toCreate the topics that the group waits for. They are created with the member's rights
+ */
+public record StreamsResult(
+    StreamsGroupHeartbeatResponseData response, List<Topology.InternalTopic> toCreate) {
+  /** The answer to a heartbeat that has changed nothing. */
+  public static StreamsResult refusal(Errors error, @Nullable String sentence) {
+    return new StreamsResult(
+        new StreamsGroupHeartbeatResponseData()
+            .setErrorCode(error.code())
+            .setErrorMessage(sentence),
+        List.of());
+  }
+}
