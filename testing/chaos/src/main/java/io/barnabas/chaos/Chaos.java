@@ -92,7 +92,7 @@ public final class Chaos implements Callable<Integer> {
 
   @Option(
       names = "--secured",
-      description = "With TLS, logins and access rules. Certificates and passwords change.")
+      description = "With TLS, authentication and ACLs. Certificates and passwords change.")
   private boolean secured;
 
   @Option(

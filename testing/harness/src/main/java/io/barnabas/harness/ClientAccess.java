@@ -28,12 +28,12 @@ public record ClientAccess(Map<String, String> settings) {
     settings = Map.copyOf(settings);
   }
 
-  /** Without TLS and without a login. */
+  /** Without TLS and without authentication. */
   public static ClientAccess open(String bootstrapServers) {
     return new ClientAccess(Map.of("bootstrap.servers", bootstrapServers));
   }
 
-  /** With a login and without TLS. */
+  /** With authentication and without TLS. */
   public static ClientAccess withLogin(
       String bootstrapServers, String mechanism, String user, String password) {
     return new ClientAccess(

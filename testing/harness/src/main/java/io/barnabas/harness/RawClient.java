@@ -49,26 +49,28 @@ public final class RawClient implements Closeable {
     return new RawClient(socket, new DataInputStream(socket.getInputStream()));
   }
 
-  /** Sends a request and reads its answer, which must be of the given version to its last byte. */
+  /**
+   * Sends a request and reads its response, which must be of the given version to its last byte.
+   */
   public <T extends ApiMessage> T call(
       ApiKeys api, int version, ApiMessage request, Class<T> responseType) throws IOException {
     send(api, version, request);
     return responseType.cast(receive(api, version));
   }
 
-  /** Sends a request without waiting for an answer; returns its correlation id. */
+  /** Sends a request without waiting for a response; returns its correlation id. */
   public int send(ApiKeys api, int version, ApiMessage request) throws IOException {
     correlationId++;
     sendBytes(frame(api, (short) version, correlationId, request));
     return correlationId;
   }
 
-  /** Reads the answer to the latest request sent. */
+  /** Reads the response to the latest request sent. */
   public ApiMessage receive(ApiKeys api, int version) throws IOException {
     return receive(api, version, correlationId);
   }
 
-  /** Reads one answer and checks that it is the one to the given request. */
+  /** Reads one response and checks that it is the one to the given request. */
   public ApiMessage receive(ApiKeys api, int version, int expectedCorrelationId)
       throws IOException {
     ByteBuffer frame =
@@ -127,7 +129,7 @@ public final class RawClient implements Closeable {
     int answered =
         new ResponseHeaderData(reader, api.responseHeaderVersion(version)).correlationId();
     if (answered != expectedCorrelationId) {
-      throw new IOException("answer to " + answered + " in place of " + expectedCorrelationId);
+      throw new IOException("response to " + answered + " in place of " + expectedCorrelationId);
     }
     ApiMessage response = api.messageType.newResponse();
     response.read(reader, version);

@@ -22,7 +22,7 @@ public final class RawLogin {
   public static final short HANDSHAKE_VERSION = 1;
   public static final short AUTHENTICATE_VERSION = 2;
 
-  /** A connection that sends a request and reads its answer, as {@link RawClient#call} does. */
+  /** A connection that sends a request and reads its response, as {@link RawClient#call} does. */
   public interface Calls {
     <T extends ApiMessage> T call(ApiKeys api, int version, ApiMessage request, Class<T> type)
         throws IOException;
@@ -106,7 +106,7 @@ public final class RawLogin {
   public static void refused(RawClient client, byte[] token) throws IOException {
     short error = send(client::call, token).errorCode();
     if (error != Errors.SASL_AUTHENTICATION_FAILED.code()) {
-      throw new IOException("a wrong login got the answer " + Errors.forCode(error));
+      throw new IOException("a wrong login got the response " + Errors.forCode(error));
     }
   }
 

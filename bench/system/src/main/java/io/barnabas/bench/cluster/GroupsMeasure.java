@@ -147,7 +147,7 @@ public final class GroupsMeasure implements Measure {
   }
 
   private static int coordinator(ClusterTrial trial, String group) throws Exception {
-    try (Admin admin = admin(trial)) {
+    try (Admin admin = trial.cluster().clients().admin()) {
       return Objects.requireNonNull(
               admin.describeConsumerGroups(List.of(group)).all().get().get(group))
           .coordinator()
@@ -193,7 +193,7 @@ public final class GroupsMeasure implements Measure {
   // --- many groups
 
   private static void many(ClusterTrial trial) throws Exception {
-    try (Admin admin = admin(trial)) {
+    try (Admin admin = trial.cluster().clients().admin()) {
       double before = residentMiB(trial);
       long began = System.nanoTime();
       Map<TopicPartition, OffsetAndMetadata> offsets = offsets(7);
@@ -214,7 +214,7 @@ public final class GroupsMeasure implements Measure {
     BrokerProcess node = trial.cluster().node(coordinator(trial, "many-0"));
     long began = System.nanoTime();
     node.kill();
-    try (Admin admin = admin(trial)) {
+    try (Admin admin = trial.cluster().clients().admin()) {
       for (int i = 0; i < WINDOW; i++) {
         checkOffsets(admin, "many-" + i);
       }
@@ -242,10 +242,6 @@ public final class GroupsMeasure implements Measure {
       sum += ProcessUsage.of(trial.cluster().node(id).pid()).residentMiB();
     }
     return sum;
-  }
-
-  private static Admin admin(ClusterTrial trial) {
-    return Admin.create(Map.of("bootstrap.servers", trial.cluster().bootstrapServers()));
   }
 
   private static double since(long nanos) {

@@ -3,6 +3,7 @@ package io.barnabas.bench.trial;
 import io.barnabas.bench.client.KafkaTools;
 import io.barnabas.bench.meter.Figures;
 import io.barnabas.harness.ClusterProcess;
+import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,9 +23,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 public record ClusterTrial(ClusterProcess cluster, Turn turn) implements Figures {
   public static final int SIZE = 3;
   public static final String MIN_IN_SYNC = "2";
-
-  private static final long LIMIT_MS = 120_000;
-  private static final long PAUSE_MS = 20;
 
   /** Something that becomes true of a cluster. */
   interface Condition {
@@ -68,11 +66,7 @@ public record ClusterTrial(ClusterProcess cluster, Turn turn) implements Figures
   private void create(NewTopic topic) throws IOException, InterruptedException {
     Map<String, String> settings = new HashMap<>(turn.contender().topicSettings());
     settings.put("min.insync.replicas", MIN_IN_SYNC);
-    try (Admin admin = admin()) {
-      admin.createTopics(List.of(topic.configs(settings))).all().get();
-    } catch (ExecutionException e) {
-      throw new IOException("no topic " + topic.name(), e);
-    }
+    cluster.clients().createTopic(topic.configs(settings));
     await("all replicas of " + topic.name(), admin -> allInSync(admin, topic));
   }
 
@@ -102,7 +96,7 @@ public record ClusterTrial(ClusterProcess cluster, Turn turn) implements Figures
 
   /** The node that decides for the cluster now. */
   public int activeController() throws IOException, InterruptedException {
-    try (Admin admin = admin()) {
+    try (Admin admin = cluster.clients().admin()) {
       return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
     } catch (ExecutionException e) {
       throw new IOException("nobody says who the controller is", e);
@@ -110,25 +104,8 @@ public record ClusterTrial(ClusterProcess cluster, Turn turn) implements Figures
   }
 
   private void await(String what, Condition condition) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + LIMIT_MS * 1_000_000;
-    ExecutionException last = null;
-    try (Admin admin = admin()) {
-      while (System.nanoTime() < deadline) {
-        try {
-          if (condition.holds(admin)) {
-            return;
-          }
-        } catch (ExecutionException e) {
-          // A node that comes back, or a topic that is new, is not known everywhere at once.
-          last = e;
-        }
-        Thread.sleep(PAUSE_MS);
-      }
+    try (Admin admin = cluster.clients().admin()) {
+      Until.holds(what, () -> condition.holds(admin));
     }
-    throw new IOException("not in " + LIMIT_MS + " ms: " + what, last);
-  }
-
-  private Admin admin() {
-    return Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
   }
 }

@@ -6,8 +6,8 @@ import java.util.Locale;
 public enum AnomalyKind {
   /** Acknowledged, or read once, and not there any more at the end. */
   LOST_WRITE(true, "acknowledged or read once, and missing in the final reading"),
-  /** Acknowledged, and never read by anybody. */
-  UNSEEN(true, "acknowledged and never read by anybody"),
+  /** Acknowledged, and never read. */
+  UNSEEN(true, "acknowledged and never read"),
   /** One value at several offsets, although the producer is idempotent. */
   DUPLICATE(true, "one value at several offsets"),
   /** Two values at one offset, or a value elsewhere than it was acknowledged. */
@@ -19,7 +19,7 @@ public enum AnomalyKind {
   /** Two values of one producer are acknowledged in another order than they were sent in. */
   NONMONOTONIC_SEND(true, "acknowledged values of a producer lie in another order than sent"),
   /** A value that nobody sent. */
-  PHANTOM(true, "a value that nobody sent there"),
+  PHANTOM(true, "a value that no producer sent there"),
   /** The end that a leader tells is before one that was told or read earlier. */
   WATERMARK_BACK(true, "an end of the log before one seen earlier, in the same or a later epoch"),
   /** The replicas' files differ below the high watermark. */
@@ -27,7 +27,7 @@ public enum AnomalyKind {
   /** A node ended by itself, or something did not come true again after all was healed. */
   NOT_WELL(true, "a node that ended by itself, or a cluster that does not recover"),
   /** Kafka's Java clients take such a refusal as final. */
-  CUT_OFF(true, "a client with valid credentials and rights that was refused"),
+  CUT_OFF(true, "a client with valid credentials and ACLs that was refused"),
   /** A node accepts a password that was replaced. */
   OLD_PASSWORD(true, "an old password that a node accepted after the change had reached it"),
   /** A running node does not take up its changed file. */
@@ -51,7 +51,7 @@ public enum AnomalyKind {
   /** SCRAM keeps one password for a user, and nodes and clients cannot change it at one instant. */
   PASSWORD_RACE(false, "a login that was refused while its user's password was being changed"),
   /** A node cannot do without its metadata log, nor that without room. */
-  GAVE_UP(false, "a node that ended by itself while there was no room on its disk"),
+  GAVE_UP(false, "a node that ended by itself while its disk was full"),
   /** Kafka's protocol lets a leader that was deposed answer readers until it learns of it. */
   STALE_END(false, "an end before one known, told by a leader that may have a successor"),
   /**

@@ -38,7 +38,7 @@ public final class EndWatch {
     this.findings = findings;
   }
 
-  /** What is known now, which an answer asked for from now on must respect. */
+  /** What is known now, which a response asked for from now on must respect. */
   public synchronized Known known() {
     return new Known(new TreeMap<>(told), new TreeMap<>(read));
   }

@@ -5,7 +5,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 
-/** Judges the refusals that reach one client with valid credentials and rights. Any thread. */
+/** Judges the refusals that reach one client with valid credentials and ACLs. Any thread. */
 public final class LoginWatch {
   private final String user;
   private final Findings findings;

@@ -147,7 +147,7 @@ public final class TransactionRun {
 
   private static Map<TopicPartition, Ends> ends(Admin admin, List<TopicPartition> ids)
       throws InterruptedException, ExecutionException {
-    // In this order, a marker between the two answers cannot look like an open transaction.
+    // In this order, a marker between the two responses cannot look like an open transaction.
     Map<TopicPartition, Long> high = FinalReading.ends(admin, ids, IsolationLevel.READ_UNCOMMITTED);
     Map<TopicPartition, Ends> ends = new HashMap<>();
     FinalReading.ends(admin, ids, IsolationLevel.READ_COMMITTED)

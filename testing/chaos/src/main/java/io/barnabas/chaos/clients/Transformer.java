@@ -134,7 +134,7 @@ final class Transformer implements Runnable {
     config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1_000);
     config.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 6_000);
     config.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 1_000);
-    // The consumer waits as long for the answer of a frozen node to its JoinGroup.
+    // The consumer waits as long for the response of a frozen node to its JoinGroup.
     config.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, 15_000);
     return Reader.consumer(config);
   }

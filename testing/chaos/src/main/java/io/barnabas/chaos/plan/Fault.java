@@ -34,14 +34,14 @@ public enum Fault {
   /** Little room on the line. */
   SLOW(
       Needs.NETWORK, false, 2_000, 8_000, "a node sends 64 KB/s at most, packets wait up to 0.4 s"),
-  /** No room on the disk. */
-  FULL(Needs.DISK, false, 2_000, 10_000, "no room on a node's disk"),
+  /** No free space on the disk. */
+  FULL(Needs.DISK, false, 2_000, 10_000, "no free space on a node's disk"),
   /** The disk does not answer. */
   HANG(Needs.DISK, false, 500, 8_000, "a node's disk takes no writes for a while (FIFREEZE)"),
   /** Unsynced writes of all nodes are lost. */
-  POWER(Needs.DISK, true, 0, 2_000, "power cut: all nodes killed, what was not forced is lost"),
+  POWER(Needs.DISK, true, 0, 2_000, "power cut: all nodes killed, data without fsync is lost"),
   /** Unsynced writes of one node are lost. */
-  POWER_ONE(Needs.DISK, false, 0, 6_000, "power cut at one node: what was not forced is lost");
+  POWER_ONE(Needs.DISK, false, 0, 6_000, "power cut at one node: data without fsync is lost");
 
   /** What must be there for it. */
   public enum Needs {

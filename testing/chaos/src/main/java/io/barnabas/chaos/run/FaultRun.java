@@ -175,7 +175,7 @@ public final class FaultRun {
         }
       } catch (ExecutionException e) {
         if (e.getCause() instanceof TopicExistsException) {
-          // The answer to the first request has come too late.
+          // The response to the first request has come too late.
           return;
         }
         if (work.acks().nowMs() > deadlineMs) {

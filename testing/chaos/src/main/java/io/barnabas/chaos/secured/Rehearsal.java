@@ -27,7 +27,7 @@ final class Rehearsal {
   /** Fails if a refusal does not come or is not noticed. */
   void run() throws IOException, InterruptedException {
     expectCutOff("a wrong password", new Password(User.OPERATOR));
-    expectCutOff("a missing right", setup.password(User.WRITER));
+    expectCutOff("a missing ACL", setup.password(User.WRITER));
   }
 
   private void expectCutOff(String reason, Password password)

@@ -36,7 +36,7 @@ public enum User {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** The name in access rules. */
+  /** The name in ACLs. */
   String principal() {
     return "User:" + label();
   }

@@ -1,5 +1,5 @@
 /**
- * What {@code testing/chaos/run --secured} adds: TLS, logins and access rules, new certificates and
+ * What {@code testing/chaos/run --secured} adds: TLS, authentication and ACLs, new certificates and
  * new passwords while faults strike, and a watch over each login of each client.
  *
  * <p>Start reading at {@link io.barnabas.chaos.secured.SecuredSetup}, which comes before the nodes,

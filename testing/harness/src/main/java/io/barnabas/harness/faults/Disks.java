@@ -92,7 +92,7 @@ public final class Disks implements Closeable {
     return mount;
   }
 
-  /** Leaves no room on a node's disk. */
+  /** Leaves no free space on a node's disk. */
   public void fill(int node) throws IOException, InterruptedException {
     Path mount = mountOf(node);
     full.add(node);
@@ -139,7 +139,7 @@ public final class Disks implements Closeable {
   }
 
   /**
-   * Drops the unforced writes from the disks of nodes that are dead.
+   * Drops the writes without fsync from the disks of nodes that are dead.
    *
    * @throws StillShutDownException if a file system does not come back
    */

@@ -59,7 +59,7 @@ public final class SampleData {
 
   private SampleData() {}
 
-  /** Nodes without an authorizer let only a client of this name look after access rules. */
+  /** Nodes without an authorizer let only a client of this name look after ACLs. */
   private static Map<String, Object> adminSettings(String bootstrapServers) {
     return Map.of("bootstrap.servers", bootstrapServers, "client.id", "barnabas-acls");
   }

@@ -21,7 +21,9 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Sends each version of each of Kafka's requests before a login, on a connection of its own. */
+/**
+ * Sends each version of each of Kafka's requests before authentication, on a connection of its own.
+ */
 final class EarlyRequests {
   private static final Set<ApiKeys> OF_LOGIN =
       Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
@@ -72,16 +74,17 @@ final class EarlyRequests {
   }
 
   /**
-   * A node also ends a connection for a request that it does not know or cannot read. An answer
-   * after a login shows that only the login was missing before. For the other requests the earlier
-   * rounds prove less, so the table names those that the node advertises.
+   * A node also ends a connection for a request that it does not know or cannot read. A response
+   * after authentication shows that only the login was missing before. For the other requests the
+   * earlier rounds prove less, so the table names those that the node advertises.
    */
   private void checkAfterLogin(Report report) throws IOException {
     UnauthenticatedClients.Behaviour logIn =
         client -> RawLogin.plain(client, LoginsRun.WITHOUT_RIGHTS);
     List<Request> answered = answered(logIn);
     Set<ApiKeys> apis = apisOf(answered);
-    report.row("after a login", "%s versions of %s APIs".formatted(answered.size(), apis.size()));
+    report.row(
+        "after authentication", "%s versions of %s APIs".formatted(answered.size(), apis.size()));
     ApiVersionsResponseData advertised = advertised(logIn);
     String silent =
         requests.stream()
@@ -89,9 +92,10 @@ final class EarlyRequests {
             .map(request -> request.api().name + " v" + request.version())
             .collect(Collectors.joining(", "));
     report.row(
-        "advertised, but without an answer after a login", silent.isEmpty() ? "none" : silent);
+        "advertised, but without a response after authentication",
+        silent.isEmpty() ? "none" : silent);
     if (!apis.containsAll(Set.of(ApiKeys.METADATA, ApiKeys.PRODUCE, ApiKeys.CREATE_TOPICS))) {
-      report.complain("after a login the node answered only " + apis);
+      report.complain("after authentication the node answered only " + apis);
     }
   }
 

@@ -23,7 +23,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
  * A client that ignores throttle times. On several connections it sends the same request as fast as
- * the node takes it, without waiting for answers. Other threads read and count the answers.
+ * the node takes it, without waiting for responses. Other threads read and count the responses.
  */
 final class HeedlessClient implements ThrottledClient {
   private static final int CONNECTIONS = 4;

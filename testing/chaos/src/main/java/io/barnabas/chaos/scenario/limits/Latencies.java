@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 
-/** Collects how long a client waited for its answers. Thread-safe. */
+/** Collects how long a client waited for its responses. Thread-safe. */
 final class Latencies {
   static final String HEADING = "ms median / 99 % / longest";
 
-  /** The slowest answers vary more than the median. */
+  /** The slowest responses vary more than the median. */
   private static final int TAIL_FACTOR = 10;
 
   private static final int LONGEST_FACTOR = 100;
 
   private final List<Long> nanos = new ArrayList<>();
 
-  /** When each request without an answer was sent, the oldest first. */
+  /** When each request without a response was sent, the oldest first. */
   private final Queue<Long> unanswered = new ArrayDeque<>();
 
   /**
@@ -27,7 +27,9 @@ final class Latencies {
    * @param longestMs also counts a wait that has not ended
    */
   record Summary(int count, double medianMs, double percentile99Ms, double longestMs) {
-    /** Whether the client has had answers, and has waited little longer than in another period. */
+    /**
+     * Whether the client has had responses, and has waited little longer than in another period.
+     */
     boolean isLike(Summary before, double slowerMs) {
       return count > 0
           && medianMs <= before.medianMs + slowerMs
@@ -54,7 +56,7 @@ final class Latencies {
     return askedNanos;
   }
 
-  /** An answer has come now. */
+  /** A response has come now. */
   synchronized void answered(long askedNanos) {
     unanswered.remove(askedNanos);
     nanos.add(System.nanoTime() - askedNanos);

@@ -42,7 +42,10 @@ final class LoginsRun {
 
   private static final long BYTES_PER_CONNECTION = 32 << 10;
 
-  /** By default a node has 64 MiB for requests of 500 kB. Clients without a login get a quarter. */
+  /**
+   * By default a node has 64 MiB for requests of 500 kB. Clients without authentication get a
+   * quarter.
+   */
   private static final long LOGIN_SHARE_BYTES = 64L * NodeMemory.MIB / 4;
 
   /**

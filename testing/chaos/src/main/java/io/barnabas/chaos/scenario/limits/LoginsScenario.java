@@ -17,10 +17,10 @@ import picocli.CommandLine.Option;
     name = "logins",
     header = "A good client beside clients that never authenticate.",
     description = {
-      "Sends every request of Kafka to a node before a login: only ApiVersions and those of SASL"
-          + " may get answers. Then loads the node with wrong passwords, with clients that begin"
-          + " to log in and stop, and with tokens and messages of up to a megabyte. Checks the"
-          + " node's memory, how long it keeps such connections, and that a good client logs in"
+      "Sends every request of Kafka to a node before authentication: only ApiVersions and those of"
+          + " SASL may get responses. Then loads the node with wrong passwords, with clients that"
+          + " begin to log in and stop, and with tokens and messages of up to a megabyte. Checks"
+          + " the node's memory, how long it keeps such connections, and that a good client logs in"
           + " and writes as quickly as before."
     })
 public final class LoginsScenario extends Scenario {
@@ -65,9 +65,9 @@ public final class LoginsScenario extends Scenario {
       new LoginsRun(node, plan, report).run();
       LoggedErrors.of(node).forEach(report::complain);
     }
-    return "Before a login the node answered only ApiVersions and SASL. Its memory and the time of"
-        + " each connection stayed bounded. The good client's logins and writes were slower"
-        + " than alone by at most "
+    return "Before authentication the node answered only ApiVersions and SASL. Its memory and the"
+        + " time of each connection stayed bounded. The good client's logins and writes were"
+        + " slower than alone by at most "
         + Latencies.tolerance(slowerMs)
         + ".";
   }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 /**
  * SIGKILL of the active controller of three nodes, again and again while clients at all nodes
  * create, grow, configure and delete topics. Afterwards every acknowledged change is there, those
- * without an answer were made wholly or not at all, and all nodes tell the same.
+ * without a response were made wholly or not at all, and all nodes tell the same.
  */
 @Command(
     name = "controller-kill",
@@ -53,7 +53,7 @@ public final class ControllerKillScenario extends Scenario {
   @Option(
       names = "--clients",
       defaultValue = "6",
-      description = "Who make them (default: ${DEFAULT-VALUE}).")
+      description = "How many clients make them (default: ${DEFAULT-VALUE}).")
   private int clients;
 
   @Option(

@@ -3,6 +3,7 @@ package io.barnabas.chaos.scenario.metadata;
 import io.barnabas.chaos.scenario.workload.ClusterView;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.RawClient;
+import io.barnabas.harness.Until;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class FakeBroker implements Closeable {
   private static final int HEARTBEAT_MS = 300;
-  private static final long LIMIT_NANOS = 60_000_000_000L;
+  private static final long LIMIT_MS = 60_000;
   private static final short PLAINTEXT = 0;
 
   /** What a broker of Kafka 4.4 supports. */
@@ -58,13 +59,11 @@ final class FakeBroker implements Closeable {
       throws IOException, InterruptedException {
     FakeBroker broker = new FakeBroker(cluster, clusterId, id);
     broker.thread.start();
-    long deadline = System.nanoTime() + LIMIT_NANOS;
-    while (!broker.unfenced) {
-      if (System.nanoTime() - deadline > 0) {
-        broker.close();
-        throw new IOException("broker " + id + " cannot take part: " + broker.lastProblem);
-      }
-      Thread.sleep(10);
+    try {
+      Until.holds("broker " + id + " is unfenced", LIMIT_MS, () -> broker.unfenced);
+    } catch (IOException e) {
+      broker.close();
+      throw new IOException(broker.lastProblem, e);
     }
     return broker;
   }

@@ -2,6 +2,7 @@ package io.barnabas.chaos.scenario.metadata;
 
 import io.barnabas.chaos.scenario.Report;
 import io.barnabas.chaos.scenario.workload.ClusterView;
+import io.barnabas.chaos.scenario.workload.TopicRequests;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.RawClient;
@@ -16,8 +17,6 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -46,14 +45,14 @@ final class FrozenControllerRun {
     this.report = report;
   }
 
-  /** The questions of one run and their answers. For several threads. */
+  /** The questions of one run and their responses. For several threads. */
   private static final class Questions {
     private final String topic;
     private final Errors before;
     private final Errors after;
     private final CountDownLatch asking = new CountDownLatch(READERS);
 
-    /** The answers to questions that were sent after the change was acknowledged. */
+    /** The responses to questions that were sent after the change was acknowledged. */
     private final Map<Errors, Integer> answers = new ConcurrentHashMap<>();
 
     private volatile boolean isChanged;
@@ -64,7 +63,7 @@ final class FrozenControllerRun {
       after = deletes ? Errors.NONE : Errors.TOPIC_ALREADY_EXISTS;
     }
 
-    /** Asks from before the freeze until the node has given a right answer. */
+    /** Asks from before the freeze until the node has given a right response. */
     void read(BrokerProcess node) throws IOException {
       try (RawClient client = RawClient.connect(node.address())) {
         var _ = ask(client, topic);
@@ -81,7 +80,7 @@ final class FrozenControllerRun {
       boolean wasRight = false;
       for (int asked = 0; asked < QUESTIONS || !wasRight; asked++) {
         if (Until.millisSince(began) > Until.LIMIT_MS) {
-          throw new IOException("too few right answers for " + topic + ": " + answers);
+          throw new IOException("too few right responses for " + topic + ": " + answers);
         }
         Errors answer = ask(client, topic);
         count(answer);
@@ -94,7 +93,7 @@ final class FrozenControllerRun {
     }
   }
 
-  /** Adds a row to the report, and a complaint if an answer is from before. */
+  /** Adds a row to the report, and a complaint if a response is from before. */
   void carryOut(int number) throws IOException, InterruptedException {
     String topic = "frozen-" + number;
     boolean deletes = number % 2 == 1;
@@ -200,18 +199,7 @@ final class FrozenControllerRun {
 
   private boolean isDeleted(int at, String topic) throws IOException {
     try (RawClient client = RawClient.connect(cluster.node(at).address())) {
-      DeleteTopicsRequestData deletion =
-          new DeleteTopicsRequestData()
-              .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(topic)))
-              .setTimeoutMs(TIMEOUT_MS);
-      Errors answer =
-          Errors.forCode(
-              client
-                  .call(ApiKeys.DELETE_TOPICS, 6, deletion, DeleteTopicsResponseData.class)
-                  .responses()
-                  .iterator()
-                  .next()
-                  .errorCode());
+      Errors answer = TopicRequests.delete(client, topic, TIMEOUT_MS);
       return answer == Errors.NONE || answer == Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
   }

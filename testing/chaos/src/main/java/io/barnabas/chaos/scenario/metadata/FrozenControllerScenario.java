@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
     header = "A frozen controller is replaced, and must serve no stale metadata.",
     description = {
       "Freezes the active controller of three nodes with SIGSTOP, deletes or creates a topic at",
-      "another node, lets the first one go on, and checks that it does not answer from before.",
-      "Clients ask that node all the time, until each of them has a right answer."
+      "another node, lets the first one go on, and checks that it gives no stale response.",
+      "Clients ask that node all the time, until each of them has a right response."
     })
 public final class FrozenControllerScenario extends Scenario {
   private static final int NODES = 3;

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     name = "metadata-scale",
     header = "What 100,000 partitions in the metadata cost.",
     description = {
-      "Creates very many partitions in batches, on made-up brokers, and reports what they cost:",
+      "Creates very many partitions in batches, on fake brokers, and reports what they cost:",
       "time, memory, size of a snapshot, time until every node knows a change, time to restart."
     })
 public final class MetadataScaleScenario extends Scenario {
@@ -114,7 +114,7 @@ public final class MetadataScaleScenario extends Scenario {
         tookMs.stream().max(Long::compare).orElseThrow());
   }
 
-  /** Each partition leads on another of the made-up brokers. */
+  /** Each partition leads on another of the fake brokers. */
   private static NewTopic topic(String name, int partitions) {
     Map<Integer, List<Integer>> replicas = new TreeMap<>();
     for (int partition = 0; partition < partitions; partition++) {

@@ -81,7 +81,7 @@ final class RecreatedTopicRun {
     Moment moment = Moment.values()[(int) (seed % Moment.values().length)];
     int victim = 1 + random.nextInt(cluster.size());
     int other = victim % cluster.size() + 1;
-    // A node that dies right after its answer, and one that lives on.
+    // A node that dies right after its response, and one that lives on.
     int deletedAt = moment == Moment.AFTER_THE_DELETION && random.nextBoolean() ? victim : other;
     if (topic.equals(Uuid.ZERO_UUID)) {
       create(other);

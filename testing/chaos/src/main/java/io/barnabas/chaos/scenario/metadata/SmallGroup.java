@@ -21,7 +21,7 @@ final class SmallGroup {
   private final GroupRequests requests;
   private final List<String> complaints = new ArrayList<>();
 
-  /** One of these; there are two after a commit without an answer. */
+  /** One of these; there are two after a commit without a response. */
   private List<Offsets> possible = List.of(Offsets.NOTHING);
 
   /** The member that has not left. */

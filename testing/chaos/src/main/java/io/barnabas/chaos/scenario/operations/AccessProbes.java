@@ -27,8 +27,8 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Tries the ways into a cluster that is being secured, as a client without rights. A first try
- * while the old ways are open shows that the tries can succeed. For one thread.
+ * Tries the ways into a cluster that is being secured, as a client without ACLs. A first try while
+ * the old ways are open shows that the tries can succeed. For one thread.
  */
 final class AccessProbes {
   static final String USER_WITHOUT_RIGHTS = "guest";
@@ -65,13 +65,13 @@ final class AccessProbes {
                 "CONTROLLER without a certificate",
                 false,
                 id -> reachesQuorumWithTls(id, TlsStores.sockets(cluster.keys().trusting()))),
-            new Way("CLIENTS without a login", false, this::getsMetadataWithoutLogin),
+            new Way("CLIENTS without authentication", false, this::getsMetadataWithoutLogin),
             new Way(
                 "CLIENTS with a wrong password",
                 false,
                 id -> seesTopic(id, SecuringCluster.ADMIN, "wrong")),
             new Way(
-                "CLIENTS without rights",
+                "CLIENTS without ACLs",
                 false,
                 id ->
                     seesTopic(
@@ -166,7 +166,7 @@ final class AccessProbes {
     return (SSLSocket) sockets.createSocket("127.0.0.1", port);
   }
 
-  /** The first bytes of the answer; none if the node ends the connection instead. */
+  /** The first bytes of the response; none if the node ends the connection instead. */
   private static byte[] answerTo(Socket socket, byte[] request) throws IOException {
     socket.setSoTimeout(LIMIT_MS);
     try {

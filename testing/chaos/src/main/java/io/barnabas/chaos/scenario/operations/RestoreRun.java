@@ -88,7 +88,7 @@ final class RestoreRun {
     try (ClusterProcess cluster = bed.startCluster(NODES, settings)) {
       createTopic(cluster, TOPIC);
       List<RestingGroup> groups =
-          RestingGroup.ofEachProtocol("readers", cluster.bootstrapServers(), TOPIC, PARTITIONS);
+          RestingGroup.ofEachProtocol("readers", cluster.clients(), TOPIC, PARTITIONS);
       NumberedProducer before = ledger.startProducer(cluster.clients(), PER_SECOND);
       readOn(groups);
       created.add("__consumer_offsets");

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
     name = "securing",
     header = "An open cluster gets TLS, authentication and ACLs under load.",
     description = {
-      "Takes three open nodes through the steps of docs/security.md to TLS, logins and access"
-          + " rules, one node at a time, while clients write and read. Checks that no acknowledged"
+      "Takes three open nodes through the steps of docs/security.md to TLS, authentication and"
+          + " ACLs, one node at a time, while clients write and read. Checks that no acknowledged"
           + " record or commit is lost, that no client waits for long, and that no way in stays"
           + " open."
     })
@@ -23,7 +23,7 @@ public final class SecuringScenario extends Scenario {
   @Option(
       names = "--longest-wait-ms",
       defaultValue = "1000",
-      description = "How long a client may wait for an answer (default: ${DEFAULT-VALUE}).")
+      description = "How long a client may wait for a response (default: ${DEFAULT-VALUE}).")
   private long longestWaitMs;
 
   @Option(

@@ -157,8 +157,7 @@ final class UpgradeRun implements AutoCloseable {
   private void addRestingGroups() throws IOException, InterruptedException {
     String name = "resting-" + resting.size() / 2;
     for (RestingGroup group :
-        RestingGroup.ofEachProtocol(
-            name, cluster.bootstrapServers(), Traffic.TOPIC, Traffic.PARTITIONS)) {
+        RestingGroup.ofEachProtocol(name, cluster.clients(), Traffic.TOPIC, Traffic.PARTITIONS)) {
       group.readOn().forEach(report::complain);
       resting.add(group);
     }

@@ -45,7 +45,7 @@ public final class UpgradeScenario extends Scenario {
   @Option(
       names = "--longest-wait-ms",
       defaultValue = "1000",
-      description = "How long a client may wait for an answer (default: ${DEFAULT-VALUE}).")
+      description = "How long a client may wait for a response (default: ${DEFAULT-VALUE}).")
   private long longestWaitMs;
 
   @Option(

@@ -46,7 +46,7 @@ final class ObserverAway {
           () ->
               Journey.quorum(admin).observers().stream().anyMatch(o -> o.replicaId() == OBSERVER));
       if (Journey.quorum(admin).voters().stream().anyMatch(v -> v.replicaId() == OBSERVER)) {
-        report.complain("node 4 has a vote");
+        report.complain("node 4 is a voter");
       }
       observer.kill();
       changeMuch(admin);

@@ -87,8 +87,8 @@ final class StaleWatch {
     journey
         .report()
         .tell(
-            "- node %s was asked %,d times from its start on: first answer %,d after what was"
-                + " acknowledged before its start, %s times older than the answer before",
+            "- node %s was asked %,d times from its start on: first response %,d after what was"
+                + " acknowledged before its start, %s times older than the response before",
             node, answers.get(), first.get() - acknowledgedBefore, backwards.get());
     return answers.get() > 0 && first.get() >= acknowledgedBefore && backwards.get() == 0;
   }

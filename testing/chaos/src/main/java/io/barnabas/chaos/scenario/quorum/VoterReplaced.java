@@ -90,7 +90,7 @@ final class VoterReplaced {
           try {
             admin.addRaftVoter(id, directory, Set.of(endpoint)).all().get();
           } catch (ExecutionException e) {
-            // The client asks again when the first answer was that it took too long.
+            // The client asks again when the first response was that it took too long.
             if (!(e.getCause() instanceof DuplicateVoterException)) {
               throw e;
             }

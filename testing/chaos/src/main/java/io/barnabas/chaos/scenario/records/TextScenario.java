@@ -44,7 +44,7 @@ public final class TextScenario extends Scenario {
       names = "--clients",
       split = ",",
       defaultValue = "kcat,java,python",
-      description = "Who sends (default: ${DEFAULT-VALUE}).")
+      description = "The clients that send (default: ${DEFAULT-VALUE}).")
   private List<String> clients = List.of();
 
   @Override

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Lets changes begin, so many between one fault and the next, and takes the time from a fault to
- * the first answer to a change that was sent after it. For several threads.
+ * the first response to a change that was sent after it. For several threads.
  */
 public final class ChangeClock {
   private static final long NEVER = Long.MAX_VALUE;
@@ -43,7 +43,7 @@ public final class ChangeClock {
     return new ChangeClock(pauseMs, Integer.MAX_VALUE, false);
   }
 
-  /** The same for one client: its pauses do not count as time without an answer. */
+  /** The same for one client: its pauses do not count as time without a response. */
   public static ChangeClock ofOneClient(int pauseMs) {
     return new ChangeClock(pauseMs, Integer.MAX_VALUE, true);
   }
@@ -60,13 +60,13 @@ public final class ChangeClock {
     stopped = true;
   }
 
-  /** Takes the longest time without an answer from now on. */
+  /** Takes the longest time without a response from now on. */
   public void gapsBegin() {
     lastAnswerNanos.set(System.nanoTime());
     longestGapNanos.set(0);
   }
 
-  /** The longest time without an answer since then, the one that has not ended yet included. */
+  /** The longest time without a response since then, the one that has not ended yet included. */
   public long longestGapNanos() {
     return Math.max(longestGapNanos.get(), System.nanoTime() - lastAnswerNanos.get());
   }
@@ -119,7 +119,7 @@ public final class ChangeClock {
     }
   }
 
-  /** Waits for the first answer since the fault; returns how long after the fault it came. */
+  /** Waits for the first response since the fault; returns how long after the fault it came. */
   public long awaitAnswerNanos() throws IOException, InterruptedException {
     long fault = faultNanos.get();
     while (firstAnswerNanos.get() == NEVER) {

@@ -1,5 +1,6 @@
 package io.barnabas.chaos.scenario.workload;
 
+import io.barnabas.harness.ClientAccess;
 import io.barnabas.harness.Until;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * A group that has a member only while it is told to read. No later commit hides the loss of its
@@ -28,20 +28,20 @@ public final class RestingGroup {
   private static final int FETCH_BYTES = 16 << 10;
 
   private final String group;
+  private final ClientAccess access;
   private final String topic;
   private final int partitions;
   private final Map<String, Object> config;
   private final Map<TopicPartition, Long> committed = new HashMap<>();
 
   private RestingGroup(
-      String name, GroupProtocol protocol, String bootstrapServers, String topic, int partitions) {
+      String name, GroupProtocol protocol, ClientAccess access, String topic, int partitions) {
     this.group = name + "-" + protocol.name().toLowerCase(Locale.ROOT);
+    this.access = access;
     this.topic = topic;
     this.partitions = partitions;
     config =
         Map.of(
-            "bootstrap.servers",
-            bootstrapServers,
             "group.id",
             group,
             "group.protocol",
@@ -56,9 +56,9 @@ public final class RestingGroup {
 
   /** A group of each protocol. Neither has read yet. */
   public static List<RestingGroup> ofEachProtocol(
-      String name, String bootstrapServers, String topic, int partitions) {
+      String name, ClientAccess access, String topic, int partitions) {
     return List.of(GroupProtocol.CLASSIC, GroupProtocol.CONSUMER).stream()
-        .map(protocol -> new RestingGroup(name, protocol, bootstrapServers, topic, partitions))
+        .map(protocol -> new RestingGroup(name, protocol, access, topic, partitions))
         .toList();
   }
 
@@ -70,8 +70,7 @@ public final class RestingGroup {
   public List<String> readOn() throws IOException, InterruptedException {
     Map<TopicPartition, Long> first = new HashMap<>();
     Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
-    try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+    try (KafkaConsumer<byte[], byte[]> consumer = access.consumer(config)) {
       consumer.subscribe(List.of(topic));
       Until.holds(
           group + " reads each partition",

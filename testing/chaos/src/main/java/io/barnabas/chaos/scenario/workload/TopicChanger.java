@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A client that creates, grows, configures and deletes topics of its own, at one node until that
  * fails and then at the next, and keeps a book of what each topic may be now.
  *
- * <p>A change without an answer, or with one that leaves open whether it was done, makes both
+ * <p>A change without a response, or with one that leaves open whether it was done, makes both
  * states possible; that topic is left alone from then on.
  */
 final class TopicChanger implements Runnable {
@@ -187,7 +187,7 @@ final class TopicChanger implements Runnable {
     return complaints;
   }
 
-  /** Changes to which no answer came; only after {@link #run()} has returned. */
+  /** Changes to which no response came; only after {@link #run()} has returned. */
   int unansweredCount() {
     return unanswered;
   }

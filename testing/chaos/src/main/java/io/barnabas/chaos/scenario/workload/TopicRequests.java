@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Changes of one topic, each one request; the answer is its error code. */
+/** Changes of one topic, each one request; the response is its error code. */
 public final class TopicRequests {
   private static final int TIMEOUT_MS = 15_000;
   private static final String RETENTION = "retention.ms";
@@ -49,13 +49,18 @@ public final class TopicRequests {
   }
 
   public static Errors delete(RawClient client, String name) throws IOException {
+    return delete(client, name, TIMEOUT_MS);
+  }
+
+  /** The same with a time-out for a node that forwards the request. */
+  public static Errors delete(RawClient client, String name, int timeoutMs) throws IOException {
     DeleteTopicsResponseData answer =
         client.call(
             ApiKeys.DELETE_TOPICS,
             6,
             new DeleteTopicsRequestData()
                 .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)))
-                .setTimeoutMs(TIMEOUT_MS),
+                .setTimeoutMs(timeoutMs),
             DeleteTopicsResponseData.class);
     return Errors.forCode(answer.responses().iterator().next().errorCode());
   }
