@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Writes values as JSON on one line.
  *
  * <p>A record becomes an object with its components in their order; {@code isFull} has the key
- * {@code full}. A map becomes an object, too, and a partition has the keys {@code topic} and {@code
- * partition}. An empty optional is null. Enums, paths and ids are their text.
+ * {@code full}. A map becomes an object, too. An empty optional is null. Enums, paths, ids and
+ * partitions are their text; an inline partition has the keys {@code topic} and {@code partition}.
  */
 public final class Json {
   /** The component's key is absent, not null, if the optional is empty. */
@@ -97,6 +97,7 @@ public final class Json {
       case Enum<?> constant -> out.writeString(constant.toString());
       case Path path -> out.writeString(path.toString());
       case Uuid id -> out.writeString(id.toString());
+      case TopicPartition id -> out.writeString(id.toString());
       case Iterable<?> elements -> {
         out.writeStartArray();
         for (Object element : elements) {

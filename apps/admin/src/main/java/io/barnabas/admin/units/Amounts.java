@@ -20,6 +20,11 @@ public final class Amounts {
     return count(count) + " " + noun + (count == 1 ? "" : "s");
   }
 
+  /** A count as the subject of a sentence, such as {@code 1 partition is}. */
+  public static String countIs(long count, String noun) {
+    return count(count, noun) + (count == 1 ? " is" : " are");
+  }
+
   /** A size such as {@code 17 B} or {@code 3.2 MiB}. */
   public static String bytes(long bytes) {
     double amount = bytes;

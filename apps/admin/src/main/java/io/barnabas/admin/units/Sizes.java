@@ -1,5 +1,6 @@
 package io.barnabas.admin.units;
 
+import io.barnabas.admin.InvalidArgumentException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -24,5 +25,15 @@ public final class Sizes {
     return number > Long.MAX_VALUE >> shift
         ? OptionalLong.empty()
         : OptionalLong.of(number << shift);
+  }
+
+  /** Bytes per second, from a number with or without a unit. */
+  public static long parseRate(String text) {
+    long rate = parse(text).orElse(0);
+    if (rate > 0) {
+      return rate;
+    }
+    throw new InvalidArgumentException(
+        "The rate '%s' is not like 1000000, 500KiB or 20MiB.".formatted(text));
   }
 }

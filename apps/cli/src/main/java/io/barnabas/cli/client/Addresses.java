@@ -2,6 +2,7 @@ package io.barnabas.cli.client;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.PortProtocol;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -30,7 +31,7 @@ record Addresses(List<String> all) {
    * @param port the protocol there; empty if the connection failed
    * @param problem why no client can use it; empty if one can
    */
-  record Found(int index, InetSocketAddress address, Optional<Port> port, String problem) {}
+  record Found(int index, InetSocketAddress address, Optional<PortProtocol> port, String problem) {}
 
   /**
    * Reads addresses with commas between them. Each may begin with a listener's name, as in
@@ -102,7 +103,7 @@ record Addresses(List<String> all) {
       return new Found(index, target, Optional.empty(), "the host is unknown");
     }
     try {
-      Port port = Port.at(target, CONNECT_LIMIT_MS, speaksTls);
+      PortProtocol port = PortProtocol.at(target, CONNECT_LIMIT_MS, speaksTls);
       return new Found(index, target, Optional.of(port), port.problem());
     } catch (IOException e) {
       return new Found(index, target, Optional.empty(), String.valueOf(e.getMessage()));

@@ -1,9 +1,7 @@
 /**
- * The commands that speak to a running cluster, as any client does.
- *
- * <p>Owns {@code topics}, {@code produce}, {@code consume} and {@code cluster}. Promises a table
- * for people, JSON with {@code --json}, and one sentence when something cannot be done. Start at
- * {@link io.barnabas.cli.client.Cluster}, the connection that all of them use.
+ * The base of all commands that connect to a cluster. Owns their bootstrap addresses and client
+ * settings. Promises a table for people, and JSON with {@code --json}. Start at {@link
+ * io.barnabas.cli.client.ClientCommand}.
  */
 @NullMarked
 package io.barnabas.cli.client;

@@ -1,18 +1,19 @@
 package io.barnabas.cli.files;
 
+import io.barnabas.admin.json.Json;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Bytes;
 import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.RecordContent;
 import io.barnabas.log.inspect.BatchHeader;
 import io.barnabas.log.inspect.BatchReader;
 import io.barnabas.log.inspect.InternalRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -94,31 +95,50 @@ final class BatchPrinter {
     return Amounts.time(millis);
   }
 
-  private Map<String, @Nullable Object> json(BatchHeader batch) {
-    Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("file", file.toString());
-    json.put("type", "batch");
-    json.put("position", batch.position());
-    json.put("size", batch.sizeBytes());
-    json.put("baseOffset", batch.baseOffset());
-    json.put("lastOffset", batch.lastOffset());
-    json.put("records", batch.count());
-    json.put("leaderEpoch", batch.leaderEpoch());
-    json.put("crc", batch.crc());
-    json.put("compression", batch.compression().name);
-    TimestampType type =
-        batch.isLogAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME;
-    json.put("timestampType", type.toString());
-    json.put("baseTimestamp", batch.baseTimestampMs());
-    json.put("maxTimestamp", batch.maxTimestampMs());
-    json.put("producerId", batch.producerId());
-    json.put("producerEpoch", batch.producerEpoch());
-    json.put("baseSequence", batch.baseSequence());
-    json.put("lastSequence", batch.lastSequence());
-    json.put("transactional", batch.isTransactional());
-    json.put("control", batch.isControl());
-    batch.deleteHorizonMs().ifPresent(ms -> json.put("deleteHorizon", ms));
-    return json;
+  private record BatchLine(
+      Path file,
+      String type,
+      long position,
+      long size,
+      long baseOffset,
+      long lastOffset,
+      long records,
+      long leaderEpoch,
+      long crc,
+      String compression,
+      TimestampType timestampType,
+      long baseTimestamp,
+      long maxTimestamp,
+      long producerId,
+      int producerEpoch,
+      long baseSequence,
+      long lastSequence,
+      boolean isTransactional,
+      boolean isControl,
+      @Json.OmitEmpty OptionalLong deleteHorizon) {}
+
+  private BatchLine json(BatchHeader it) {
+    return new BatchLine(
+        file,
+        "batch",
+        it.position(),
+        it.sizeBytes(),
+        it.baseOffset(),
+        it.lastOffset(),
+        it.count(),
+        it.leaderEpoch(),
+        it.crc(),
+        it.compression().name,
+        it.isLogAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+        it.baseTimestampMs(),
+        it.maxTimestampMs(),
+        it.producerId(),
+        it.producerEpoch(),
+        it.baseSequence(),
+        it.lastSequence(),
+        it.isTransactional(),
+        it.isControl(),
+        it.deleteHorizonMs());
   }
 
   private void print(BatchHeader batch, Record record) {
@@ -160,35 +180,32 @@ final class BatchPrinter {
     return type == ControlRecordType.COMMIT || type == ControlRecordType.ABORT;
   }
 
-  private Map<String, @Nullable Object> json(BatchHeader batch, Record record) {
-    Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("file", file.toString());
-    json.put("type", "record");
-    json.put("offset", record.offset());
-    json.put("timestamp", record.timestamp());
-    if (record.sequence() >= 0) {
-      json.put("sequence", record.sequence());
-    }
-    if (batch.isControl()) {
-      ControlRecordType type = ControlRecordType.parse(record.key());
-      json.put("control", type.toString());
-      if (endsTransaction(type)) {
-        json.put("coordinatorEpoch", EndTransactionMarker.deserialize(record).coordinatorEpoch());
-      }
-    }
-    Bytes.put(json, "key", bytes(record.key()));
-    Bytes.put(json, "value", bytes(record.value()));
-    List<Map<String, @Nullable Object>> headers = new ArrayList<>();
-    for (Header header : record.headers()) {
-      Map<String, @Nullable Object> entry = new LinkedHashMap<>();
-      entry.put("name", header.key());
-      Bytes.put(entry, "value", header.value());
-      headers.add(entry);
-    }
-    json.put("headers", headers);
-    InternalRecord.of(file, record)
-        .ifPresent(internal -> json.put("decoded", InternalRecords.json(internal)));
-    return json;
+  private record RecordLine(
+      Path file,
+      String type,
+      long offset,
+      long timestamp,
+      @Json.OmitEmpty OptionalInt sequence,
+      @Json.OmitEmpty Optional<ControlRecordType> control,
+      @Json.OmitEmpty Optional<Integer> coordinatorEpoch,
+      @Json.Inline RecordContent content,
+      @Json.OmitEmpty Optional<InternalRecords.Decoded> decoded) {}
+
+  private RecordLine json(BatchHeader batch, Record record) {
+    Optional<ControlRecordType> control =
+        batch.isControl() ? Optional.of(ControlRecordType.parse(record.key())) : Optional.empty();
+    return new RecordLine(
+        file,
+        "record",
+        record.offset(),
+        record.timestamp(),
+        record.sequence() < 0 ? OptionalInt.empty() : OptionalInt.of(record.sequence()),
+        control,
+        control
+            .filter(BatchPrinter::endsTransaction)
+            .map(_ -> EndTransactionMarker.deserialize(record).coordinatorEpoch()),
+        RecordContent.of(bytes(record.key()), bytes(record.value()), record.headers()),
+        InternalRecord.of(file, record).map(InternalRecords::json));
   }
 
   private static byte @Nullable [] bytes(@Nullable ByteBuffer buffer) {

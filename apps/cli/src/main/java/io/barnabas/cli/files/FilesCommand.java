@@ -12,14 +12,12 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -135,16 +133,31 @@ abstract class FilesCommand implements Callable<Integer> {
     return files;
   }
 
-  /** Damage, for a program. */
-  static Map<String, @Nullable Object> json(Corruption damage) {
-    Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("file", damage.file().toString());
-    json.put("type", "damage");
-    json.put("position", damage.position());
-    json.put("bytes", damage.bytes() < 0 ? null : damage.bytes());
-    json.put("firstOffset", damage.firstOffset() < 0 ? null : damage.firstOffset());
-    json.put("lastOffset", damage.lastOffset() < 0 ? null : damage.lastOffset());
-    json.put("what", damage.what());
-    return json;
+  private record DamageLine(
+      Path file,
+      String type,
+      long position,
+      OptionalLong bytes,
+      OptionalLong firstOffset,
+      OptionalLong lastOffset,
+      String what) {}
+
+  /** Prints a corrupt part of a file. */
+  static void show(Corruption it, String line, Output out) {
+    out.show(
+        new DamageLine(
+            it.file(),
+            "damage",
+            it.position(),
+            known(it.bytes()),
+            known(it.firstOffset()),
+            known(it.lastOffset()),
+            it.what()),
+        line);
+  }
+
+  /** Empty for a negative number, which stands for an unknown one. */
+  static OptionalLong known(long number) {
+    return number < 0 ? OptionalLong.empty() : OptionalLong.of(number);
   }
 }

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /** Formats the records of groups, offsets and transactions. */
 final class InternalRecords {
@@ -42,13 +42,12 @@ final class InternalRecords {
     return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
   }
 
-  /** The record for programs. */
-  static Map<String, @Nullable Object> json(InternalRecord record) {
-    Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("kind", record.kind());
-    json.put("key", plain(record.key()));
-    json.put("value", record.value().map(InternalRecords::plain).orElse(null));
-    return json;
+  /** A record for programs. A tombstone has no value. */
+  record Decoded(String kind, Object key, Optional<Object> value) {}
+
+  static Decoded json(InternalRecord record) {
+    return new Decoded(
+        record.kind(), plain(record.key()), record.value().map(InternalRecords::plain));
   }
 
   private static Object plain(Object value) {

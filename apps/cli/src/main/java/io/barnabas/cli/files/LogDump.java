@@ -55,11 +55,7 @@ final class LogDump extends FilesCommand {
 
   private void damaged(Corruption damage, Output out) {
     isGood = false;
-    if (out.isJson()) {
-      out.json(json(damage));
-    } else {
-      out.line("DAMAGED: " + damage.sentence());
-    }
+    show(damage, "DAMAGED: " + damage.sentence(), out);
   }
 
   private void dump(Path file, Output out) throws IOException {

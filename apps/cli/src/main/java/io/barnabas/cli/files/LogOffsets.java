@@ -16,11 +16,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -75,7 +74,7 @@ final class LogOffsets extends FilesCommand {
   }
 
   private boolean list(List<Path> files, Output out) throws IOException {
-    List<Map<String, @Nullable Object>> json = new ArrayList<>();
+    List<Segment> json = new ArrayList<>();
     Table table =
         new Table(
             "FILE", ">SIZE", ">BATCHES", ">RECORDS", ">FIRST", ">LAST", "FIRST TIME", "LAST TIME");
@@ -107,18 +106,28 @@ final class LogOffsets extends FilesCommand {
     return damaged == 0;
   }
 
-  private static Map<String, @Nullable Object> json(SegmentSummary segment) {
-    Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("file", segment.file().toString());
-    json.put("size", segment.sizeBytes());
-    json.put("batches", segment.batches());
-    json.put("records", segment.records());
-    json.put("firstOffset", segment.firstOffset() < 0 ? null : segment.firstOffset());
-    json.put("lastOffset", segment.lastOffset() < 0 ? null : segment.lastOffset());
-    json.put("firstTimestamp", segment.firstTimestampMs() < 0 ? null : segment.firstTimestampMs());
-    json.put("maxTimestamp", segment.maxTimestampMs() < 0 ? null : segment.maxTimestampMs());
-    json.put("damaged", segment.damaged());
-    return json;
+  private record Segment(
+      Path file,
+      long size,
+      long batches,
+      long records,
+      OptionalLong firstOffset,
+      OptionalLong lastOffset,
+      OptionalLong firstTimestamp,
+      OptionalLong maxTimestamp,
+      long damaged) {}
+
+  private static Segment json(SegmentSummary it) {
+    return new Segment(
+        it.file(),
+        it.sizeBytes(),
+        it.batches(),
+        it.records(),
+        known(it.firstOffset()),
+        known(it.lastOffset()),
+        known(it.firstTimestampMs()),
+        known(it.maxTimestampMs()),
+        it.damaged());
   }
 
   private boolean find(List<Path> files, Wanted wanted, Output out) throws IOException {
@@ -160,30 +169,37 @@ final class LogOffsets extends FilesCommand {
     return passed.isEmpty();
   }
 
+  private record Found(
+      Path file,
+      long position,
+      long size,
+      long baseOffset,
+      long lastOffset,
+      long offset,
+      long timestamp) {}
+
   private static void show(RecordPosition place, Output out) {
     BatchHeader batch = place.batch();
-    if (out.isJson()) {
-      Map<String, @Nullable Object> json = new LinkedHashMap<>();
-      json.put("file", place.file().toString());
-      json.put("position", batch.position());
-      json.put("size", batch.sizeBytes());
-      json.put("baseOffset", batch.baseOffset());
-      json.put("lastOffset", batch.lastOffset());
-      json.put("offset", place.offset());
-      json.put("timestamp", place.timestampMs());
-      out.json(json);
-    } else {
-      out.line(
-          "%s: offset %s of %s is in the batch of the offsets %s to %s at byte %s, %s bytes."
-              .formatted(
-                  place.file(),
-                  place.offset(),
-                  Amounts.time(place.timestampMs()),
-                  batch.baseOffset(),
-                  batch.lastOffset(),
-                  batch.position(),
-                  batch.sizeBytes()));
-    }
+    Found it =
+        new Found(
+            place.file(),
+            batch.position(),
+            batch.sizeBytes(),
+            batch.baseOffset(),
+            batch.lastOffset(),
+            place.offset(),
+            place.timestampMs());
+    out.show(
+        it,
+        "%s: offset %s of %s is in the batch of the offsets %s to %s at byte %s, %s bytes."
+            .formatted(
+                it.file(),
+                it.offset(),
+                Amounts.time(it.timestamp()),
+                it.baseOffset(),
+                it.lastOffset(),
+                it.position(),
+                it.size()));
   }
 
   private static long millis(String text) {

@@ -8,10 +8,8 @@ import io.barnabas.log.inspect.Inspection;
 import io.barnabas.log.journal.JournalContent;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -27,7 +25,9 @@ import picocli.CommandLine.Command;
 final class LogVerify extends FilesCommand {
   @Override
   boolean run(List<Path> named, Output out) throws IOException {
-    Inspection inspection = new Inspection(disk(), damage -> show(damage, out));
+    Inspection inspection =
+        new Inspection(
+            disk(), damage -> show(damage, damage.file() + ": " + damage.sentence(), out));
     Set<Path> withJournal = new LinkedHashSet<>();
     for (Path path : expanded(named)) {
       if (disk().isDirectory(path)) {
@@ -46,20 +46,18 @@ final class LogVerify extends FilesCommand {
     for (Path directory : withJournal) {
       damaged += isJournalWhole(directory, out) ? 0 : 1;
     }
-    if (out.isJson()) {
-      out.json(json(totals, damaged));
-    } else {
-      out.line(
-          "%s with %s, %s, %s of batches: %s."
-              .formatted(
-                  Amounts.count(totals.files(), "file"),
-                  batches(totals.batches()),
-                  Amounts.count(totals.records(), "record"),
-                  Amounts.bytes(totals.bytes()),
-                  damaged == 0
-                      ? "nothing is damaged"
-                      : Amounts.count(damaged, "place") + " damaged"));
-    }
+    out.show(
+        new Summary(
+            "totals", totals.files(), totals.batches(), totals.records(), totals.bytes(), damaged),
+        "%s with %s, %s, %s of batches: %s."
+            .formatted(
+                Amounts.count(totals.files(), "file"),
+                batches(totals.batches()),
+                Amounts.count(totals.records(), "record"),
+                Amounts.bytes(totals.bytes()),
+                damaged == 0
+                    ? "nothing is damaged"
+                    : Amounts.count(damaged, "place") + " damaged"));
     return damaged == 0;
   }
 
@@ -67,11 +65,10 @@ final class LogVerify extends FilesCommand {
     Optional<String> lacking = JournalContent.corruption(disk(), directory);
     if (lacking.isPresent()) {
       String what = "has a corrupt journal: " + lacking.get();
-      if (out.isJson()) {
-        out.json(json(new Corruption(directory, 0, -1, -1, -1, what)));
-      } else {
-        out.line(directory.resolve("journal.*") + ": " + lacking.get());
-      }
+      show(
+          new Corruption(directory, 0, -1, -1, -1, what),
+          directory.resolve("journal.*") + ": " + lacking.get(),
+          out);
     }
     return lacking.isEmpty();
   }
@@ -80,22 +77,6 @@ final class LogVerify extends FilesCommand {
     return Amounts.count(count) + (count == 1 ? " batch" : " batches");
   }
 
-  private static void show(Corruption damage, Output out) {
-    if (out.isJson()) {
-      out.json(json(damage));
-    } else {
-      out.line(damage.file() + ": " + damage.sentence());
-    }
-  }
-
-  private static Map<String, Object> json(Inspection.Totals totals, long damaged) {
-    Map<String, Object> json = new LinkedHashMap<>();
-    json.put("type", "totals");
-    json.put("files", totals.files());
-    json.put("batches", totals.batches());
-    json.put("records", totals.records());
-    json.put("bytes", totals.bytes());
-    json.put("damaged", damaged);
-    return json;
-  }
+  private record Summary(
+      String type, long files, long batches, long records, long bytes, long damaged) {}
 }

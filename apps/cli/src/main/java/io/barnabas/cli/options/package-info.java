@@ -1,6 +1,6 @@
 /**
- * The parts that commands of all subjects share: {@code --help}, commands with subcommands, and
- * properties files. Start at {@link io.barnabas.cli.options.CommandGroup}.
+ * The options that commands of several subjects share, command groups, and properties files. Start
+ * at {@link io.barnabas.cli.options.CommandGroup}.
  */
 @NullMarked
 package io.barnabas.cli.options;

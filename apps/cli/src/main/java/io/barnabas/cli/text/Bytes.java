@@ -4,9 +4,7 @@ import io.barnabas.admin.json.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -15,24 +13,12 @@ public final class Bytes {
   private Bytes() {}
 
   /** The bytes as text, if they are UTF-8. */
-  private static Optional<String> decode(byte[] bytes) {
+  static Optional<String> decode(byte[] bytes) {
     try {
       return Optional.of(
           StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
     } catch (CharacterCodingException e) {
       return Optional.empty();
-    }
-  }
-
-  /**
-   * JSON has no bytes. Bytes that are not UTF-8 are written in base 64, under a name that says so.
-   */
-  public static void put(Map<String, @Nullable Object> json, String name, byte @Nullable [] bytes) {
-    Optional<String> text = bytes == null ? Optional.empty() : decode(bytes);
-    if (bytes == null || text.isPresent()) {
-      json.put(name, text.orElse(null));
-    } else {
-      json.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
     }
   }
 

@@ -6,6 +6,8 @@ import java.io.BufferedOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Standard output, buffered: for a person or, as JSON, for a program. Not for several threads. */
@@ -43,6 +45,38 @@ public final class Output {
   /** Prints a value as a line of JSON. */
   public void json(@Nullable Object value) {
     line(Json.of(value));
+  }
+
+  /** Prints a view as JSON for programs, or else a line for people. */
+  public void show(Object view, String line) {
+    show(view, () -> line(line));
+  }
+
+  /** Prints a view as JSON for programs, or else runs the code that prints it for people. */
+  public void show(Object view, Runnable forPeople) {
+    if (isJson) {
+      json(view);
+    } else {
+      forPeople.run();
+    }
+  }
+
+  /** Prints rows as JSON for programs, or else their table, or a line if there are none. */
+  public void show(List<?> rows, Table table, String ifEmpty) {
+    show(rows, () -> line(rows.isEmpty() ? ifEmpty : table));
+  }
+
+  /** Tells people at once how far long work is. Programs get nothing. */
+  public void progress(String line) {
+    if (!isJson) {
+      line(line);
+      out.flush();
+    }
+  }
+
+  /** Prints a warning to standard error, as JSON if the output is. */
+  public void warn(String sentence) {
+    System.err.println(isJson ? Json.of(Map.of("warning", sentence)) : sentence);
   }
 
   /** Clears the screen, if the output is a terminal. */

@@ -1,9 +1,14 @@
 package io.barnabas.cli.text;
 
+import io.barnabas.admin.units.Amounts;
 import io.barnabas.world.Printable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /**
  * Rows under a line of headings, in aligned columns. A heading that begins with {@code >} marks a
@@ -28,13 +33,24 @@ public final class Table {
   /**
    * Adds a row.
    *
-   * @param cells one for each column
+   * @param cells one for each column. An empty optional is a dash, and a list has commas
    */
   public void add(Object... cells) {
     if (cells.length != headings.size()) {
       throw new IllegalArgumentException(cells.length + " cells for " + headings);
     }
-    rows.add(Arrays.stream(cells).map(String::valueOf).map(Printable::line).toList());
+    rows.add(Arrays.stream(cells).map(Table::text).map(Printable::line).toList());
+  }
+
+  /** A value as a cell shows it. */
+  public static String text(Object cell) {
+    return switch (cell) {
+      case Optional<?> value -> value.map(String::valueOf).orElse("-");
+      case OptionalInt id -> id.isPresent() ? Integer.toString(id.getAsInt()) : "-";
+      case OptionalLong count -> count.isPresent() ? Amounts.count(count.getAsLong()) : "-";
+      case List<?> list -> list.stream().map(String::valueOf).collect(Collectors.joining(","));
+      default -> cell.toString();
+    };
   }
 
   /** The lines, without a line break at the end. */

@@ -1,8 +1,6 @@
 /**
- * The output for people and programs: tables, JSON, amounts with units, progress.
- *
- * <p>Owns the form of the command's output but not its content. Promises that text for people is
- * aligned and text for programs is valid JSON. Start at {@link io.barnabas.cli.text.Output}.
+ * The output for people and programs. Owns its layout but not its content: tables, JSON lines and
+ * progress. Promises to escape control characters. Start at {@link io.barnabas.cli.text.Output}.
  */
 @NullMarked
 package io.barnabas.cli.text;

@@ -1,0 +1,87 @@
+package io.barnabas.admin.balance;
+
+import io.barnabas.admin.Blocking;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Moves partitions through an admin client.
+ *
+ * @param admin the caller closes it
+ */
+record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
+  private static final long PAUSE_MS = 250;
+
+  @Override
+  public void move(Map<TopicPartition, List<Integer>> targets) {
+    Map<TopicPartition, Optional<NewPartitionReassignment>> asked = new LinkedHashMap<>();
+    targets.forEach((id, to) -> asked.put(id, Optional.of(new NewPartitionReassignment(to))));
+    Blocking.await(admin.alterPartitionReassignments(asked).all());
+  }
+
+  @Override
+  public Map<TopicPartition, PartitionReassignment> moving(Set<TopicPartition> of) {
+    return Blocking.await(admin.listPartitionReassignments(of).reassignments());
+  }
+
+  @Override
+  public Map<TopicPartition, Throwable> electPreferred(Set<TopicPartition> of) {
+    return LeaderElections.failures(
+        Blocking.await(admin.electLeaders(ElectionType.PREFERRED, of).partitions()));
+  }
+
+  @Override
+  public void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
+    Blocking.await(admin.incrementalAlterConfigs(changes).all());
+  }
+
+  @Override
+  public Map<Integer, Map<TopicPartition, Long>> sizes(Set<Integer> nodes) {
+    Map<Integer, Map<TopicPartition, Long>> sizes = new HashMap<>();
+    admin
+        .describeLogDirs(nodes)
+        .descriptions()
+        .forEach((node, answer) -> sizes(answer).ifPresent(some -> sizes.put(node, some)));
+    return sizes;
+  }
+
+  /**
+   * Empty if the node does not answer. It may be down, and the move may still finish without it.
+   */
+  private static Optional<Map<TopicPartition, Long>> sizes(
+      KafkaFuture<Map<String, LogDirDescription>> answer) {
+    Map<TopicPartition, Long> sizes = new HashMap<>();
+    try {
+      for (LogDirDescription directory : answer.get().values()) {
+        directory
+            .replicaInfos()
+            .forEach((id, replica) -> sizes.merge(id, replica.size(), Math::max));
+      }
+      return Optional.of(sizes);
+    } catch (ExecutionException e) {
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("the program never interrupts a thread", e);
+    }
+  }
+
+  @Override
+  public void pause() {
+    Blocking.sleep(PAUSE_MS);
+  }
+}

@@ -1,0 +1,67 @@
+package io.barnabas.admin.balance;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.Brokers;
+import io.barnabas.admin.cluster.Voters;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.metadata.balance.BalancePlan.Move;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+
+/** A broker that was removed from the cluster. */
+public record BrokerRemoval(int node, int movedPartitions) {
+  private static final long PAUSE_MS = 500;
+
+  /**
+   * Moves a broker's replicas away, removes it from the voters, waits until it is stopped, and
+   * unregisters it. May be repeated after an interruption.
+   */
+  public static BrokerRemoval run(
+      Admin admin, int id, long bytesPerSecond, Consumer<String> progress) {
+    boolean isRegistered = Brokers.find(admin, id).isPresent();
+    BalanceInput input = BalanceInput.read(admin);
+    List<Move> moves = new ReplicaPlan(input.brokers(), input.partitions()).without(id);
+    // Partitions stay assigned to a broker that was unregistered.
+    if (!isRegistered && moves.isEmpty()) {
+      throw new AdminException("The cluster has no broker %s.".formatted(id));
+    }
+    progress.accept(
+        "%s to be copied to other brokers.".formatted(Amounts.countIs(moves.size(), "partition")));
+    BalanceExecution.of(admin, bytesPerSecond, progress)
+        .move(moves, input.moving(), BalanceExecution.AT_ONCE);
+    if (Voters.remove(admin, id).isChanged()) {
+      progress.accept("Node %s has no vote any more.".formatted(id));
+      progress.accept(Voters.tolerance(Voters.countWithout(admin, id)));
+    }
+    if (Brokers.runs(admin, id)) {
+      progress.accept("Stop node %s now. This command waits for that.".formatted(id));
+      while (Brokers.runs(admin, id)) {
+        Blocking.sleep(PAUSE_MS);
+      }
+    }
+    if (isRegistered) {
+      Blocking.await(admin.unregisterBroker(id).all());
+    }
+    return new BrokerRemoval(id, moves.size());
+  }
+
+  /** Unregisters a node that is gone for good, without copying its replicas. */
+  public static void unregister(Admin admin, int id) {
+    if (Brokers.runs(admin, id)) {
+      throw new AdminException(
+          "Node %s runs. Remove it with 'barnabas cluster remove-broker %s'.".formatted(id, id));
+    }
+    if (Voters.has(admin, id)) {
+      throw new AdminException(
+          "Node %s has a vote. First take it away: 'barnabas cluster remove-controller %s'."
+              .formatted(id, id));
+    }
+    if (Brokers.find(admin, id).isEmpty() && Voters.observes(admin, id)) {
+      throw new AdminException(
+          "Node %s runs, and would register again. Stop it first.".formatted(id));
+    }
+    Blocking.await(admin.unregisterBroker(id).all());
+  }
+}

@@ -1,0 +1,134 @@
+package io.barnabas.admin.balance;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.json.Json;
+import io.barnabas.admin.topics.PartitionOffsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
+
+/** Elects the leaders of partitions. */
+public final class LeaderElections {
+  private LeaderElections() {}
+
+  /** The outcome of an election of preferred leaders. */
+  public record Preferred(long elected, List<Refusal> refused) {}
+
+  /** A partition whose preferred leader cannot lead now. */
+  public record Refusal(
+      @Json.Inline TopicPartition id, String reason, @Json.OmitEmpty OptionalInt preferredLeader) {}
+
+  /** The outcome of an unclean election. None is elected where a leader exists. */
+  public record Unclean(@Json.Inline TopicPartition id, boolean isElected) {}
+
+  /** Elects the preferred leaders of all partitions. */
+  public static Preferred preferred(Admin admin) {
+    // Without a set of partitions, the request is for all.
+    Map<TopicPartition, Optional<Throwable>> results =
+        Blocking.await(admin.electLeaders(ElectionType.PREFERRED, null).partitions());
+    Map<TopicPartition, Throwable> failures = failures(results);
+    return new Preferred(
+        results.values().stream().filter(Optional::isEmpty).count(),
+        failures.isEmpty() ? List.of() : explain(admin, failures));
+  }
+
+  /**
+   * Lets replicas outside the ISR lead partitions that have no leader.
+   *
+   * @param done takes each partition that has a leader afterwards
+   * @throws AdminException at the end, with a line for each other partition
+   */
+  public static void unclean(Admin admin, Set<TopicPartition> partitions, Consumer<Unclean> done) {
+    Map<TopicPartition, Optional<Throwable>> results = new TreeMap<>(PartitionOffsets.ORDER);
+    results.putAll(
+        Blocking.await(admin.electLeaders(ElectionType.UNCLEAN, partitions).partitions()));
+    Map<TopicPartition, Throwable> failures = failures(results);
+    results.keySet().removeAll(failures.keySet());
+    results.forEach((id, needless) -> done.accept(new Unclean(id, needless.isEmpty())));
+    if (!failures.isEmpty()) {
+      throw new AdminException(
+          failures.entrySet().stream()
+              .map(each -> each.getKey() + ": " + ErrorMessages.of(each.getValue()))
+              .collect(Collectors.joining("\n")));
+    }
+  }
+
+  /** The failures by topic and partition. An election that was not needed is none. */
+  static Map<TopicPartition, Throwable> failures(Map<TopicPartition, Optional<Throwable>> results) {
+    Map<TopicPartition, Throwable> failures = new TreeMap<>(PartitionOffsets.ORDER);
+    results.forEach((id, failure) -> failure.ifPresent(reason -> failures.put(id, reason)));
+    failures.values().removeIf(ElectionNotNeededException.class::isInstance);
+    return failures;
+  }
+
+  /** The cluster's answer does not name the preferred leaders. */
+  private static List<Refusal> explain(Admin admin, Map<TopicPartition, Throwable> failures) {
+    List<String> names = failures.keySet().stream().map(TopicPartition::topic).distinct().toList();
+    Map<String, KafkaFuture<TopicDescription>> topics =
+        admin.describeTopics(names).topicNameValues();
+    KafkaFuture<Collection<Node>> running = admin.describeCluster().nodes();
+    List<Refusal> refusals = new ArrayList<>();
+    failures.forEach(
+        (id, reason) -> {
+          Refusal plain = new Refusal(id, ErrorMessages.of(reason), OptionalInt.empty());
+          refusals.add(
+              reason instanceof PreferredLeaderNotAvailableException
+                  ? withNode(id, Objects.requireNonNull(topics.get(id.topic())), running)
+                      .orElse(plain)
+                  : plain);
+        });
+    return refusals;
+  }
+
+  /** Empty if the cluster does not describe the partition. The election has happened anyway. */
+  private static Optional<Refusal> withNode(
+      TopicPartition id,
+      KafkaFuture<TopicDescription> topic,
+      KafkaFuture<Collection<Node>> running) {
+    try {
+      Collection<Node> nodes = Blocking.await(running);
+      return Blocking.await(topic).partitions().stream()
+          .filter(each -> each.partition() == id.partition())
+          .findFirst()
+          .map(partition -> withNode(id, partition, nodes));
+    } catch (ApiException e) {
+      // The topic is deleted, this user may not describe it, or the cluster answers no more.
+      return Optional.empty();
+    }
+  }
+
+  private static Refusal withNode(
+      TopicPartition id, TopicPartitionInfo partition, Collection<Node> running) {
+    int preferred = partition.replicas().getFirst().id();
+    String state;
+    if (running.stream().noneMatch(node -> node.id() == preferred)) {
+      state = "is down";
+    } else if (partition.isr().stream().noneMatch(node -> node.id() == preferred)) {
+      state = "is not in sync";
+    } else {
+      state = "is in sync, but may not lead now";
+    }
+    String reason = "Node %s %s (PREFERRED_LEADER_NOT_AVAILABLE).".formatted(preferred, state);
+    return new Refusal(id, reason, OptionalInt.of(preferred));
+  }
+}

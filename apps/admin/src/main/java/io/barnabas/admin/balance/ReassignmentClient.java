@@ -1,0 +1,31 @@
+package io.barnabas.admin.balance;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** The requests that are needed to move partitions. Each method waits for the answer. */
+interface ReassignmentClient {
+  /** Begins to move partitions to these replicas. */
+  void move(Map<TopicPartition, List<Integer>> targets);
+
+  /** The moves of these partitions that are still under way. */
+  Map<TopicPartition, PartitionReassignment> moving(Set<TopicPartition> of);
+
+  /** Elects the preferred leaders. Returns the reason for each partition whose election failed. */
+  Map<TopicPartition, Throwable> electPreferred(Set<TopicPartition> of);
+
+  /** Changes settings. */
+  void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes);
+
+  /** The bytes of each partition on each node. Leaves out nodes that do not answer. */
+  Map<Integer, Map<TopicPartition, Long>> sizes(Set<Integer> nodes);
+
+  /** Pauses before the next question. */
+  void pause();
+}

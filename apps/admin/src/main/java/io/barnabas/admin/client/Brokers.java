@@ -1,0 +1,48 @@
+package io.barnabas.admin.client;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.common.Node;
+
+/** Looks up the brokers that a user has named. */
+public final class Brokers {
+  private Brokers() {}
+
+  /** The registered broker with this id. It may be fenced. */
+  public static Optional<Node> find(Admin admin, int id) {
+    DescribeClusterOptions all = new DescribeClusterOptions().includeFencedBrokers(true);
+    return Blocking.await(admin.describeCluster(all).nodes()).stream()
+        .filter(each -> each.id() == id)
+        .findFirst();
+  }
+
+  /** Whether the broker is registered and not fenced. */
+  public static boolean runs(Admin admin, int id) {
+    return find(admin, id).filter(each -> !each.isFenced()).isPresent();
+  }
+
+  /** Refuses with a sentence unless the broker runs. */
+  public static void requireRunning(Admin admin, int id) {
+    Node broker =
+        find(admin, id)
+            .orElseThrow(() -> new AdminException("The cluster has no broker %s.".formatted(id)));
+    if (broker.isFenced()) {
+      throw new AdminException("Node %s is away. Start it first.".formatted(id));
+    }
+  }
+
+  /** The data directories of all unfenced brokers, by node and path. */
+  public static SortedMap<Integer, Map<String, LogDirDescription>> logDirs(Admin admin) {
+    List<Integer> nodes =
+        Blocking.await(admin.describeCluster().nodes()).stream().map(Node::id).toList();
+    return new TreeMap<>(Blocking.await(admin.describeLogDirs(nodes).allDescriptions()));
+  }
+}

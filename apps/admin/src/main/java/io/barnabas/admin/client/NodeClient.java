@@ -1,0 +1,239 @@
+package io.barnabas.admin.client;
+
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.channels.SelectionKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.BootstrapConfiguration;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.MetadataRecoveryStrategy;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.KafkaChannel;
+import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/**
+ * Sends requests to chosen nodes, which no admin client does. Its time limits count the wait for
+ * nodes, but hardly this process's own work, such as its first TLS handshake. Not thread-safe.
+ */
+public final class NodeClient implements Closeable {
+  private static final String METRICS = "barnabas";
+  private static final int REQUEST_LIMIT_MS = 5_000;
+  private static final int CONNECT_LIMIT_MS = 2_000;
+
+  /** The longest wait of one poll. A poll that takes longer has worked, or lacked a processor. */
+  private static final int POLL_MS = 20;
+
+  private final Metrics metrics = new Metrics();
+  private final Selector selector;
+  private final NetworkClient client;
+
+  /** The ids of the nodes that have sent at least one byte. */
+  private final Set<String> heard = new HashSet<>();
+
+  private long waitedNanos;
+
+  /**
+   * A client without connections.
+   *
+   * @param properties as for an admin client
+   * @param asksForVersions whether the client first asks a node for its versions; if not, the node
+   *     must serve the newest
+   */
+  public NodeClient(Properties properties, boolean asksForVersions) {
+    AdminClientConfig config = new AdminClientConfig(properties);
+    LogContext log = new LogContext();
+    selector =
+        new Selector(
+            Selector.NO_IDLE_TIMEOUT_MS,
+            metrics,
+            Time.SYSTEM,
+            METRICS,
+            ClientUtils.createChannelBuilder(config, Time.SYSTEM, log),
+            log);
+    client =
+        new NetworkClient(
+            selector,
+            new ManualMetadataUpdater(),
+            String.valueOf(config.getString("client.id")),
+            1,
+            0,
+            0,
+            Selector.USE_DEFAULT_BUFFER_SIZE,
+            Selector.USE_DEFAULT_BUFFER_SIZE,
+            REQUEST_LIMIT_MS,
+            CONNECT_LIMIT_MS,
+            CONNECT_LIMIT_MS,
+            Time.SYSTEM,
+            asksForVersions,
+            new ApiVersions(),
+            log,
+            MetadataRecoveryStrategy.NONE,
+            BootstrapConfiguration.DISABLED,
+            false);
+  }
+
+  /**
+   * Connects to several nodes at the same time. A node that has sent a byte runs, so it gets five
+   * seconds for its handshake and login.
+   *
+   * @param silenceLimitMs how long to wait for a node's first byte
+   * @return the nodes that are ready for a request
+   * @throws RuntimeException if a node does not trust this client
+   */
+  public List<Node> connect(Collection<Node> nodes, int silenceLimitMs) {
+    List<Node> ready = new ArrayList<>();
+    Set<Node> pending = beginToConnect(nodes);
+    long beganMs = waitedMs();
+    while (!pending.isEmpty()) {
+      poll(pending);
+      for (Node node : List.copyOf(pending)) {
+        if (hasFailed(node)) {
+          pending.remove(node);
+        } else if (client.ready(node, Time.SYSTEM.milliseconds())) {
+          pending.remove(node);
+          ready.add(node);
+        } else if (waitedMs() - beganMs >= (hasHeard(node) ? REQUEST_LIMIT_MS : silenceLimitMs)) {
+          pending.remove(node);
+          forget(Set.of(node.idString()));
+        }
+      }
+    }
+    return ready;
+  }
+
+  /** Also forgets that an earlier connection failed. Returns the nodes. */
+  private Set<Node> beginToConnect(Collection<Node> nodes) {
+    nodes.forEach(node -> client.ready(node, Time.SYSTEM.milliseconds()));
+    return new HashSet<>(nodes);
+  }
+
+  /** Whether the node has sent at least one byte to this client. */
+  public boolean hasHeard(Node node) {
+    return heard.contains(node.idString());
+  }
+
+  /**
+   * Asks one node.
+   *
+   * @param limitMs how long the node may take to connect and to answer
+   * @throws SocketTimeoutException if the node does not answer in time
+   * @throws IOException if the connection fails
+   * @throws RuntimeException if the node does not serve the request, or does not trust this client
+   */
+  public AbstractResponse ask(Node node, AbstractRequest.Builder<?> request, int limitMs)
+      throws IOException {
+    long beganMs = waitedMs();
+    AbstractResponse answer = askAll(List.of(node), () -> request, limitMs).get(node.id());
+    if (answer == null) {
+      String problem = "%s:%s does not answer".formatted(node.host(), node.port());
+      throw waitedMs() - beganMs >= limitMs
+          ? new SocketTimeoutException(problem)
+          : new EOFException(problem);
+    }
+    return answer;
+  }
+
+  /**
+   * Asks several nodes at the same time.
+   *
+   * @return the answers that came in time, by node id
+   */
+  public Map<Integer, AbstractResponse> askAll(
+      Collection<Node> nodes, Supplier<AbstractRequest.Builder<?>> request, int limitMs) {
+    Map<Integer, AbstractResponse> answers = new HashMap<>();
+    Set<Node> unasked = beginToConnect(nodes);
+    Set<String> awaited = new HashSet<>();
+    long beganMs = waitedMs();
+    while (waitedMs() - beganMs < limitMs && !(unasked.isEmpty() && awaited.isEmpty())) {
+      long nowMs = Time.SYSTEM.milliseconds();
+      for (Node node : List.copyOf(unasked)) {
+        if (hasFailed(node)) {
+          unasked.remove(node);
+        } else if (client.ready(node, nowMs)) {
+          unasked.remove(node);
+          awaited.add(node.idString());
+          client.send(client.newClientRequest(node.idString(), request.get(), nowMs, true), nowMs);
+        }
+      }
+      for (ClientResponse response : poll(nodes)) {
+        awaited.remove(response.destination());
+        if (response.versionMismatch() != null) {
+          throw response.versionMismatch();
+        }
+        if (response.hasResponse()) {
+          answers.put(Integer.parseInt(response.destination()), response.responseBody());
+        }
+      }
+    }
+    forget(awaited);
+    return answers;
+  }
+
+  /** Polls once, counts the wait, and notes which of the nodes have sent bytes. */
+  private List<ClientResponse> poll(Collection<Node> nodes) {
+    long beganNanos = System.nanoTime();
+    List<ClientResponse> responses = client.poll(POLL_MS, Time.SYSTEM.milliseconds());
+    waitedNanos += Math.min(System.nanoTime() - beganNanos, TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+    nodes.stream().map(Node::idString).filter(this::wasReadable).forEach(heard::add);
+    return responses;
+  }
+
+  /** Kafka's client does not report the bytes of a handshake. The selection key shows them. */
+  private boolean wasReadable(String id) {
+    KafkaChannel channel = selector.channel(id);
+    if (channel == null) {
+      return false;
+    }
+    SelectionKey key = channel.selectionKey();
+    return key.isValid() && key.isReadable();
+  }
+
+  private long waitedMs() {
+    return TimeUnit.NANOSECONDS.toMillis(waitedNanos);
+  }
+
+  /**
+   * Closes connections with unanswered requests. Answers come in order, so the next request would
+   * wait for them.
+   */
+  private void forget(Set<String> unanswered) {
+    unanswered.forEach(client::disconnect);
+    client.poll(0, Time.SYSTEM.milliseconds());
+  }
+
+  private boolean hasFailed(Node node) {
+    AuthenticationException refusal = client.authenticationException(node);
+    if (refusal != null) {
+      throw refusal;
+    }
+    return client.connectionFailed(node);
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    metrics.close();
+  }
+}

@@ -1,0 +1,144 @@
+package io.barnabas.admin.client;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * The protocol at a port. Kafka's clients only report, after a while, that no answer came. So the
+ * port gets an ApiVersions request in its oldest form, and the answer shows which kind of server
+ * listens there.
+ */
+public enum PortProtocol {
+  /** A broker. */
+  BROKER(""),
+  /** The port takes connections, but does not answer in time. The node may be starting. */
+  SILENT(""),
+  /** The port takes connections. It was not asked, because the clients are set to use TLS. */
+  UNASKED(""),
+  /** A controller of Apache Kafka. */
+  CONTROLLER("this is a port for controllers; clients have another one, see listeners"),
+  /** The quorum's port of a Barnabas controller, which speaks HTTP/2. */
+  QUORUM("controllers agree on metadata at this port; clients have another one, see listeners"),
+  /** The port expects TLS, but the clients are not set to use it. */
+  TLS("this port wants TLS: name a file with security.protocol=SSL or SASL_SSL in --client-config"),
+  /** A web server. */
+  HTTP("a web server answers there, such as a node's http.listener; see listeners"),
+  /** The connection ends at once. */
+  CLOSED("the server there closes the connection of a Kafka client"),
+  /** Anything else. */
+  FOREIGN("something answers there that is not a broker");
+
+  /** A running node answers sooner. A starting node may stay silent for long. */
+  private static final int ANSWER_LIMIT_MS = 300;
+
+  /** An empty line in ASCII. A web server waits for one before it responds. */
+  private static final int CORRELATION_ID = 0x0d0a0d0a;
+
+  private static final int HEAD_BYTES = 8;
+  private static final int MAX_ANSWER_BYTES = 1 << 16;
+  private static final int TLS_ALERT = 21;
+  private static final int TLS_MAJOR_VERSION = 3;
+  private static final int HTTP2_SETTINGS = 4;
+
+  private final String problem;
+
+  PortProtocol(String problem) {
+    this.problem = problem;
+  }
+
+  /** Why no client can use it; empty if one can. */
+  public String problem() {
+    return problem;
+  }
+
+  /**
+   * Asks a port.
+   *
+   * @param speaksTls whether the clients use TLS; then this method only checks that the port is
+   *     open
+   * @throws IOException if there is no connection to the port
+   */
+  public static PortProtocol at(InetSocketAddress address, int connectLimitMs, boolean speaksTls)
+      throws IOException {
+    try (Socket socket = new Socket()) {
+      socket.connect(address, connectLimitMs);
+      socket.setSoTimeout(ANSWER_LIMIT_MS);
+      return speaksTls ? UNASKED : ask(socket);
+    }
+  }
+
+  private static PortProtocol ask(Socket socket) {
+    byte[] head = new byte[HEAD_BYTES];
+    int read = 0;
+    try {
+      socket.getOutputStream().write(question());
+      InputStream in = socket.getInputStream();
+      int more = in.read(head);
+      while (more > 0) {
+        read += more;
+        more = in.read(head, read, HEAD_BYTES - read);
+      }
+      ByteBuffer answer = ByteBuffer.wrap(head);
+      int size = answer.getInt();
+      if (read == HEAD_BYTES && answer.getInt() == CORRELATION_ID) {
+        return served(in, size - Integer.BYTES);
+      }
+    } catch (SocketTimeoutException e) {
+      return read == 0 ? SILENT : foreign(head);
+    } catch (IOException e) {
+      return read == 0 ? CLOSED : foreign(head);
+    }
+    return read == 0 ? CLOSED : foreign(head);
+  }
+
+  private static byte[] question() {
+    byte[] name = "barnabas-cli".getBytes(StandardCharsets.US_ASCII);
+    ByteBuffer question =
+        ByteBuffer.allocate(2 * Integer.BYTES + 3 * Short.BYTES + name.length)
+            .putInt(Integer.BYTES + 3 * Short.BYTES + name.length)
+            .putShort(ApiKeys.API_VERSIONS.id)
+            .putShort((short) 0)
+            .putInt(CORRELATION_ID)
+            .putShort((short) name.length)
+            .put(name);
+    return question.array();
+  }
+
+  /** Brokers serve Metadata, controllers do not. */
+  private static PortProtocol served(InputStream in, int bytes) throws IOException {
+    if (bytes < Short.BYTES + Integer.BYTES || bytes > MAX_ANSWER_BYTES) {
+      return FOREIGN;
+    }
+    byte[] answer = in.readNBytes(bytes);
+    if (answer.length < bytes) {
+      throw new EOFException();
+    }
+    ByteBuffer apis = ByteBuffer.wrap(answer).position(Short.BYTES + Integer.BYTES);
+    while (apis.remaining() >= 3 * Short.BYTES) {
+      if (apis.getShort() == ApiKeys.METADATA.id) {
+        return BROKER;
+      }
+      apis.position(apis.position() + 2 * Short.BYTES);
+    }
+    return CONTROLLER;
+  }
+
+  private static PortProtocol foreign(byte[] head) {
+    if (head[0] == TLS_ALERT && head[1] == TLS_MAJOR_VERSION) {
+      return TLS;
+    }
+    boolean isForWholeConnection = head[4] == 0 && Arrays.equals(head, 5, 8, new byte[3], 0, 3);
+    if (head[3] == HTTP2_SETTINGS && isForWholeConnection) {
+      return QUORUM;
+    }
+    return new String(head, StandardCharsets.US_ASCII).startsWith("HTTP/") ? HTTP : FOREIGN;
+  }
+}

@@ -1,0 +1,56 @@
+package io.barnabas.admin.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
+
+/**
+ * The data directories of one broker, as it describes them.
+ *
+ * @param bytes of all its replicas
+ */
+public record BrokerDisks(long bytes, List<String> failed, List<String> full) {
+  /** A node that refuses records waits for this much room, or for this part of a small disk. */
+  private static final long ENOUGH_BYTES = 128L << 20;
+
+  private static final long ENOUGH_PART = 32;
+
+  /** Copies the lists. */
+  public BrokerDisks {
+    failed = List.copyOf(failed);
+    full = List.copyOf(full);
+  }
+
+  static BrokerDisks of(DescribeLogDirsResponse answer) {
+    long bytes = 0;
+    List<String> failed = new ArrayList<>();
+    List<String> full = new ArrayList<>();
+    for (DescribeLogDirsResult directory : answer.data().results()) {
+      bytes +=
+          directory.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .mapToLong(partition -> partition.partitionSize())
+              .sum();
+      if (directory.errorCode() != Errors.NONE.code()) {
+        failed.add(directory.logDir());
+      } else if (isFull(directory.usableBytes(), directory.totalBytes())) {
+        full.add(directory.logDir());
+      }
+    }
+    return new BrokerDisks(bytes, failed, full);
+  }
+
+  /** Whether all directories take records. */
+  boolean areUsable() {
+    return failed.isEmpty() && full.isEmpty();
+  }
+
+  /** Whether a disk is full or nearly so. An unknown size is negative. */
+  static boolean isFull(long usableBytes, long totalBytes) {
+    return usableBytes >= 0
+        && totalBytes > 0
+        && usableBytes <= Math.min(ENOUGH_BYTES, totalBytes / ENOUGH_PART);
+  }
+}

@@ -1,0 +1,90 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.json.Json;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/**
+ * The health of a cluster, and what to do about it, as one node reports it. A starting node knows
+ * only its quorum.
+ *
+ * @param view the details; empty if the node is starting
+ */
+public record ClusterHealth(
+    @Json.Ignore QuorumView quorumView,
+    @Json.Ignore Optional<ClusterView> view,
+    Optional<String> clusterId,
+    boolean isHealthy,
+    OptionalInt activeController,
+    OptionalInt quorumEpoch,
+    @Json.Inline Optional<UpgradeStatus> upgrade,
+    Optional<Integer> topics,
+    Optional<Integer> partitions,
+    Optional<Long> withoutLeader,
+    Optional<Long> underReplicated,
+    OptionalInt reassigning,
+    List<NodeHealth> nodes,
+    String quorum,
+    List<Voter> controllers,
+    List<String> toDo) {
+  /** A broker or a voter; see {@link ClusterView.Member}. */
+  record NodeHealth(
+      int node,
+      String address,
+      Optional<String> rack,
+      List<String> roles,
+      boolean isFenced,
+      boolean answers,
+      boolean isController,
+      long leads,
+      long replicas,
+      Optional<Long> bytes,
+      OptionalLong metadataLag) {
+    private static NodeHealth of(ClusterView.Member it) {
+      return new NodeHealth(
+          it.id(),
+          it.address(),
+          it.rack(),
+          it.roles(),
+          it.state() == ClusterView.Member.State.FENCED,
+          it.state() == ClusterView.Member.State.OK,
+          it.isActiveController(),
+          it.leads(),
+          it.replicas(),
+          it.disks().map(BrokerDisks::bytes),
+          it.lag());
+    }
+  }
+
+  /** A voter, and whether the asked node reaches it. */
+  record Voter(int node, Optional<String> address, boolean answers) {}
+
+  /** Asks a node. */
+  public static ClusterHealth read(NodeProbe node) {
+    QuorumView quorum = node.quorum();
+    Optional<ClusterView> view =
+        quorum.isStarting() ? Optional.empty() : Optional.of(ClusterView.read(node, quorum));
+    return new ClusterHealth(
+        quorum,
+        view,
+        view.map(ClusterView::clusterId),
+        view.filter(ClusterView::isHealthy).isPresent(),
+        view.map(ClusterView::activeController).orElse(OptionalInt.empty()),
+        view.isEmpty() || quorum.epoch() < 0 ? OptionalInt.empty() : OptionalInt.of(quorum.epoch()),
+        view.map(_ -> UpgradeStatus.of(quorum.upgrade())),
+        view.map(it -> it.topics().size()),
+        view.map(it -> it.partitions().size()),
+        view.map(ClusterView::withoutLeader),
+        view.map(ClusterView::underReplicated),
+        view.map(ClusterView::reassigning).orElse(OptionalInt.empty()),
+        view.stream().flatMap(it -> it.members().stream()).map(NodeHealth::of).toList(),
+        quorum.state().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+        quorum.voters().stream()
+            .map(it -> new Voter(it.id(), it.address(), !it.isSilent()))
+            .toList(),
+        view.map(ClusterAdvice::of).orElseGet(() -> ClusterAdvice.of(quorum)));
+  }
+}

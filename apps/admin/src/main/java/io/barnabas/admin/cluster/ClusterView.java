@@ -1,0 +1,248 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.topics.TopicSummary;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+
+/**
+ * The state of a cluster, as one of its nodes knows it.
+ *
+ * @param reassigning how many partitions are on their way to other nodes; empty if no active
+ *     controller has said so
+ */
+public record ClusterView(
+    String clusterId,
+    List<Topic> topics,
+    OptionalInt reassigning,
+    QuorumView quorum,
+    OptionalInt activeController,
+    List<Member> members) {
+  /** Copies the lists. */
+  public ClusterView {
+    topics = List.copyOf(topics);
+    members = List.copyOf(members);
+  }
+
+  /** A topic. */
+  record Topic(String name, boolean isInternal, List<TopicPartitionInfo> partitions) {
+    /** Copies the list. */
+    Topic {
+      partitions = List.copyOf(partitions);
+    }
+  }
+
+  /**
+   * A node.
+   *
+   * @param address where clients reach the node, as host:port; "-" if they do not
+   * @param disks empty if it does not answer
+   * @param lag how many entries of the cluster's metadata it has not got yet; empty if that is
+   *     unknown
+   */
+  public record Member(
+      int id,
+      String address,
+      Optional<String> rack,
+      boolean isBroker,
+      boolean isController,
+      boolean isActiveController,
+      State state,
+      long leads,
+      long replicas,
+      Optional<BrokerDisks> disks,
+      OptionalLong lag) {
+    /** The names of its roles, as in process.roles. */
+    public List<String> roles() {
+      List<String> roles = new ArrayList<>();
+      if (isBroker) {
+        roles.add("broker");
+      }
+      if (isController) {
+        roles.add("controller");
+      }
+      return roles;
+    }
+
+    /** The state of a node. */
+    public enum State {
+      /** The node takes part. */
+      OK,
+      /** The cluster knows that the node is away, or not yet back. */
+      FENCED,
+      /**
+       * The node does not answer. The cluster may not have noticed yet, or only this machine cannot
+       * reach the node.
+       */
+      SILENT
+    }
+  }
+
+  /** Asks a node, which must be serving. */
+  static ClusterView read(NodeProbe node, QuorumView quorum) {
+    DescribeClusterResponseData cluster = node.cluster();
+    MetadataResponse metadata = node.topics();
+    Map<Integer, Node> brokers = new HashMap<>();
+    cluster
+        .brokers()
+        .forEach(
+            each ->
+                brokers.put(
+                    each.brokerId(),
+                    new Node(
+                        each.brokerId(), each.host(), each.port(), each.rack(), each.isFenced())));
+    List<Topic> topics = new ArrayList<>();
+    for (TopicMetadata topic : metadata.topicMetadata()) {
+      topics.add(
+          new Topic(
+              topic.topic(),
+              topic.isInternal(),
+              topic.partitionMetadata().stream().map(each -> partition(each, brokers)).toList()));
+    }
+    boolean isTold = quorum.state() != QuorumView.State.UNTOLD || cluster.controllerId() < 0;
+    OptionalInt active = isTold ? quorum.leader() : OptionalInt.of(cluster.controllerId());
+    OptionalInt reassigning = active.isPresent() ? node.reassigning() : OptionalInt.empty();
+    // This question comes last, because a silent broker uses up the time until the deadline.
+    Map<Integer, BrokerDisks> disks = node.disks(worthAsking(brokers.values(), quorum));
+    return new ClusterView(
+        cluster.clusterId(),
+        topics,
+        reassigning,
+        quorum,
+        active,
+        members(brokers, quorum, active, topics, disks));
+  }
+
+  /**
+   * The brokers that are not known to be away. Without an active controller no broker gets fenced,
+   * so the voters that the asked node cannot reach count as away.
+   */
+  static List<Node> worthAsking(Collection<Node> brokers, QuorumView quorum) {
+    return brokers.stream()
+        .filter(each -> !each.isFenced())
+        .filter(each -> quorum.leader().isPresent() || !quorum.isSilent(each.id()))
+        .toList();
+  }
+
+  private static TopicPartitionInfo partition(
+      PartitionMetadata partition, Map<Integer, Node> brokers) {
+    return new TopicPartitionInfo(
+        partition.partition(),
+        partition.leaderId.map(id -> node(id, brokers)).orElse(null),
+        partition.replicaIds.stream().map(id -> node(id, brokers)).toList(),
+        partition.inSyncReplicaIds.stream().map(id -> node(id, brokers)).toList());
+  }
+
+  private static Node node(int id, Map<Integer, Node> brokers) {
+    Node broker = brokers.get(id);
+    return broker == null ? new Node(id, "", -1) : broker;
+  }
+
+  private static List<Member> members(
+      Map<Integer, Node> brokers,
+      QuorumView quorum,
+      OptionalInt active,
+      List<Topic> topics,
+      Map<Integer, BrokerDisks> disks) {
+    Set<Integer> ids = new TreeSet<>(brokers.keySet());
+    quorum.voters().forEach(voter -> ids.add(voter.id()));
+    List<TopicPartitionInfo> partitions = partitions(topics);
+    List<Member> members = new ArrayList<>();
+    for (int id : ids) {
+      Optional<Node> broker = Optional.ofNullable(brokers.get(id));
+      boolean isActive = active.isPresent() && active.getAsInt() == id;
+      members.add(
+          new Member(
+              id,
+              broker.map(node -> node.host() + ":" + node.port()).orElse("-"),
+              broker.map(Node::rack),
+              broker.isPresent(),
+              quorum.voters().isEmpty() ? isActive : quorum.isVoter(id),
+              isActive,
+              state(id, broker, quorum, disks),
+              partitions.stream().filter(partition -> isLedBy(partition, id)).count(),
+              partitions.stream().filter(partition -> isOn(partition, id)).count(),
+              Optional.ofNullable(disks.get(id)),
+              quorum.lag(id)));
+    }
+    members.sort(Comparator.comparingInt(Member::id));
+    return members;
+  }
+
+  private static Member.State state(
+      int id, Optional<Node> broker, QuorumView quorum, Map<Integer, BrokerDisks> disks) {
+    if (broker.isPresent() && broker.get().isFenced()) {
+      return Member.State.FENCED;
+    }
+    boolean isSilent = broker.isPresent() ? !disks.containsKey(id) : quorum.isSilent(id);
+    return isSilent ? Member.State.SILENT : Member.State.OK;
+  }
+
+  private static boolean isLedBy(TopicPartitionInfo partition, int id) {
+    Node leader = partition.leader();
+    return leader != null && leader.id() == id;
+  }
+
+  private static boolean isOn(TopicPartitionInfo partition, int id) {
+    return partition.replicas().stream().anyMatch(node -> node.id() == id);
+  }
+
+  private static List<TopicPartitionInfo> partitions(Collection<Topic> topics) {
+    return topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
+  }
+
+  /** The partitions of all topics. */
+  public List<TopicPartitionInfo> partitions() {
+    return partitions(topics);
+  }
+
+  public long withoutLeader() {
+    return TopicSummary.withoutLeader(partitions());
+  }
+
+  public long underReplicated() {
+    return TopicSummary.underReplicated(partitions());
+  }
+
+  /** How many partitions are led by a node that does not answer, as far as the asked node knows. */
+  public long ledInSilence() {
+    return members.stream()
+        .filter(member -> member.state() == Member.State.SILENT)
+        .mapToLong(Member::leads)
+        .sum();
+  }
+
+  /** The members in this state. */
+  List<Member> members(Member.State state) {
+    return members.stream().filter(member -> member.state() == state).toList();
+  }
+
+  /**
+   * Whether a controller is active, no broker is fenced, no disk is full or failed, and no voter,
+   * leader or replica is missing.
+   */
+  boolean isHealthy() {
+    return withoutLeader() == 0
+        && underReplicated() == 0
+        && members(Member.State.FENCED).isEmpty()
+        && members.stream()
+            .flatMap(member -> member.disks().stream())
+            .allMatch(BrokerDisks::areUsable)
+        && activeController.isPresent()
+        && quorum.isComplete();
+  }
+}

@@ -1,0 +1,58 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.client.Brokers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.LogDirDescription;
+
+/**
+ * One data directory of one broker.
+ *
+ * @param state "ok", or the error. Programs take other states for failures, so a full or cordoned
+ *     directory is ok
+ * @param bytes of all its replicas
+ */
+public record LogDirView(
+    int node,
+    String directory,
+    String state,
+    boolean isFull,
+    boolean isCordoned,
+    int replicas,
+    long bytes,
+    OptionalLong totalBytes,
+    OptionalLong usableBytes,
+    Map<String, Long> bytesByTopic) {
+  /** The directories of all unfenced brokers, by node and path. */
+  public static List<LogDirView> list(Admin admin) {
+    List<LogDirView> all = new ArrayList<>();
+    Brokers.logDirs(admin)
+        .forEach(
+            (node, directories) ->
+                new TreeMap<>(directories)
+                    .forEach((path, directory) -> all.add(of(node, path, directory))));
+    return all;
+  }
+
+  private static LogDirView of(int node, String path, LogDirDescription it) {
+    Map<String, Long> byTopic = new TreeMap<>();
+    it.replicaInfos()
+        .forEach((id, replica) -> byTopic.merge(id.topic(), replica.size(), Long::sum));
+    return new LogDirView(
+        node,
+        path,
+        it.error() == null ? "ok" : ErrorMessages.of(it.error()),
+        BrokerDisks.isFull(it.usableBytes().orElse(-1), it.totalBytes().orElse(-1)),
+        it.isCordoned(),
+        it.replicaInfos().size(),
+        byTopic.values().stream().mapToLong(Long::longValue).sum(),
+        it.totalBytes(),
+        it.usableBytes(),
+        byTopic);
+  }
+}

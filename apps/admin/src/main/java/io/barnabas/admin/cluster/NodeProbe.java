@@ -1,0 +1,221 @@
+package io.barnabas.admin.cluster;
+
+import static org.apache.kafka.clients.CommonClientConfigs.SECURITY_PROTOCOL_CONFIG;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.Deadline;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.client.PortProtocol;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
+import org.apache.kafka.common.requests.DescribeClusterResponse;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
+import org.apache.kafka.common.requests.DescribeQuorumResponse;
+import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
+import org.apache.kafka.common.requests.ListPartitionReassignmentsResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+
+/**
+ * Asks one node for its own view of the cluster. An admin client would go on to other nodes, which
+ * may be gone, and wait for them. Not for several threads.
+ */
+public final class NodeProbe implements Closeable {
+  /** Differs from the ids of real nodes and of a client's bootstrap nodes. */
+  private static final int ID = Integer.MAX_VALUE;
+
+  /**
+   * The limit for questions that a running node answers from its memory. The deadline does not cut
+   * these short: the command has nothing to show without them.
+   */
+  private static final int ANSWER_LIMIT_MS = 5_000;
+
+  /** Most elections end within this time, and so do not look like a lost majority. */
+  private static final long ELECTION_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+  private static final long PAUSE_MS = 100;
+
+  private final Node node;
+  private final Properties config;
+  private final PortProtocol port;
+  private final Deadline deadline;
+  private final NodeClient client;
+
+  /** Prepares a client for the node. The first question connects. */
+  public NodeProbe(
+      InetSocketAddress address, PortProtocol port, Properties config, Deadline deadline) {
+    this.config = config;
+    this.deadline = deadline;
+    node = new Node(ID, address.getHostString(), address.getPort());
+    this.port = port;
+    client = new NodeClient(config, true);
+  }
+
+  /** The node's address, as host:port. */
+  public String address() {
+    return node.host() + ":" + node.port();
+  }
+
+  /**
+   * The state of the controllers, as this node tells it.
+   *
+   * @throws AdminException if the node has sent nothing by the deadline
+   */
+  QuorumView quorum() {
+    // On a listener with logins, a starting node also looks like a broker.
+    boolean mayBeStarting = port != PortProtocol.BROKER || logsIn();
+    // Older releases of Apache Kafka close the connection on the newest version of the request.
+    return (mayBeStarting ? quorumOfStarting() : Optional.<QuorumView>empty())
+        .or(() -> quorum(client))
+        .orElse(QuorumView.without(QuorumView.State.UNKNOWN));
+  }
+
+  private boolean logsIn() {
+    return config.getProperty(SECURITY_PROTOCOL_CONFIG, "").startsWith("SASL");
+  }
+
+  /** A starting node answers DescribeQuorum, but does not say which versions it serves. */
+  private Optional<QuorumView> quorumOfStarting() {
+    try (NodeClient blunt = new NodeClient(config, false)) {
+      return quorum(blunt);
+    }
+  }
+
+  /** Empty if the connection fails. */
+  private Optional<QuorumView> quorum(NodeClient by) {
+    try {
+      connect(by);
+      long began = System.nanoTime();
+      QuorumView view = askForQuorum(by);
+      while (mayChange(view)
+          && System.nanoTime() - began < ELECTION_LIMIT_NANOS
+          && deadline.allowsPause(PAUSE_MS)) {
+        Blocking.sleep(PAUSE_MS);
+        view = askForQuorum(by);
+      }
+      return Optional.of(view);
+    } catch (SocketTimeoutException e) {
+      if (port != PortProtocol.BROKER && !by.hasHeard(node)) {
+        throw silence();
+      }
+      // The node runs, and waits for an active controller that is gone.
+      deadline.waitRanOut();
+      return Optional.of(QuorumView.without(QuorumView.State.UNKNOWN));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private void connect(NodeClient by) {
+    int limitMs = port == PortProtocol.BROKER ? ANSWER_LIMIT_MS : deadline.beginWait();
+    if (by.connect(List.of(node), limitMs).isEmpty()) {
+      throw silence();
+    }
+  }
+
+  private static boolean mayChange(QuorumView view) {
+    return view.state() == QuorumView.State.LEADERLESS && view.hasMajority();
+  }
+
+  private QuorumView askForQuorum(NodeClient by) throws IOException {
+    TopicPartition metadata = new TopicPartition(Topic.CLUSTER_METADATA_TOPIC_NAME, 0);
+    DescribeQuorumRequest.Builder request =
+        new DescribeQuorumRequest.Builder(DescribeQuorumRequest.singletonRequest(metadata));
+    try {
+      return QuorumView.of(
+          ((DescribeQuorumResponse) by.ask(node, request, deadline.beginWait())).data());
+    } catch (UnsupportedVersionException e) {
+      return QuorumView.without(QuorumView.State.UNTOLD);
+    }
+  }
+
+  /** The cluster's id and all its brokers, with the fenced ones. */
+  DescribeClusterResponseData cluster() {
+    DescribeClusterRequestData request =
+        new DescribeClusterRequestData().setIncludeFencedBrokers(true);
+    try {
+      return ((DescribeClusterResponse)
+              client.ask(node, new DescribeClusterRequest.Builder(request), ANSWER_LIMIT_MS))
+          .data();
+    } catch (IOException e) {
+      throw silence();
+    }
+  }
+
+  /** All topics. */
+  MetadataResponse topics() {
+    try {
+      return (MetadataResponse)
+          client.ask(node, MetadataRequest.Builder.allTopics(), ANSWER_LIMIT_MS);
+    } catch (IOException e) {
+      throw silence();
+    }
+  }
+
+  private AdminException silence() {
+    String how = port == PortProtocol.UNASKED ? " over TLS" : "";
+    return new AdminException(
+        "%s takes connections, but does not answer%s.".formatted(address(), how)
+            + " If it is a node's port, the node is starting or hangs: see its log output.");
+  }
+
+  /** How many partitions are on their way to other nodes; empty if the node cannot tell. */
+  OptionalInt reassigning() {
+    try {
+      return OptionalInt.of(
+          ((ListPartitionReassignmentsResponse)
+                  client.ask(
+                      node,
+                      new ListPartitionReassignmentsRequest.Builder(
+                          new ListPartitionReassignmentsRequestData().setTopics(null)),
+                      deadline.beginWait()))
+              .data().topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
+    } catch (IOException e) {
+      // Only the active controller knows the number, and it does not answer.
+      deadline.waitRanOut();
+      return OptionalInt.empty();
+    }
+  }
+
+  /** The disks of each broker; leaves out brokers that are silent until the deadline. */
+  Map<Integer, BrokerDisks> disks(Collection<Node> brokers) {
+    DescribeLogDirsRequestData everything = new DescribeLogDirsRequestData().setTopics(null);
+    Map<Integer, BrokerDisks> disks = new HashMap<>();
+    List<Node> connected = client.connect(brokers, deadline.beginWait());
+    if (connected.size() < brokers.size()) {
+      deadline.waitRanOut();
+    }
+    client
+        .askAll(
+            connected, () -> new DescribeLogDirsRequest.Builder(everything), deadline.beginWait())
+        .forEach((id, answer) -> disks.put(id, BrokerDisks.of((DescribeLogDirsResponse) answer)));
+    return disks;
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,147 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.cluster.ClusterView.Member;
+import io.barnabas.admin.units.Amounts;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** Finds the reasons not to stop a node now. */
+public final class StopCheck {
+  private final ClusterView view;
+  private final int node;
+  private final Map<String, Integer> minInsyncReplicas;
+  private final List<String> obstacles = new ArrayList<>();
+
+  /** Whether a node may be stopped now, with a sentence for each reason why not. */
+  public record Readiness(int node, boolean isReady, List<String> reasons) {}
+
+  private StopCheck(ClusterView view, int node, Map<String, Integer> minInsyncReplicas) {
+    this.view = view;
+    this.node = node;
+    this.minInsyncReplicas = Map.copyOf(minInsyncReplicas);
+  }
+
+  /**
+   * Asks the cluster.
+   *
+   * @param admins opens an admin client, which would wait in vain for a starting node
+   */
+  public static Readiness read(NodeProbe asked, Supplier<Admin> admins, int node) {
+    QuorumView quorum = asked.quorum();
+    if (quorum.isStarting()) {
+      return new Readiness(node, false, List.of(quorum.sentence()));
+    }
+    ClusterView view = ClusterView.read(asked, quorum);
+    if (view.members().stream().noneMatch(each -> each.id() == node)) {
+      throw new AdminException("The cluster has no node %s.".formatted(node));
+    }
+    try (Admin admin = admins.get()) {
+      List<String> reasons = obstacles(view, node, minInsyncReplicas(admin, view));
+      return new Readiness(node, reasons.isEmpty(), reasons);
+    }
+  }
+
+  private static Map<String, Integer> minInsyncReplicas(Admin admin, ClusterView view) {
+    List<ConfigResource> topics =
+        view.topics().stream()
+            .map(each -> new ConfigResource(ConfigResource.Type.TOPIC, each.name()))
+            .toList();
+    Map<String, Integer> settings = new HashMap<>();
+    for (Map.Entry<ConfigResource, Config> each :
+        Blocking.await(admin.describeConfigs(topics).all()).entrySet()) {
+      settings.put(
+          each.getKey().name(),
+          Integer.parseInt(each.getValue().get("min.insync.replicas").value()));
+    }
+    return settings;
+  }
+
+  /**
+   * One sentence for each reason not to stop a node now; none if it may be stopped.
+   *
+   * @param minInsyncReplicas the setting of each topic
+   */
+  static List<String> obstacles(
+      ClusterView view, int node, Map<String, Integer> minInsyncReplicas) {
+    StopCheck check = new StopCheck(view, node, minInsyncReplicas);
+    check.nodes();
+    check.partitions();
+    return List.copyOf(check.obstacles);
+  }
+
+  private void nodes() {
+    if (view.activeController().isEmpty()) {
+      obstacles.add("No controller is active.");
+    }
+    List<Member> away =
+        view.members().stream()
+            .filter(each -> each.id() != node && each.state() != Member.State.OK)
+            .toList();
+    if (!away.isEmpty()) {
+      obstacles.add("The cluster already does without %s.".formatted(ClusterAdvice.nodes(away)));
+    }
+    controllers();
+  }
+
+  private void controllers() {
+    List<Member> all = view.members().stream().filter(Member::isController).toList();
+    long left = all.stream().filter(each -> each.id() != node && runs(each)).count();
+    int needed = all.size() / 2 + 1;
+    if (all.stream().noneMatch(each -> each.id() == node) || left >= needed) {
+      return;
+    }
+    obstacles.add(
+        all.size() == 1
+            ? "It is the only controller."
+            : "%s of the %s controllers must run, and only %s would."
+                .formatted(needed, all.size(), left));
+  }
+
+  /** The active controller knows the metadata lag of each running controller. */
+  private boolean runs(Member controller) {
+    return controller.state() == Member.State.OK
+        && (view.quorum().state() != QuorumView.State.LED || controller.lag().isPresent());
+  }
+
+  private void partitions() {
+    List<String> unavailable = new ArrayList<>();
+    List<String> refusing = new ArrayList<>();
+    for (ClusterView.Topic topic : view.topics()) {
+      int wanted = minInsyncReplicas.getOrDefault(topic.name(), 1);
+      for (TopicPartitionInfo partition : topic.partitions()) {
+        if (partition.replicas().stream().anyMatch(each -> each.id() == node)) {
+          long left = partition.isr().stream().filter(each -> each.id() != node).count();
+          String name = topic.name() + "-" + partition.partition();
+          if (left == 0) {
+            unavailable.add(name);
+          } else if (left < Math.min(wanted, partition.replicas().size())) {
+            refusing.add(name);
+          }
+        }
+      }
+    }
+    add(unavailable, "would have no leader, because no other replica is in sync");
+    add(refusing, "would refuse producers with acks=all, because too few replicas are in sync");
+  }
+
+  private void add(List<String> partitions, String reason) {
+    if (!partitions.isEmpty()) {
+      obstacles.add(
+          "%s (%s%s) %s."
+              .formatted(
+                  Amounts.count(partitions.size(), "partition"),
+                  partitions.getFirst(),
+                  partitions.size() > 1 ? " and others" : "",
+                  reason));
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.units.Amounts;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** Gives nodes a vote in the quorum of the controllers, and takes it away. */
+public final class Voters {
+  /** The request must name an address. The quorum ignores it, because it knows its followers. */
+  private static final RaftVoterEndpoint KNOWN_TO_THE_QUORUM =
+      new RaftVoterEndpoint("CONTROLLER", "unknown.invalid", 1);
+
+  private static final long SILENT_MS = 3_000;
+  private static final int MOST_TRIES = 5;
+  private static final long PAUSE_MS = 1_000;
+  private static final long POLL_MS = 200;
+
+  private Voters() {}
+
+  /** The outcome of adding or removing a voter. Nothing has changed if there was nothing to do. */
+  public record Change(int node, boolean isChanged) {}
+
+  /**
+   * Gives a node a vote.
+   *
+   * @throws AdminException if the node does not follow the quorum
+   */
+  public static Change add(Admin admin, int id) {
+    return new Change(id, untilKnown(() -> tryToAdd(admin, id)));
+  }
+
+  private static boolean tryToAdd(Admin admin, int id) {
+    QuorumInfo quorum = Blocking.await(admin.describeMetadataQuorum().quorumInfo());
+    if (withId(quorum.voters(), id).isPresent()) {
+      return false;
+    }
+    ReplicaState observer =
+        withId(quorum.observers(), id)
+            .orElseThrow(
+                () ->
+                    new AdminException(
+                        ("Node %s does not follow the controllers. Start it with the role"
+                                + " controller and their addresses in controller.quorum.voters.")
+                            .formatted(id)));
+    Blocking.await(
+        admin.addRaftVoter(id, observer.replicaDirectoryId(), Set.of(KNOWN_TO_THE_QUORUM)).all());
+    return true;
+  }
+
+  /**
+   * Takes a node's vote away.
+   *
+   * @throws AdminException if most of the other voters do not run
+   */
+  public static Change remove(Admin admin, int id) {
+    return new Change(id, untilKnown(() -> tryToRemove(admin, id)));
+  }
+
+  private static boolean tryToRemove(Admin admin, int id) {
+    QuorumInfo quorum = Blocking.await(admin.describeMetadataQuorum().quorumInfo());
+    Optional<ReplicaState> voter = withId(quorum.voters(), id);
+    if (voter.isPresent()) {
+      checkMajority(quorum, id);
+      Blocking.await(admin.removeRaftVoter(id, voter.get().replicaDirectoryId()).all());
+    }
+    return voter.isPresent();
+  }
+
+  /** Whether a node has a vote. */
+  public static boolean has(Admin admin, int id) {
+    return withId(Blocking.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id)
+        .isPresent();
+  }
+
+  /** How many other voters there are. The quorum may still list one that was just removed. */
+  public static int countWithout(Admin admin, int removed) {
+    QuorumInfo quorum = Blocking.await(admin.describeMetadataQuorum().quorumInfo());
+    return (int) quorum.voters().stream().filter(each -> each.replicaId() != removed).count();
+  }
+
+  /** Says how many voters there are, and how many of them may fail. */
+  public static String tolerance(int voters) {
+    int mayFail = (voters - 1) / 2;
+    return "The quorum has %s, and %s may fail."
+        .formatted(Amounts.count(voters, "voter"), mayFail == 0 ? "none" : mayFail);
+  }
+
+  /**
+   * Whether a node runs as an observer. A node that has just stopped was heard a moment ago, too,
+   * so this waits until the active controller hears it again.
+   */
+  public static boolean observes(Admin admin, int id) {
+    QuorumInfo quorum = Blocking.await(admin.describeMetadataQuorum().quorumInfo());
+    long beganMs = quorum.voters().stream().mapToLong(Voters::heardMs).max().orElseThrow();
+    for (long waitedMs = 0; waitedMs < SILENT_MS; waitedMs += POLL_MS) {
+      Blocking.sleep(POLL_MS);
+      quorum = Blocking.await(admin.describeMetadataQuorum().quorumInfo());
+      if (withId(quorum.observers(), id)
+          .filter(each -> heardMs(each) > beganMs + POLL_MS)
+          .isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Without a majority of the remaining voters, the cluster could not change anything any more. */
+  private static void checkMajority(QuorumInfo quorum, int leaving) {
+    Map<Integer, Long> heardMs = new HashMap<>();
+    quorum.voters().forEach(each -> heardMs.put(each.replicaId(), heardMs(each)));
+    List<Integer> missed = missedWithout(leaving, quorum.leaderId(), heardMs);
+    if (!missed.isEmpty()) {
+      throw new AdminException(
+          "Without node %s too few controllers would run. First start or remove %s."
+              .formatted(leaving, ClusterAdvice.named(missed)));
+    }
+  }
+
+  /**
+   * The silent ones among the remaining voters; empty if the others are a majority.
+   *
+   * @param heardMs when the leader last heard each voter; -1 for never
+   */
+  static List<Integer> missedWithout(int leaving, int leader, Map<Integer, Long> heardMs) {
+    long newestMs = Collections.max(heardMs.values());
+    List<Integer> silent =
+        heardMs.entrySet().stream()
+            .filter(each -> each.getValue() < 0 || newestMs - each.getValue() > SILENT_MS)
+            .map(Map.Entry::getKey)
+            .filter(id -> id != leaving && id != leader)
+            .sorted()
+            .toList();
+    return 2 * silent.size() >= heardMs.size() - 1 ? silent : List.of();
+  }
+
+  private static long heardMs(ReplicaState member) {
+    return member.lastFetchTimestamp().orElse(-1);
+  }
+
+  /**
+   * A change of the voters may cost the active controller its place, and then it cannot tell the
+   * outcome. Each try first looks whether the change is still needed.
+   */
+  private static boolean untilKnown(BooleanSupplier change) {
+    for (int tries = 1; ; tries++) {
+      try {
+        return change.getAsBoolean() || tries > 1;
+      } catch (TimeoutException e) {
+        if (tries == MOST_TRIES) {
+          throw e;
+        }
+        Blocking.sleep(PAUSE_MS);
+      }
+    }
+  }
+
+  /** After a change of its disk a node may be listed twice. The one that was heard last runs. */
+  private static Optional<ReplicaState> withId(List<ReplicaState> members, int id) {
+    return members.stream()
+        .filter(each -> each.replicaId() == id)
+        .max(Comparator.comparingLong(Voters::heardMs));
+  }
+}

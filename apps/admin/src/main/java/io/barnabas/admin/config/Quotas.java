@@ -1,0 +1,97 @@
+package io.barnabas.admin.config;
+
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Sizes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The quotas of a user, a client id or an address.
+ *
+ * @param entity as {@link #ordered} returns it
+ * @param quotas by name
+ */
+public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> quotas) {
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}(\\.[0-9]{1,9})?");
+
+  /** The names of the quotas that were set or removed for an entity. */
+  public record Change(Map<String, @Nullable String> entity, List<String> changed) {}
+
+  /** The quotas of all entities. */
+  public static List<Quotas> list(Admin admin) {
+    List<Quotas> all = new ArrayList<>();
+    Blocking.await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
+        .forEach(
+            (entity, values) -> {
+              Map<String, Number> quotas = new TreeMap<>();
+              values.forEach((name, value) -> quotas.put(name, withoutZeros(value)));
+              all.add(new Quotas(ordered(entity), quotas));
+            });
+    all.sort(Comparator.comparing(each -> text(each.entity())));
+    return all;
+  }
+
+  /** Sets quotas, all or nothing. A byte rate may have a unit. */
+  public static Change set(Admin admin, ClientQuotaEntity entity, Map<String, String> values) {
+    List<Op> changes = new ArrayList<>();
+    values.forEach((name, value) -> changes.add(new Op(name, parse(name, value))));
+    return alter(admin, entity, changes);
+  }
+
+  /** Removes quotas, all or nothing. */
+  public static Change unset(Admin admin, ClientQuotaEntity entity, List<String> names) {
+    return alter(admin, entity, names.stream().map(name -> new Op(name, null)).toList());
+  }
+
+  private static Change alter(Admin admin, ClientQuotaEntity entity, List<Op> changes) {
+    Blocking.await(
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes))).all());
+    return new Change(ordered(entity), changes.stream().map(Op::key).toList());
+  }
+
+  /** An entity for people, such as "user alice, default client-id". */
+  public static String text(Map<String, @Nullable String> entity) {
+    List<String> parts = new ArrayList<>();
+    entity.forEach((type, name) -> parts.add(name == null ? "default " + type : type + " " + name));
+    return String.join(", ", parts);
+  }
+
+  /** The types and names of an entity, the user first. A default has null as its name. */
+  private static Map<String, @Nullable String> ordered(ClientQuotaEntity entity) {
+    Map<String, @Nullable String> parts = new TreeMap<>(Comparator.reverseOrder());
+    parts.putAll(entity.entries());
+    return parts;
+  }
+
+  /** A quota's value as people write it. */
+  private static double parse(String name, String value) {
+    if (NUMBER.matcher(value).matches()) {
+      return Double.parseDouble(value);
+    }
+    if (name.endsWith("_byte_rate")) {
+      return (double) Sizes.parseRate(value);
+    }
+    throw new InvalidArgumentException(
+        ("The value of %s is no number: '%s'." + " Only quotas named like *_byte_rate take a unit.")
+            .formatted(name, value));
+  }
+
+  private static Number withoutZeros(double value) {
+    long whole = (long) value;
+    if ((double) whole == value) {
+      return whole;
+    }
+    return value;
+  }
+}

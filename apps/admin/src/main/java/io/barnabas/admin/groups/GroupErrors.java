@@ -1,0 +1,45 @@
+package io.barnabas.admin.groups;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+
+/** Turns errors about a group into sentences that name the group. */
+final class GroupErrors {
+  private GroupErrors() {}
+
+  /**
+   * Waits for the answer to a request about a group.
+   *
+   * @throws AdminException if there is no such group, or if the request needs a group without
+   *     members
+   */
+  static <T> T await(String group, KafkaFuture<T> answer) {
+    return about(group, () -> Blocking.await(answer));
+  }
+
+  /** The same for a result that takes several requests. */
+  static <T> T about(String group, Supplier<T> result) {
+    try {
+      return result.get();
+    } catch (GroupIdNotFoundException e) {
+      throw new AdminException(unknown(group), e);
+    } catch (GroupNotEmptyException e) {
+      throw new AdminException(hasMembers(group), e);
+    } catch (IllegalArgumentException e) {
+      // Kafka's client has no exception class of its own for this case.
+      throw new AdminException("The members of " + group + " are no consumers.", e);
+    }
+  }
+
+  static String unknown(String group) {
+    return "There is no group " + group + ".";
+  }
+
+  static String hasMembers(String group) {
+    return "The group " + group + " has members: stop them first.";
+  }
+}

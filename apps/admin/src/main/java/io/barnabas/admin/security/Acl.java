@@ -1,0 +1,72 @@
+package io.barnabas.admin.security;
+
+import io.barnabas.admin.InvalidArgumentException;
+import java.util.Locale;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** An ACL, with the names of its permission and its operation as people write them. */
+public record Acl(
+    String principal,
+    String permission,
+    String operation,
+    ResourceType resourceType,
+    String resourceName,
+    PatternType patternType,
+    String host) {
+  static Acl of(AclBinding binding) {
+    AccessControlEntry entry = binding.entry();
+    ResourcePattern pattern = binding.pattern();
+    return new Acl(
+        entry.principal(),
+        text(entry.permissionType()),
+        text(entry.operation()),
+        pattern.resourceType(),
+        pattern.name(),
+        pattern.patternType(),
+        entry.host());
+  }
+
+  /** The resource, such as {@code topic orders}. */
+  public String resource() {
+    return text(new ResourcePattern(resourceType, resourceName, patternType));
+  }
+
+  /** A resource as tables show it, such as {@code topic orders}. */
+  public static String text(ResourcePattern pattern) {
+    String type = text(pattern.resourceType());
+    return pattern.resourceType() == ResourceType.CLUSTER
+        ? type
+        : "%s %s%s"
+            .formatted(
+                type, pattern.name(), pattern.patternType() == PatternType.PREFIXED ? "…" : "");
+  }
+
+  /** The name of an operation, a permission or a resource type, such as describe-configs. */
+  public static String text(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** The principal of a user: User:alice for alice. */
+  public static String principalOf(String user) {
+    return user.contains(":") ? user : "User:" + user;
+  }
+
+  /** Parses an operation, such as read or describe-configs. */
+  public static AclOperation parseOperation(String text) {
+    AclOperation operation =
+        AclOperation.fromString(text.toUpperCase(Locale.ROOT).replace('-', '_'));
+    if (operation == AclOperation.UNKNOWN || operation == AclOperation.ANY) {
+      throw new InvalidArgumentException(
+          ("There is no operation %s. Use read, write, create, delete, alter, describe,"
+                  + " describe-configs, alter-configs, cluster-action, idempotent-write,"
+                  + " create-tokens, describe-tokens or all.")
+              .formatted(text));
+    }
+    return operation;
+  }
+}

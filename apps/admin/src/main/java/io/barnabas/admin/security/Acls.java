@@ -1,0 +1,152 @@
+package io.barnabas.admin.security;
+
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.json.Json;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.security.Authorizer;
+import io.barnabas.metadata.security.Authorizer.Subject;
+import io.barnabas.metadata.security.Authorizer.Verdict;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Lists, creates, deletes and tests ACLs. Lists are sorted by principal, resource and operation.
+ */
+public final class Acls {
+  /**
+   * An admin client with this id may manage the rules even where they are not enforced. Kafka's
+   * tools may not.
+   */
+  public static final String CLIENT_ID = "barnabas-acls";
+
+  private Acls() {}
+
+  /**
+   * Whether a principal may perform an operation.
+   *
+   * @param isEnforced whether the nodes refuse anything
+   * @param rule the ACL that decides, if one does
+   */
+  public record Decision(
+      boolean isAllowed,
+      boolean isEnforced,
+      Authorizer.Reason reason,
+      @Json.OmitEmpty Optional<Acl> rule) {}
+
+  /** The ACLs for these resources, of one principal or of all. */
+  public static List<Acl> list(
+      Admin admin, ResourcePatternFilter resources, Optional<String> principal) {
+    return sorted(
+        Blocking.await(
+            admin.describeAcls(filter(resources, principal, AclOperation.ANY)).values()));
+  }
+
+  /** Creates ACLs, and returns them. */
+  public static List<Acl> create(Admin admin, List<AclBinding> acls) {
+    Blocking.await(admin.createAcls(acls).all());
+    return sorted(acls);
+  }
+
+  /** Deletes the ACLs that match, and returns them. Without operations, all operations match. */
+  public static List<Acl> delete(
+      Admin admin,
+      ResourcePatternFilter resources,
+      Optional<String> principal,
+      List<AclOperation> operations) {
+    List<AclBindingFilter> filters =
+        (operations.isEmpty() ? List.of(AclOperation.ANY) : operations)
+            .stream().map(operation -> filter(resources, principal, operation)).toList();
+    return sorted(Blocking.await(admin.deleteAcls(filters).all()));
+  }
+
+  /** Decides as the nodes do, from the cluster's ACLs and the settings of one broker. */
+  public static Decision test(
+      Admin admin, Subject subject, AclOperation operation, ResourcePattern resource) {
+    List<MetadataRecord> acls = new ArrayList<>();
+    for (AclBinding acl : Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values())) {
+      acls.add(new MetadataRecord.AclAdded(new Uuid(0, acls.size()), acl));
+    }
+    Node node = Blocking.await(admin.describeCluster().nodes()).iterator().next();
+    ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
+    Config settings = Blocking.await(admin.describeConfigs(List.of(broker)).values(), broker);
+    Authorizer authorizer =
+        new Authorizer(
+            Arrays.stream(value(settings, "super.users").split(";", -1))
+                .map(String::trim)
+                .collect(Collectors.toSet()),
+            Boolean.parseBoolean(value(settings, "allow.everyone.if.no.acl.found")));
+    Verdict verdict =
+        authorizer.decide(
+            ClusterImage.empty("").apply(acls).security(),
+            subject,
+            operation,
+            resource.resourceType(),
+            resource.name());
+    return new Decision(
+        verdict.isAllowed(),
+        !value(settings, "authorizer.class.name").isEmpty(),
+        verdict.reason(),
+        verdict.rule().map(Acl::of));
+  }
+
+  /**
+   * Refuses a topic such as ord*. An ACL takes the star literally, and no topic's name has one.
+   *
+   * @throws InvalidArgumentException if the ACL could cover no topic for that reason
+   */
+  public static void refuseWildcard(ResourcePattern pattern) {
+    String name = pattern.name();
+    boolean isAll = name.equals("*") && pattern.patternType() == PatternType.LITERAL;
+    if (pattern.resourceType() == ResourceType.TOPIC && name.contains("*") && !isAll) {
+      throw new InvalidArgumentException(
+          ("No topic's name contains a star, so an ACL for '%s' would cover none. For all topics"
+               + " that begin with a text, use --topic TEXT --prefix; for all, --topic '*' alone.")
+              .formatted(name));
+    }
+  }
+
+  private static String value(Config settings, String name) {
+    ConfigEntry entry = settings.get(name);
+    return entry == null || entry.value() == null ? "" : entry.value();
+  }
+
+  private static AclBindingFilter filter(
+      ResourcePatternFilter resources, Optional<String> principal, AclOperation operation) {
+    return new AclBindingFilter(
+        resources,
+        new AccessControlEntryFilter(
+            principal.orElse(null), null, operation, AclPermissionType.ANY));
+  }
+
+  private static List<Acl> sorted(Collection<AclBinding> acls) {
+    return acls.stream()
+        .sorted(
+            Comparator.comparing((AclBinding acl) -> acl.entry().principal())
+                .thenComparing(acl -> Acl.text(acl.pattern()))
+                .thenComparing(acl -> acl.entry().operation()))
+        .map(Acl::of)
+        .toList();
+  }
+}

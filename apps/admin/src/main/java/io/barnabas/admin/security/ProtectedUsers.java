@@ -1,0 +1,96 @@
+package io.barnabas.admin.security;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.metadata.security.UserRole;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
+import org.apache.kafka.common.requests.DescribeUserScramCredentialsResponse;
+
+/**
+ * Finds the SCRAM users without which nodes or administrators are locked out.
+ *
+ * @param roles by user
+ */
+public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
+  private static final int LIMIT_MS = 5_000;
+
+  /**
+   * Asks all brokers, because each has its own file. Skips those that this machine cannot reach.
+   */
+  public static ProtectedUsers read(Admin admin, NodeClient client) {
+    Collection<Node> brokers = Blocking.await(admin.describeCluster().nodes());
+    DescribeUserScramCredentialsRequestData all =
+        new DescribeUserScramCredentialsRequestData().setUsers(null);
+    Collection<AbstractResponse> responses =
+        client
+            .askAll(
+                client.connect(brokers, LIMIT_MS),
+                () -> new DescribeUserScramCredentialsRequest.Builder(all),
+                LIMIT_MS)
+            .values();
+    if (responses.isEmpty()) {
+      throw new AdminException(
+          "No broker says which users it needs. See 'barnabas cluster status'.");
+    }
+    Map<String, Set<UserRole>> roles = new HashMap<>();
+    for (AbstractResponse response : responses) {
+      var users = ((DescribeUserScramCredentialsResponse) response).data();
+      Errors.forCode(users.errorCode()).maybeThrow();
+      for (var user : users.results()) {
+        roles
+            .computeIfAbsent(user.user(), _ -> EnumSet.noneOf(UserRole.class))
+            .addAll(UserRole.in(user));
+      }
+    }
+    return new ProtectedUsers(roles);
+  }
+
+  /**
+   * Returns if all these users may be deleted.
+   *
+   * @throws AdminException with a line for each user that is needed
+   */
+  public void checkDeletion(List<String> users) {
+    boolean leavesSuperUser =
+        roles.keySet().stream()
+            .anyMatch(other -> !users.contains(other) && has(other, UserRole.SUPER_USER));
+    String reasons =
+        users.stream()
+            .flatMap(user -> reason(user, leavesSuperUser).stream())
+            .collect(Collectors.joining("\n"));
+    if (!reasons.isEmpty()) {
+      throw new AdminException(reasons + "\nNo user was deleted. To delete anyway, add --force.");
+    }
+  }
+
+  private Optional<String> reason(String user, boolean leavesSuperUser) {
+    if (has(user, UserRole.NODE)) {
+      return Optional.of(
+          "Nodes authenticate as %s, and cannot connect to each other without it.".formatted(user));
+    }
+    if (has(user, UserRole.SUPER_USER) && !leavesSuperUser) {
+      return Optional.of("Without %s, no super user has a SCRAM password.".formatted(user));
+    }
+    return has(user, UserRole.CALLER)
+        ? Optional.of("This command is authenticated as %s.".formatted(user))
+        : Optional.empty();
+  }
+
+  private boolean has(String user, UserRole role) {
+    return roles.getOrDefault(user, Set.of()).contains(role);
+  }
+}

@@ -1,0 +1,138 @@
+package io.barnabas.admin.security;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.json.Json;
+import io.barnabas.metadata.security.ExpireDelegationToken;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateDelegationTokenOptions;
+import org.apache.kafka.clients.admin.DescribeDelegationTokenOptions;
+import org.apache.kafka.clients.admin.ExpireDelegationTokenOptions;
+import org.apache.kafka.common.errors.DelegationTokenDisabledException;
+import org.apache.kafka.common.errors.UnsupportedByAuthenticationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.token.delegation.DelegationToken;
+import org.apache.kafka.common.security.token.delegation.TokenInformation;
+
+/** Creates, lists, renews and expires delegation tokens. */
+public final class Tokens {
+  /** A client with this id may expire the tokens of other users, if the ACLs allow it. */
+  public static final String OPERATOR_CLIENT_ID = ExpireDelegationToken.OPERATOR_CLIENT_ID;
+
+  private static final long AT_ONCE = -1;
+
+  private Tokens() {}
+
+  /** A token without its secret. No renewal lets it last beyond {@code latestExpiryMs}. */
+  public record Token(
+      String id, String owner, List<String> renewers, long expiryMs, long latestExpiryMs) {
+    private static Token of(TokenInformation token) {
+      return new Token(
+          token.tokenId(),
+          token.owner().getName(),
+          token.renewers().stream().map(KafkaPrincipal::getName).toList(),
+          token.expiryTimestamp(),
+          token.maxTimestamp());
+    }
+  }
+
+  /** A new token with its secret, in base 64. */
+  public record Created(@Json.Inline Token token, String hmac) {}
+
+  /** The new expiry time of a token. */
+  public record Expiry(String id, long expiryMs) {}
+
+  /** Creates a token, by default for the caller and with the nodes' longest lifetime. */
+  public static Created create(
+      Admin admin, Optional<String> owner, List<String> renewers, Optional<Duration> lifetime) {
+    CreateDelegationTokenOptions options =
+        new CreateDelegationTokenOptions().renewers(renewers.stream().map(Tokens::user).toList());
+    owner.ifPresent(name -> options.owner(user(name)));
+    lifetime.ifPresent(time -> options.maxLifetimeMs(time.toMillis()));
+    DelegationToken token = Blocking.await(admin.createDelegationToken(options).delegationToken());
+    return new Created(Token.of(token.tokenInfo()), token.hmacAsBase64String());
+  }
+
+  /** The tokens that the caller may see, the oldest first. */
+  public static List<Token> list(Admin admin) {
+    return Blocking.await(admin.describeDelegationToken().delegationTokens()).stream()
+        .map(DelegationToken::tokenInfo)
+        .sorted(Comparator.comparingLong(TokenInformation::issueTimestamp))
+        .map(Token::of)
+        .toList();
+  }
+
+  /** Renews a token. */
+  public static Expiry renew(Admin admin, String id) {
+    return new Expiry(
+        id, Blocking.await(admin.renewDelegationToken(hmac(admin, id)).expiryTimestamp()));
+  }
+
+  /** Expires a token now. */
+  public static Expiry expire(Admin admin, String id) {
+    return new Expiry(id, end(admin, hmac(admin, id)));
+  }
+
+  /**
+   * Ends the tokens that a user owns or has asked for. A token that names the user only as a
+   * renewer belongs to the job of another user, and stays.
+   *
+   * @return their ids; empty if this client has no login with which it may ask for tokens
+   */
+  static Optional<List<String>> expireAllOf(Admin admin, String name) {
+    KafkaPrincipal user = user(name);
+    return naming(admin, user).map(tokens -> end(admin, user, tokens));
+  }
+
+  private static List<String> end(Admin admin, KafkaPrincipal user, List<DelegationToken> tokens) {
+    List<String> ended = new ArrayList<>();
+    for (DelegationToken token : tokens) {
+      TokenInformation about = token.tokenInfo();
+      if (about.owner().equals(user) || about.tokenRequester().equals(user)) {
+        end(admin, token.hmac());
+        ended.add(about.tokenId());
+      }
+    }
+    return ended;
+  }
+
+  /** Ends one token, and returns the time of its end. */
+  private static long end(Admin admin, byte[] hmac) {
+    ExpireDelegationTokenOptions atOnce =
+        new ExpireDelegationTokenOptions().expiryTimePeriodMs(AT_ONCE);
+    return Blocking.await(admin.expireDelegationToken(hmac, atOnce).expiryTimestamp());
+  }
+
+  private static Optional<List<DelegationToken>> naming(Admin admin, KafkaPrincipal user) {
+    DescribeDelegationTokenOptions wanted =
+        new DescribeDelegationTokenOptions().owners(List.of(user));
+    try {
+      return Optional.of(Blocking.await(admin.describeDelegationToken(wanted).delegationTokens()));
+    } catch (DelegationTokenDisabledException | UnsupportedVersionException _) {
+      // This cluster has no tokens.
+      return Optional.of(List.of());
+    } catch (UnsupportedByAuthenticationException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Requests name a token by its HMAC. That is a secret, and must not be an argument. */
+  private static byte[] hmac(Admin admin, String id) {
+    return Blocking.await(admin.describeDelegationToken().delegationTokens()).stream()
+        .filter(token -> token.tokenInfo().tokenId().equals(id))
+        .findFirst()
+        .orElseThrow(
+            () -> new AdminException("There is no token %s that this user may see.".formatted(id)))
+        .hmac();
+  }
+
+  private static KafkaPrincipal user(String name) {
+    return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name);
+  }
+}

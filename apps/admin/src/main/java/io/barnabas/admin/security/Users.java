@@ -1,0 +1,92 @@
+package io.barnabas.admin.security;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.json.Json;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+
+/** Lists, creates and deletes the users that authenticate with SCRAM. */
+public final class Users {
+  private static final int ITERATIONS = 4096;
+
+  private Users() {}
+
+  /** A user, with the mechanisms for which it has credentials. */
+  public record User(String user, List<String> mechanisms) {}
+
+  /**
+   * A deleted user.
+   *
+   * @param endedTokens see {@link Tokens#expireAllOf}
+   */
+  public record Deleted(
+      String user,
+      @Json.Ignore boolean hadPassword,
+      @Json.OmitEmpty Optional<List<String>> endedTokens) {}
+
+  /** All users, by name. */
+  public static List<User> list(Admin admin) {
+    return Blocking.await(admin.describeUserScramCredentials().all()).values().stream()
+        .map(user -> new User(user.name(), mechanisms(user)))
+        .sorted(Comparator.comparing(User::user))
+        .toList();
+  }
+
+  private static List<String> mechanisms(UserScramCredentialsDescription user) {
+    return user.credentialInfos().stream()
+        .map(credential -> credential.mechanism().mechanismName())
+        .sorted()
+        .toList();
+  }
+
+  /** Creates a user, or replaces its password. */
+  public static void setPassword(Admin admin, String user, String password) {
+    // One request may change only one credential of a user.
+    for (ScramMechanism mechanism :
+        List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
+      ScramCredentialInfo info = new ScramCredentialInfo(mechanism, ITERATIONS);
+      Blocking.await(
+          admin
+              .alterUserScramCredentials(
+                  List.of(new UserScramCredentialUpsertion(user, info, password)))
+              .all());
+    }
+  }
+
+  /** Deletes the passwords first, so that no new login can ask for further tokens. */
+  public static Deleted delete(Admin admin, String user) {
+    List<ScramCredentialInfo> credentials = credentials(admin, user);
+    for (ScramCredentialInfo credential : credentials) {
+      Blocking.await(
+          admin
+              .alterUserScramCredentials(
+                  List.of(new UserScramCredentialDeletion(user, credential.mechanism())))
+              .all());
+    }
+    Optional<List<String>> ended = Tokens.expireAllOf(admin, user);
+
+    if (credentials.isEmpty() && ended.orElse(List.of()).isEmpty()) {
+      throw new AdminException("There is no user " + user + ".");
+    }
+    return new Deleted(user, !credentials.isEmpty(), ended);
+  }
+
+  /** None for a user that logs in otherwise, or that is deleted already. It may have tokens. */
+  private static List<ScramCredentialInfo> credentials(Admin admin, String user) {
+    try {
+      return Blocking.await(admin.describeUserScramCredentials(List.of(user)).description(user))
+          .credentialInfos();
+    } catch (ResourceNotFoundException _) {
+      return List.of();
+    }
+  }
+}

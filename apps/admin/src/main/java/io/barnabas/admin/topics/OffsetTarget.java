@@ -1,0 +1,53 @@
+package io.barnabas.admin.topics;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The offset in a partition that a user has named.
+ *
+ * @param then the named offset, between the partition's start and its end
+ */
+public record OffsetTarget(@Json.Inline TopicPartition id, long start, long then, long end) {
+  /**
+   * Asks the leaders, and returns the targets by topic and partition.
+   *
+   * @throws AdminException if a partition has no leader
+   */
+  public static List<OffsetTarget> read(
+      Admin admin,
+      OffsetReset reset,
+      Set<TopicPartition> wanted,
+      Map<TopicPartition, Long> committed) {
+    Map<TopicPartition, Long> starts = PartitionOffsets.read(admin, wanted, OffsetSpec.earliest());
+    Map<TopicPartition, Long> ends = PartitionOffsets.read(admin, wanted, OffsetSpec.latest());
+    OptionalLong time = reset.time(System.currentTimeMillis());
+    Map<TopicPartition, Long> found =
+        time.isPresent()
+            ? PartitionOffsets.read(admin, wanted, OffsetSpec.forTimestamp(time.getAsLong()))
+            : Map.of();
+    List<OffsetTarget> targets = new ArrayList<>();
+    for (TopicPartition id : wanted.stream().sorted(PartitionOffsets.ORDER).toList()) {
+      Long start = starts.get(id);
+      Long end = ends.get(id);
+      if (start == null || end == null || (time.isPresent() && !found.containsKey(id))) {
+        throw new AdminException(
+            "The offsets of %s are unknown: it is deleted, or has no leader.".formatted(id));
+      }
+      OptionalLong before = PartitionOffsets.of(id, committed);
+      long then =
+          reset.offset(
+              id, new OffsetReset.Known(before, start, end, PartitionOffsets.of(id, found)));
+      targets.add(new OffsetTarget(id, start, then, end));
+    }
+    return targets;
+  }
+}

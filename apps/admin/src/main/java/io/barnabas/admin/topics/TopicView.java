@@ -1,0 +1,97 @@
+package io.barnabas.admin.topics;
+
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.Outcomes;
+import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A topic with its partitions.
+ *
+ * @param settings only the topic's own
+ */
+public record TopicView(
+    String topic,
+    Uuid id,
+    boolean isInternal,
+    Map<String, String> settings,
+    List<Partition> partitions) {
+  /**
+   * A partition. Its offsets are empty while it has no leader.
+   *
+   * @param leader -1 for none
+   * @param replicaStates present if the nodes were asked for their replicas
+   */
+  public record Partition(
+      int partition,
+      int leader,
+      List<Integer> replicas,
+      List<Integer> isr,
+      OptionalLong startOffset,
+      OptionalLong endOffset,
+      @Json.OmitEmpty Optional<List<ReplicaView>> replicaStates) {}
+
+  /**
+   * Begins to describe topics.
+   *
+   * @param probe asks each node for the progress of its replicas, if present
+   */
+  public static Outcomes<TopicView> read(
+      Admin admin, List<String> names, Optional<ReplicaProbe> probe) {
+    Map<String, KafkaFuture<TopicDescription>> topics =
+        admin.describeTopics(names).topicNameValues();
+    return name -> read(admin, Blocking.await(topics, name), probe);
+  }
+
+  private static TopicView read(Admin admin, TopicDescription topic, Optional<ReplicaProbe> probe) {
+    Map<String, String> settings = ResourceSettings.ofTopic(topic.name()).own(admin);
+    Set<TopicPartition> led =
+        topic.partitions().stream()
+            .filter(Topics::hasLeader)
+            .map(each -> new TopicPartition(topic.name(), each.partition()))
+            .collect(Collectors.toSet());
+    ListOffsetsResult startsAsked =
+        PartitionOffsets.ask(admin, led, OffsetSpec.earliest(), new ListOffsetsOptions());
+    ListOffsetsResult endsAsked =
+        PartitionOffsets.ask(admin, led, OffsetSpec.latest(), new ListOffsetsOptions());
+    Map<TopicPartition, Long> starts = PartitionOffsets.await(startsAsked, led);
+    Map<TopicPartition, Long> ends = PartitionOffsets.await(endsAsked, led);
+    Optional<Map<Integer, List<ReplicaView>>> states = probe.map(it -> ReplicaView.read(it, topic));
+    List<Partition> partitions = new ArrayList<>();
+    for (TopicPartitionInfo each : topic.partitions()) {
+      TopicPartition id = new TopicPartition(topic.name(), each.partition());
+      partitions.add(
+          new Partition(
+              each.partition(),
+              each.leader() == null ? -1 : each.leader().id(),
+              each.replicas().stream().map(Node::id).toList(),
+              each.isr().stream().map(Node::id).toList(),
+              PartitionOffsets.of(id, starts),
+              PartitionOffsets.of(id, ends),
+              states.map(all -> all.get(each.partition()))));
+    }
+    return new TopicView(topic.name(), topic.topicId(), topic.isInternal(), settings, partitions);
+  }
+
+  /** The replicas of the partition with the most. */
+  public int replicationFactor() {
+    return partitions.stream().mapToInt(each -> each.replicas().size()).max().orElse(0);
+  }
+}

@@ -1,0 +1,99 @@
+package io.barnabas.admin.topics;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.Outcomes;
+import io.barnabas.admin.config.ResourceSettings;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+
+/** Creates, grows and deletes topics. */
+public final class Topics {
+  private Topics() {}
+
+  /** A new topic. */
+  public record Created(String topic, Uuid id, int partitions, int replicas) {}
+
+  /** A topic with its new number of partitions. */
+  record Grown(String topic, int partitions) {}
+
+  /** Begins to create topics. Empty numbers stand for the cluster's defaults. */
+  public static Outcomes<Created> create(
+      Admin admin,
+      List<String> names,
+      Optional<Integer> partitions,
+      Optional<Short> replicas,
+      Map<String, String> settings) {
+    Map<String, String> configs = ResourceSettings.asWanted(settings);
+    CreateTopicsResult created =
+        admin.createTopics(
+            names.stream()
+                .map(name -> new NewTopic(name, partitions, replicas).configs(configs))
+                .toList());
+    return name ->
+        new Created(
+            name,
+            Blocking.await(created.topicId(name)),
+            Blocking.await(created.numPartitions(name)),
+            Blocking.await(created.replicationFactor(name)));
+  }
+
+  /** Adds partitions to a topic, up to this total. */
+  public static Grown addPartitions(Admin admin, String name, int total) {
+    Blocking.await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(total))).all());
+    return new Grown(name, total);
+  }
+
+  /** Begins to delete topics. Each outcome is the topic's name. */
+  public static Outcomes<String> delete(Admin admin, List<String> names, boolean allowsInternal) {
+    if (!allowsInternal) {
+      refuseInternal(names);
+    }
+    Map<String, KafkaFuture<Void>> deleted = admin.deleteTopics(names).topicNameValues();
+    return name -> {
+      Blocking.await(deleted, name);
+      return name;
+    };
+  }
+
+  /**
+   * Returns if none of these topics is internal.
+   *
+   * @throws AdminException if one is
+   */
+  static void refuseInternal(Collection<String> topics) {
+    List<String> internal = topics.stream().filter(Topic::isInternal).distinct().sorted().toList();
+    if (!internal.isEmpty()) {
+      throw new AdminException(
+          ("Internal topics hold the groups, their committed offsets and the transactions: %s."
+                  + " Nothing was deleted. To delete anyway, add --force.")
+              .formatted(String.join(", ", internal)));
+    }
+  }
+
+  /** Describes all topics that the principal may see. */
+  public static Collection<TopicDescription> describeAll(Admin admin, boolean withInternal) {
+    Set<String> names =
+        Blocking.await(
+            admin.listTopics(new ListTopicsOptions().listInternal(withInternal)).names());
+    return Blocking.await(admin.describeTopics(names).allTopicNames()).values();
+  }
+
+  /** Whether a partition has a leader. Kafka's client has two ways to say that it has none. */
+  public static boolean hasLeader(TopicPartitionInfo partition) {
+    return partition.leader() != null && !partition.leader().isEmpty();
+  }
+}

@@ -1,0 +1,57 @@
+package io.barnabas.admin.topics;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.PerName;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+
+/** The deletion of the oldest records of partitions, planned or executed. */
+public record Trim(boolean isExecuted, List<OffsetTarget> partitions) {
+  /**
+   * Finds the first offset that stays in each partition. Deletes nothing.
+   *
+   * @param choices as {@link PartitionChoice} parses them
+   */
+  public static Trim plan(
+      Admin admin, List<String> choices, LogPosition before, boolean allowsInternal) {
+    Set<TopicPartition> chosen = PartitionChoice.read(admin, choices);
+    if (!allowsInternal) {
+      Topics.refuseInternal(chosen.stream().map(TopicPartition::topic).toList());
+    }
+    List<OffsetTarget> targets =
+        OffsetTarget.read(admin, new OffsetReset.To(before), chosen, Map.of());
+    if (before instanceof LogPosition.Offset(long offset)) {
+      targets.forEach(target -> checkWithin(offset, target));
+    }
+    return new Trim(false, targets);
+  }
+
+  /** A mistyped offset, or a time in milliseconds, must not delete all records. */
+  private static void checkWithin(long offset, OffsetTarget target) {
+    if (offset > target.end()) {
+      throw new AdminException(
+          "%s ends at offset %s, so nothing is deleted. To delete all records, use --before end."
+              .formatted(target.id(), target.end()));
+    }
+  }
+
+  /** Deletes the records. A failure names each partition that was not trimmed. */
+  public Trim execute(Admin admin) {
+    Map<TopicPartition, RecordsToDelete> asked = new HashMap<>();
+    partitions.forEach(each -> asked.put(each.id(), RecordsToDelete.beforeOffset(each.then())));
+    var byName =
+        admin.deleteRecords(asked).lowWatermarks().entrySet().stream()
+            .collect(Collectors.toMap(each -> each.getKey().toString(), Map.Entry::getValue));
+    PerName.run(
+        partitions.stream().map(each -> each.id().toString()).toList(),
+        name -> Blocking.await(byName, name));
+    return new Trim(true, partitions);
+  }
+}

@@ -1,0 +1,121 @@
+package io.barnabas.admin.transactions;
+
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.json.Json;
+import io.barnabas.admin.topics.PartitionOffsets;
+import io.barnabas.admin.topics.Topics;
+import io.barnabas.admin.units.Amounts;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeProducersResult;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+
+/**
+ * A partition with an open transaction. Consumers that read only committed records must wait for
+ * its end.
+ *
+ * @param records the number of records that these consumers cannot read yet
+ * @param producer the producer of the oldest open transaction
+ */
+public record HeldUpPartition(
+    @Json.Inline TopicPartition id, long records, @Json.Ignore ProducerState producer) {
+  /** Finds the held-up partitions of all topics. */
+  static List<HeldUpPartition> all(Admin admin) {
+
+    Set<TopicPartition> partitions = new HashSet<>();
+    for (TopicDescription topic : Topics.describeAll(admin, true)) {
+      topic
+          .partitions()
+          .forEach(each -> partitions.add(new TopicPartition(topic.name(), each.partition())));
+    }
+    return of(admin, partitions);
+  }
+
+  /** Finds the held-up partitions among the given ones. */
+  static List<HeldUpPartition> of(Admin admin, Set<TopicPartition> partitions) {
+    // The ends must be read first. Otherwise new records would look held up.
+    SortedMap<TopicPartition, Long> ends =
+        PartitionOffsets.ends(admin, partitions, IsolationLevel.READ_UNCOMMITTED);
+    SortedMap<TopicPartition, Long> stable =
+        PartitionOffsets.ends(admin, partitions, IsolationLevel.READ_COMMITTED);
+    SortedMap<TopicPartition, Long> held = new TreeMap<>(PartitionOffsets.ORDER);
+    ends.forEach(
+        (id, end) -> {
+          long records = end - stable.getOrDefault(id, end);
+          if (records > 0) {
+            held.put(id, records);
+          }
+        });
+    return withProducers(admin, held);
+  }
+
+  private static List<HeldUpPartition> withProducers(
+      Admin admin, SortedMap<TopicPartition, Long> held) {
+    DescribeProducersResult answers = admin.describeProducers(held.keySet());
+    return held.entrySet().stream()
+        .flatMap(
+            each ->
+                producer(answers, each.getKey())
+                    .map(first -> new HeldUpPartition(each.getKey(), each.getValue(), first))
+                    .stream())
+        .toList();
+  }
+
+  /**
+   * The producer of the oldest open transaction in a partition. Empty if the transaction has ended
+   * meanwhile, or the partition's leader does not answer.
+   */
+  private static Optional<ProducerState> producer(
+      DescribeProducersResult answers, TopicPartition id) {
+    try {
+      return Blocking.await(answers.partitionResult(id)).activeProducers().stream()
+          .filter(producer -> producer.currentTransactionStartOffset().isPresent())
+          .min(
+              Comparator.comparingLong(
+                  producer -> producer.currentTransactionStartOffset().getAsLong()));
+    } catch (ApiException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Asks the leaders again, and keeps the partitions that the same transaction still holds up. A
+   * coordinator forgets a partition when it has its marker. So a transaction hangs only if it is
+   * open both before and after the coordinators were asked.
+   */
+  static List<HeldUpPartition> stillHeld(Admin admin, List<HeldUpPartition> before) {
+    DescribeProducersResult answers =
+        admin.describeProducers(before.stream().map(HeldUpPartition::id).toList());
+    return before.stream()
+        .filter(
+            each ->
+                producer(answers, each.id())
+                    .map(ProducerState::currentTransactionStartOffset)
+                    .filter(each.producer().currentTransactionStartOffset()::equals)
+                    .isPresent())
+        .toList();
+  }
+
+  /** Whether the partition is held up by a coordinator's present transaction. */
+  boolean isPartOf(TransactionDescription transaction) {
+    return transaction.producerId() == producer.producerId()
+        && transaction.topicPartitions().contains(id);
+  }
+
+  /** Such as {@code notes-0: 12 records}. */
+  @Override
+  public String toString() {
+    return "%s: %s".formatted(id, Amounts.count(records, "record"));
+  }
+}

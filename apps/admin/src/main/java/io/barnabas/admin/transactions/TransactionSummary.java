@@ -1,0 +1,130 @@
+package io.barnabas.admin.transactions;
+
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.json.Json;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTransactionsResult;
+import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
+
+/**
+ * A transaction, and the partitions that it holds up.
+ *
+ * @param transaction the transactional id; empty if no coordinator knows the transaction
+ * @param state as Kafka names it
+ * @param sinceMs when it began; for a transaction that no coordinator knows, when its producer last
+ *     wrote
+ * @param openForMs the time from then until this summary
+ * @param partitions how many it has
+ */
+public record TransactionSummary(
+    Optional<String> transaction,
+    String state,
+    @Json.Ignore OptionalLong sinceMs,
+    OptionalLong openForMs,
+    long producer,
+    int partitions,
+    List<HeldUpPartition> holdsUp) {
+  /** The state of a transaction that is open in partitions and unknown to all coordinators. */
+  static final String HANGING = "Hanging";
+
+  private static final Set<TransactionState> ENDED =
+      Set.of(
+          TransactionState.EMPTY,
+          TransactionState.COMPLETE_COMMIT,
+          TransactionState.COMPLETE_ABORT);
+
+  /**
+   * The transactions of the cluster, the longest open one first.
+   *
+   * @param withEnded whether to include the ids without an open transaction
+   */
+  public static List<TransactionSummary> all(Admin admin, boolean withEnded) {
+    List<HeldUpPartition> unknown = new ArrayList<>(HeldUpPartition.all(admin));
+    List<TransactionSummary> all = new ArrayList<>();
+    for (TransactionListing listing : Blocking.await(admin.listTransactions().all())) {
+      if (!hasEnded(listing.state())) {
+        describe(admin, listing.transactionalId())
+            .ifPresent(
+                description -> {
+                  List<HeldUpPartition> own =
+                      unknown.stream().filter(each -> each.isPartOf(description)).toList();
+                  unknown.removeAll(own);
+                  all.add(of(listing.transactionalId(), description, own));
+                });
+      } else if (withEnded) {
+        all.add(
+            new TransactionSummary(
+                Optional.of(listing.transactionalId()),
+                listing.state().toString(),
+                OptionalLong.empty(),
+                OptionalLong.empty(),
+                listing.producerId(),
+                0,
+                List.of()));
+      }
+    }
+    HeldUpPartition.stillHeld(admin, unknown).stream()
+        .collect(Collectors.groupingBy(each -> each.producer().producerId()))
+        .forEach((producerId, partitions) -> all.add(hanging(producerId, partitions)));
+    all.sort(
+        Comparator.comparingLong(
+            (TransactionSummary each) -> each.sinceMs().orElse(Long.MAX_VALUE)));
+    return all;
+  }
+
+  /** Whether an id in this state has no transaction that is open or ending. */
+  static boolean hasEnded(TransactionState state) {
+    return ENDED.contains(state);
+  }
+
+  /** Empty if the coordinator has forgotten it meanwhile. */
+  static Optional<TransactionDescription> describe(Admin admin, String id) {
+    DescribeTransactionsResult answer = admin.describeTransactions(List.of(id));
+    try {
+      return Optional.of(Blocking.await(answer.description(id)));
+    } catch (TransactionalIdNotFoundException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static TransactionSummary of(
+      String id, TransactionDescription description, List<HeldUpPartition> heldUp) {
+    return new TransactionSummary(
+        Optional.of(id),
+        description.state().toString(),
+        description.transactionStartTimeMs(),
+        age(description.transactionStartTimeMs()),
+        description.producerId(),
+        description.topicPartitions().size(),
+        heldUp);
+  }
+
+  private static TransactionSummary hanging(long producerId, List<HeldUpPartition> partitions) {
+    OptionalLong sinceMs =
+        partitions.stream().mapToLong(each -> each.producer().lastTimestamp()).min();
+    return new TransactionSummary(
+        Optional.empty(),
+        HANGING,
+        sinceMs,
+        age(sinceMs),
+        producerId,
+        partitions.size(),
+        partitions);
+  }
+
+  private static OptionalLong age(OptionalLong sinceMs) {
+    return sinceMs.isPresent()
+        ? OptionalLong.of(System.currentTimeMillis() - sinceMs.getAsLong())
+        : sinceMs;
+  }
+}

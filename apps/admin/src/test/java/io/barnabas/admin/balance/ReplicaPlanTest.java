@@ -1,0 +1,67 @@
+package io.barnabas.admin.balance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.metadata.balance.BalancePlan.Broker;
+import io.barnabas.metadata.balance.BalancePlan.Move;
+import io.barnabas.metadata.balance.BalancePlan.Partition;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class ReplicaPlanTest {
+  /** Two racks; broker 5 is away. */
+  private static final List<Broker> BROKERS =
+      List.of(
+          new Broker(1, Optional.of("a"), true),
+          new Broker(2, Optional.of("a"), true),
+          new Broker(3, Optional.of("b"), true),
+          new Broker(4, Optional.of("b"), true),
+          new Broker(5, Optional.of("c"), false));
+
+  private static Partition partition(int number, Integer... replicas) {
+    return new Partition(new TopicPartition("t", number), List.of(replicas), false);
+  }
+
+  private static List<List<Integer>> targets(List<Move> moves) {
+    return moves.stream().map(Move::to).toList();
+  }
+
+  @Test
+  void aBrokerIsLeftByOthersOfItsRack() {
+    List<Partition> partitions =
+        List.of(partition(0, 3, 1), partition(1, 1, 3), partition(2, 2, 1), partition(3, 2, 4));
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).without(3)))
+        .containsExactly(List.of(4, 1), List.of(1, 4));
+  }
+
+  @Test
+  void newReplicasGoToOtherRacksAndPreferredLeadersStay() {
+    List<Partition> partitions = List.of(partition(0, 1), partition(1, 1), partition(2, 1, 3));
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).withCount("t", 2)))
+        .containsExactly(List.of(1, 4), List.of(1, 3));
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).withCount("t", 1)))
+        .containsExactly(List.of(1));
+    assertThat(new ReplicaPlan(BROKERS, partitions).withCount("u", 2)).isEmpty();
+  }
+
+  @Test
+  void replicasOnBrokersThatAreAwayGoFirst() {
+    List<Partition> partitions = List.of(partition(0, 5, 1, 3), partition(1, 2, 9, 4, 1));
+    assertThat(targets(new ReplicaPlan(BROKERS, partitions).withCount("t", 2)))
+        .containsExactly(List.of(1, 3), List.of(2, 4));
+  }
+
+  @Test
+  void thereMustBeBrokersEnough() {
+    List<Partition> partitions = List.of(partition(0, 1, 2, 3, 4));
+    assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).without(3))
+        .isInstanceOf(AdminException.class)
+        .hasMessageStartingWith("There is no other broker for a replica of t-0.");
+    assertThatThrownBy(() -> new ReplicaPlan(BROKERS, partitions).withCount("t", 5))
+        .isInstanceOf(AdminException.class);
+  }
+}

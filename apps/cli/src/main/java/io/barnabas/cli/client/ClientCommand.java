@@ -1,0 +1,65 @@
+package io.barnabas.cli.client;
+
+import io.barnabas.admin.Outcomes;
+import io.barnabas.admin.PerName;
+import io.barnabas.cli.options.HelpOption;
+import io.barnabas.cli.text.Output;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The base of all commands that talk to a cluster. */
+public abstract class ClientCommand implements Callable<Integer> {
+  @Mixin private ClientFactory cluster = new ClientFactory();
+
+  @Option(names = "--json", description = "Print JSON, for programs.")
+  private boolean json;
+
+  @SuppressWarnings("unused") // The parser acts on it.
+  @Mixin
+  private HelpOption help = new HelpOption();
+
+  /** Carries out the command. */
+  protected abstract void run(ClientFactory cluster, Output out);
+
+  /** The exit code of the process after {@link #run} has returned. */
+  protected int exitCode() {
+    return 0;
+  }
+
+  @Override
+  public final Integer call() {
+    Output out = new Output(System.out, json);
+    try {
+      cluster.file().warnings().forEach(out::warn);
+      run(cluster, out);
+    } finally {
+      out.flush();
+    }
+    return exitCode();
+  }
+
+  /** Shows a view for each name. Programs get one array, also if some names fail. */
+  protected static <T> void showEach(
+      List<String> names, Outcomes<T> views, Consumer<T> forPeople, Output out) {
+    List<T> all = new ArrayList<>();
+    Consumer<T> show = out.isJson() ? all::add : forPeople;
+    PerName.run(names, name -> show.accept(views.await(name)), () -> out.show(all, () -> {}));
+  }
+
+  /** A command that needs an admin client only. */
+  public abstract static class WithAdmin extends ClientCommand {
+    protected abstract void run(Admin admin, Output out);
+
+    @Override
+    protected final void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin()) {
+        run(admin, out);
+      }
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package io.barnabas.cli.client;
+
+import io.barnabas.admin.client.Deadline;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.admin.topics.ReplicaProbe;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that name a cluster. Makes the clients for that cluster. */
+public final class ClientFactory {
+  private static final int REQUEST_LIMIT_MS = 5_000;
+  private static final int CALL_LIMIT_MS = 10_000;
+  private static final String REQUEST_LIMIT = "request.timeout.ms";
+  private static final String CALL_LIMIT = "default.api.timeout.ms";
+
+  @Option(
+      names = {"-b", "--bootstrap", "--bootstrap-server"},
+      paramLabel = "HOST:PORT",
+      description = {
+        "Where the cluster is; several addresses with commas between them.",
+        "Default: $BARNABAS_BOOTSTRAP, else bootstrap.servers in the client's file, else"
+            + " 127.0.0.1:9092."
+      })
+  private @Nullable String bootstrap;
+
+  @Option(
+      names = {"--client-config", "--command-config"},
+      paramLabel = "FILE",
+      description = "A properties file with settings of Kafka's Java clients or of librdkafka.")
+  private @Nullable Path clientConfig;
+
+  private @Nullable ClientFile file;
+
+  /** The client's file. It is read once, because it may be a pipe. */
+  ClientFile file() {
+    if (file == null) {
+      file = clientConfig == null ? ClientFile.NONE : ClientFile.read(clientConfig);
+    }
+    return file;
+  }
+
+  private Addresses addresses() {
+    String text =
+        Optional.ofNullable(bootstrap)
+            .or(() -> unlessBlank(System.getenv("BARNABAS_BOOTSTRAP")))
+            .or(() -> unlessBlank(file().settings().get("bootstrap.servers")))
+            .orElse("127.0.0.1:9092");
+    return Addresses.parse(text, file().protocol());
+  }
+
+  private static Optional<String> unlessBlank(@Nullable String text) {
+    return Optional.ofNullable(text).filter(each -> !each.isBlank());
+  }
+
+  private Addresses.Found awaitBroker() {
+    return addresses().awaitBroker(file().protocol().endsWith("SSL"));
+  }
+
+  /** An admin client, to be closed by the caller. */
+  public Admin admin() {
+    return Admin.create(adminConfig());
+  }
+
+  /** An admin client under a name that nodes know, to be closed by the caller. */
+  public Admin admin(String clientId) {
+    Properties config = adminConfig();
+    config.put("client.id", clientId);
+    return Admin.create(config);
+  }
+
+  /** Finds a node that takes connections, and returns a client that asks only this node. */
+  public NodeProbe askedNode() {
+    Deadline deadline = Deadline.ofThisProcess();
+    Addresses.Found found = awaitBroker();
+    return new NodeProbe(found.address(), found.port().orElseThrow(), unchecked(), deadline);
+  }
+
+  /** A broker at one of the addresses, under an id that no real node has. */
+  public Node anyBroker() {
+    InetSocketAddress address = awaitBroker().address();
+    return new Node(Integer.MAX_VALUE, address.getHostString(), address.getPort());
+  }
+
+  /** A client for chosen nodes, to be closed by the caller. */
+  public NodeClient nodeClient() {
+    return new NodeClient(unchecked(), true);
+  }
+
+  /** A client for chosen nodes under a name that they know, to be closed by the caller. */
+  public NodeClient nodeClient(String clientId) {
+    Properties config = unchecked();
+    config.put("client.id", clientId);
+    return new NodeClient(config, true);
+  }
+
+  /** A client that asks each node about its replicas, to be closed by the caller. */
+  public ReplicaProbe replicaProbe() {
+    return new ReplicaProbe(adminConfig());
+  }
+
+  private Properties adminConfig() {
+    Properties config = config();
+    // The admin client refuses a request's limit that is longer than the call's.
+    int callMs = millis(CALL_LIMIT, Math.max(CALL_LIMIT_MS, millis(REQUEST_LIMIT, 0)));
+    config.putIfAbsent(CALL_LIMIT, Integer.toString(callMs));
+    config.putIfAbsent(REQUEST_LIMIT, Integer.toString(Math.min(REQUEST_LIMIT_MS, callMs)));
+    return config;
+  }
+
+  private int millis(String name, int otherwise) {
+    String value = file().settings().get(name);
+    return value == null
+        ? otherwise
+        : (Integer) ConfigDef.parseType(name, value, ConfigDef.Type.INT);
+  }
+
+  /**
+   * A producer of bytes, to be closed by the caller.
+   *
+   * @param settings by the producer's names
+   */
+  public Producer<byte[], byte[]> producer(Map<String, String> settings) {
+    Properties config = config();
+    config.putAll(settings);
+    return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  /**
+   * A consumer of bytes without a group, to be closed by the caller.
+   *
+   * @param settings by the consumer's names
+   */
+  public Consumer<byte[], byte[]> consumer(Map<String, String> settings) {
+    Properties config = config();
+    config.putIfAbsent(CALL_LIMIT, Integer.toString(CALL_LIMIT_MS));
+    config.putAll(settings);
+    return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /**
+   * The clients' settings; refuses at once when no broker is at any of the addresses. Kafka's
+   * clients would try for a minute and only say that time ran out.
+   */
+  private Properties config() {
+    awaitBroker();
+    return unchecked();
+  }
+
+  /** Whether the clients log in with a password or a token. */
+  public boolean usesSasl() {
+    return file().protocol().startsWith("SASL");
+  }
+
+  private Properties unchecked() {
+    Properties config = new Properties();
+    config.putAll(file().settings());
+    config.put("bootstrap.servers", String.join(",", addresses().all()));
+    config.putIfAbsent("client.id", "barnabas-cli");
+    config.putIfAbsent("enable.metrics.push", "false");
+    config.putIfAbsent("metric.reporters", "");
+    return config;
+  }
+
+  /** How long a client may take to close. */
+  public static Duration closeLimit() {
+    return Duration.ofSeconds(2);
+  }
+}

@@ -1,0 +1,98 @@
+package io.barnabas.cli.cluster;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.balance.BalanceExecution;
+import io.barnabas.admin.balance.Rebalance;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.options.ThrottleOption;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code barnabas cluster balance}. */
+@Command(
+    name = "balance",
+    description = {
+      "Show which partitions should move to other nodes, and why. The plan evens out"
+          + " replicas and leaders among the nodes, and spreads replicas over racks.",
+      "--execute carries out the plan."
+    })
+final class ClusterBalance extends ClientCommand.WithAdmin {
+  @Option(names = "--execute", description = "Carry out the plan, and wait for its end.")
+  private boolean execute;
+
+  @Mixin private ThrottleOption throttle = new ThrottleOption();
+
+  @Option(
+      names = "--at-once",
+      paramLabel = "COUNT",
+      description = "How many partitions are moved at a time; default: 10.")
+  private int atOnce = BalanceExecution.AT_ONCE;
+
+  @Option(
+      names = "--most",
+      paramLabel = "COUNT",
+      description = "Change at most this many partitions; default: 10000.")
+  private int most = 10_000;
+
+  @Override
+  protected void run(Admin admin, Output out) {
+    if (atOnce < 1 || most < 1) {
+      throw new InvalidArgumentException("The options --at-once and --most must be 1 or more.");
+    }
+    BalanceExecution execution =
+        BalanceExecution.of(admin, throttle.bytesPerSecond(), out::progress);
+    Rebalance plan = Rebalance.plan(admin, most);
+    if (!out.isJson()) {
+      print(out, plan);
+      out.flush();
+    }
+    out.show(execute ? plan.execute(execution, atOnce) : plan, () -> {});
+  }
+
+  private void print(Output out, Rebalance plan) {
+    if (!plan.underWay().isEmpty()) {
+      out.line(
+          "%s on the way to other nodes already."
+              .formatted(Amounts.countIs(plan.underWay().size(), "partition")));
+    }
+    Table loads = new Table(">NODE", "RACK", ">REPLICAS", ">THEN", ">PREFERRED LEADER OF", ">THEN");
+    for (Rebalance.Load each : plan.nodes()) {
+      loads.add(
+          each.node(),
+          each.rack(),
+          Amounts.count(each.replicas()),
+          Amounts.count(each.replicasThen()),
+          Amounts.count(each.preferredLeaderOf()),
+          Amounts.count(each.preferredLeaderOfThen()));
+    }
+    out.line(loads);
+    if (plan.moves().isEmpty()) {
+      out.line("Nothing is to be moved.");
+      return;
+    }
+    Table moves = new Table("TOPIC", ">PARTITION", "FROM", "TO", ">COPIES", "WHY");
+    for (Rebalance.Move each : plan.moves()) {
+      moves.add(
+          each.id().topic(),
+          each.id().partition(),
+          each.from(),
+          each.to(),
+          Amounts.bytes(each.bytes()),
+          String.join("; ", each.reasons()));
+    }
+    out.line("");
+    out.line(moves);
+    out.line(
+        "%s to be changed, %s to be copied.%s%s"
+            .formatted(
+                Amounts.countIs(plan.moves().size(), "partition"),
+                Amounts.bytes(plan.moves().stream().mapToLong(Rebalance.Move::bytes).sum()),
+                plan.isWhole() ? "" : " More could be changed then.",
+                execute ? "" : " Do it with --execute."));
+  }
+}

@@ -1,0 +1,86 @@
+package io.barnabas.cli.cluster;
+
+import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.SettingsPrinter;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.text.Output;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas cluster config}. */
+@Command(
+    name = "config",
+    description = "Show and change the settings of all nodes or of one, while they run.",
+    subcommands = {ClusterConfig.Get.class, ClusterConfig.Set.class, ClusterConfig.Unset.class})
+final class ClusterConfig extends CommandGroup {
+  /** A command about the values for all nodes, or for one. */
+  private abstract static class OfNodes extends ClientCommand.WithAdmin {
+    @Option(
+        names = "--node",
+        paramLabel = "NODE",
+        description = "The node.id of one broker. Default: the values for all nodes.")
+    private @Nullable Integer node;
+
+    final ResourceSettings settings(Admin admin) {
+      return node == null
+          ? ResourceSettings.ofCluster()
+          : ResourceSettings.ofNode(admin, ConfigResource.Type.BROKER, node);
+    }
+  }
+
+  /** {@code barnabas cluster config get}. */
+  @Command(
+      name = "get",
+      description = "Show the values for all nodes, or all settings of one node.")
+  static final class Get extends OfNodes {
+    @Parameters(
+        arity = "0..*",
+        paramLabel = "NAME",
+        description = "Only these settings. Default: all.")
+    private List<String> wanted = new ArrayList<>();
+
+    @Option(names = "--own", description = "Only the values that were set with --node.")
+    private boolean own;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      new SettingsPrinter(settings(admin), admin, out).get(wanted, own);
+    }
+  }
+
+  /** {@code barnabas cluster config set}. */
+  @Command(name = "set", description = "Set values that override the nodes' files.")
+  static final class Set extends OfNodes {
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "NAME=VALUE",
+        description = "The settings, such as log.retention.ms=3d.")
+    private Map<String, String> values = new LinkedHashMap<>();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      new SettingsPrinter(settings(admin), admin, out).set(values);
+    }
+  }
+
+  /** {@code barnabas cluster config unset}. */
+  @Command(name = "unset", description = "Remove values that were set with this command.")
+  static final class Unset extends OfNodes {
+    @Parameters(arity = "1..*", paramLabel = "NAME", description = "The settings.")
+    private List<String> names = new ArrayList<>();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      new SettingsPrinter(settings(admin), admin, out).unset(names);
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.barnabas.cli.cluster;
+
+import io.barnabas.admin.config.Feature;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas cluster features}. */
+@Command(
+    name = "features",
+    description = "Show and change the levels of features, such as barnabas.version.",
+    subcommands = {
+      ClusterFeatures.Show.class,
+      ClusterFeatures.Upgrade.class,
+      ClusterFeatures.Downgrade.class
+    })
+final class ClusterFeatures extends CommandGroup {
+  /** {@code barnabas cluster features list}. */
+  @Command(
+      name = "list",
+      description = "List the cluster's levels, and those that a node supports.")
+  static final class Show extends ClientCommand.WithAdmin {
+    @Override
+    protected void run(Admin admin, Output out) {
+      List<Feature> all = Feature.list(admin);
+      Table table = new Table("FEATURE", ">LEVEL", ">LOWEST", ">HIGHEST");
+      all.forEach(each -> table.add(each.feature(), each.level(), each.lowest(), each.highest()));
+      out.show(all, () -> out.line(table));
+    }
+  }
+
+  /** Changes levels in one direction, all or nothing. */
+  private abstract static class Change extends ClientCommand.WithAdmin {
+    @Parameters(arity = "1..*", paramLabel = "FEATURE=LEVEL", description = "The new levels.")
+    private Map<String, Short> levels = new LinkedHashMap<>();
+
+    private final UpgradeType direction;
+
+    Change(UpgradeType direction) {
+      this.direction = direction;
+    }
+
+    @Override
+    protected final void run(Admin admin, Output out) {
+      Feature.update(admin, levels, direction);
+      out.show(
+          levels,
+          () ->
+              levels.forEach(
+                  (name, level) -> out.line("The cluster is at %s %s.".formatted(name, level))));
+    }
+  }
+
+  /** {@code barnabas cluster features upgrade}. */
+  @Command(name = "upgrade", description = "Raise levels. All nodes must support the new ones.")
+  static final class Upgrade extends Change {
+    Upgrade() {
+      super(UpgradeType.UPGRADE);
+    }
+  }
+
+  /** {@code barnabas cluster features downgrade}. */
+  @Command(name = "downgrade", description = "Lower levels, unless that would lose metadata.")
+  static final class Downgrade extends Change {
+    Downgrade() {
+      super(UpgradeType.SAFE_DOWNGRADE);
+    }
+  }
+}

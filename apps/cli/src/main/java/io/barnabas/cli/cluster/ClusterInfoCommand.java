@@ -1,0 +1,31 @@
+package io.barnabas.cli.cluster;
+
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.quorum.RecoverCommand;
+import picocli.CommandLine.Command;
+
+/** {@code barnabas cluster}. */
+@Command(
+    name = "cluster",
+    description =
+        "Show the cluster; change its settings and features; move replicas; add and remove nodes.",
+    subcommands = {
+      ClusterStatus.class,
+      ClusterBalance.class,
+      ElectionCommands.Preferred.class,
+      ElectionCommands.Unclean.class,
+      DiskCommands.Show.class,
+      DiskCommands.MoveToDisk.class,
+      DiskCommands.Moves.class,
+      ClusterConfig.class,
+      ClusterLogLevel.class,
+      ClusterClientMetrics.class,
+      ClusterFeatures.class,
+      MembershipCommands.ReadyToStop.class,
+      MembershipCommands.AddController.class,
+      MembershipCommands.RemoveController.class,
+      MembershipCommands.RemoveBroker.class,
+      MembershipCommands.Unregister.class,
+      RecoverCommand.class
+    })
+public final class ClusterInfoCommand extends CommandGroup {}

@@ -1,0 +1,154 @@
+package io.barnabas.cli.cluster;
+
+import io.barnabas.admin.cluster.ClusterHealth;
+import io.barnabas.admin.cluster.ClusterView;
+import io.barnabas.admin.cluster.ClusterView.Member;
+import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.admin.cluster.QuorumView;
+import io.barnabas.admin.cluster.UpgradeStatus;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code barnabas cluster status}. */
+@Command(
+    name = "status",
+    description = {
+      "Show what a node knows of its cluster: the nodes, the controllers, and the topics.",
+      "The exit code is 0 if all nodes and voters are there, no disk is full or failed, and all"
+          + " partitions have their leaders and replicas; 3 if not; 1 if no node answers."
+    })
+final class ClusterStatus extends ClientCommand {
+  private static final int UNHEALTHY = 3;
+
+  private boolean isHealthy;
+
+  @Override
+  protected void run(ClientFactory cluster, Output out) {
+    try (NodeProbe node = cluster.askedNode()) {
+      ClusterHealth health = ClusterHealth.read(node);
+      isHealthy = health.isHealthy();
+      out.show(
+          health,
+          () -> {
+            health
+                .view()
+                .ifPresentOrElse(
+                    view -> print(out, view, node), () -> print(out, health.quorumView()));
+            health.toDo().forEach(sentence -> out.line("To do: " + sentence));
+          });
+    }
+  }
+
+  @Override
+  protected int exitCode() {
+    return isHealthy ? 0 : UNHEALTHY;
+  }
+
+  /** A starting node knows only its quorum. */
+  private static void print(Output out, QuorumView quorum) {
+    out.line(quorum.sentence());
+    Table table = new Table(">CONTROLLER", "ADDRESS", "STATE");
+    for (QuorumView.Controller voter : quorum.voters()) {
+      table.add(voter.id(), voter.address(), voter.isSilent() ? "no answer" : "ok");
+    }
+    if (!quorum.voters().isEmpty()) {
+      out.line(table);
+    }
+  }
+
+  private static void print(Output out, ClusterView view, NodeProbe node) {
+    boolean isLed = view.activeController().isPresent();
+    out.line(
+        "Cluster %s: %s, %s, %s%s."
+            .formatted(
+                view.clusterId(),
+                Amounts.count(view.members().size(), "node"),
+                Amounts.count(view.topics().size(), "topic"),
+                Amounts.count(view.partitions().size(), "partition"),
+                isLed ? "" : ", as %s knew them last".formatted(node.address())));
+    out.line(partitions(view));
+    int reassigning = view.reassigning().orElse(0);
+    if (reassigning > 0) {
+      out.line(Amounts.countIs(reassigning, "partition") + " on the way to other nodes.");
+    }
+    out.line(controller(view));
+    view.quorum().upgrade().map(UpgradeStatus::sentence).ifPresent(out::line);
+    out.line(nodes(view));
+  }
+
+  private static String partitions(ClusterView view) {
+    List<String> known = new ArrayList<>();
+    if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
+      known.add(
+          "%s without leader, %s under-replicated."
+              .formatted(
+                  Amounts.count(view.withoutLeader(), "partition"),
+                  Amounts.count(view.underReplicated(), "partition")));
+    }
+    if (view.ledInSilence() > 0) {
+      known.add(
+          "%s led by nodes that do not answer."
+              .formatted(Amounts.countIs(view.ledInSilence(), "partition")));
+    }
+    if (!known.isEmpty()) {
+      return String.join(" ", known);
+    }
+    return view.activeController().isPresent()
+        ? "All partitions have a leader and all their replicas in sync."
+        : "The node last heard that all partitions had a leader and all their replicas in sync.";
+  }
+
+  private static String controller(ClusterView view) {
+    QuorumView quorum = view.quorum();
+    if (view.activeController().isEmpty()) {
+      return quorum.sentence().isEmpty()
+          ? "The node does not say in time which controller is active."
+          : "Nothing can be changed. " + quorum.sentence();
+    }
+    return "Node %s is the active controller%s."
+        .formatted(
+            view.activeController().getAsInt(),
+            quorum.epoch() < 0 ? "" : ", in epoch " + quorum.epoch());
+  }
+
+  private static Table nodes(ClusterView view) {
+    Table table =
+        new Table(
+            ">NODE",
+            "ADDRESS",
+            "RACK",
+            "ROLES",
+            "STATE",
+            ">LEADS",
+            ">REPLICAS",
+            ">DATA",
+            ">METADATA LAG");
+    for (Member member : view.members()) {
+      table.add(
+          member.id(),
+          member.address(),
+          member.rack(),
+          member.roles(),
+          state(member.state()),
+          Amounts.count(member.leads()),
+          Amounts.count(member.replicas()),
+          member.disks().map(disks -> Amounts.bytes(disks.bytes())),
+          member.lag());
+    }
+    return table;
+  }
+
+  private static String state(Member.State state) {
+    return switch (state) {
+      case OK -> "ok";
+      case FENCED -> "fenced";
+      case SILENT -> "no answer";
+    };
+  }
+}

@@ -1,0 +1,141 @@
+package io.barnabas.cli.cluster;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.balance.DiskMove;
+import io.barnabas.admin.balance.ReplicaMove;
+import io.barnabas.admin.cluster.LogDirView;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands of {@code barnabas cluster} that show data directories and move replicas. */
+final class DiskCommands {
+  private DiskCommands() {}
+
+  /** {@code barnabas cluster disks}. */
+  @Command(name = "disks", description = "Show the data directories and how full they are.")
+  static final class Show extends ClientCommand.WithAdmin {
+    @Option(names = "--topics", description = "Show each topic in each directory, largest first.")
+    private boolean byTopic;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      List<LogDirView> rows = LogDirView.list(admin);
+      out.show(rows, () -> out.line(byTopic ? topics(rows) : directories(rows)));
+    }
+
+    private static Table directories(List<LogDirView> rows) {
+      Table table = new Table(">NODE", "DIRECTORY", ">REPLICAS", ">DATA", ">FREE", ">OF", "STATE");
+      for (LogDirView row : rows) {
+        String state = row.isCordoned() ? "cordoned" : row.state();
+        table.add(
+            row.node(),
+            row.directory(),
+            Amounts.count(row.replicas()),
+            Amounts.bytes(row.bytes()),
+            bytes(row.usableBytes()),
+            bytes(row.totalBytes()),
+            row.isFull() ? "full" : state);
+      }
+      return table;
+    }
+
+    private static String bytes(OptionalLong amount) {
+      return amount.isPresent() ? Amounts.bytes(amount.getAsLong()) : "-";
+    }
+
+    private static Table topics(List<LogDirView> rows) {
+      Table table = new Table(">NODE", "DIRECTORY", "TOPIC", ">DATA");
+      for (LogDirView row : rows) {
+        row.bytesByTopic().entrySet().stream()
+            .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+            .forEach(
+                topic ->
+                    table.add(
+                        row.node(),
+                        row.directory(),
+                        topic.getKey(),
+                        Amounts.bytes(topic.getValue())));
+      }
+      return table;
+    }
+  }
+
+  /** {@code barnabas cluster move-to-disk}. */
+  @Command(
+      name = "move-to-disk",
+      description = {
+        "Begin to move replicas to another data directory of their node. They are served"
+            + " meanwhile.",
+        "'barnabas cluster moves' shows how far they are. A move back calls a move off."
+      })
+  static final class MoveToDisk extends ClientCommand.WithAdmin {
+    @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
+    private int node;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "DIRECTORY",
+        description = "Where they go, as 'barnabas cluster disks' names it.")
+    private String target = "";
+
+    @Option(
+        names = "--topic",
+        paramLabel = "TOPIC[:PARTITIONS]",
+        description = "Only replicas of these partitions, such as words:0,3. May be repeated.")
+    private List<String> choices = new ArrayList<>();
+
+    @Option(
+        names = "--from",
+        paramLabel = "DIRECTORY",
+        description = "Only replicas in this directory.")
+    private @Nullable String source;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      if (choices.isEmpty() && source == null) {
+        throw new InvalidArgumentException("Say which replicas, with --topic, --from or both.");
+      }
+      int count = new DiskMove(node, target, Optional.ofNullable(source), choices).start(admin);
+      out.show(
+          Map.of("movingReplicas", count),
+          count == 0
+              ? "Node %s has no such replica in another directory.".formatted(node)
+              : "Began to move %s to %s.".formatted(Amounts.count(count, "replica"), target));
+    }
+  }
+
+  /** {@code barnabas cluster moves}. */
+  @Command(name = "moves", description = "Show the replicas on their way to other nodes or disks.")
+  static final class Moves extends ClientCommand.WithAdmin {
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      List<ReplicaMove> moves = ReplicaMove.list(admin);
+      Table table = new Table("TOPIC", ">PARTITION", "MOVES");
+      moves.forEach(move -> table.add(move.id().topic(), move.id().partition(), text(move)));
+      out.show(moves, table, "No replica is on the move.");
+    }
+
+    private static String text(ReplicaMove move) {
+      return switch (move) {
+        case ReplicaMove.ToNodes nodes ->
+            "from the nodes %s to %s".formatted(Table.text(nodes.from()), Table.text(nodes.to()));
+        case ReplicaMove.ToDisk disk ->
+            "on node %s to %s, %s behind"
+                .formatted(disk.node(), disk.directory(), Amounts.count(disk.lag(), "record"));
+      };
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.barnabas.cli.cluster;
+
+import io.barnabas.admin.balance.BrokerRemoval;
+import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.admin.cluster.StopCheck;
+import io.barnabas.admin.cluster.Voters;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.options.ThrottleOption;
+import io.barnabas.cli.text.Output;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands of {@code barnabas cluster} that add, stop and remove nodes. */
+final class MembershipCommands {
+  private MembershipCommands() {}
+
+  /** {@code barnabas cluster ready-to-stop}. */
+  @Command(
+      name = "ready-to-stop",
+      description = {
+        "Say whether a node may be stopped now, such as for an upgrade.",
+        "The exit code is 0 if clients can go on without it, 3 if not, 1 if no node answers."
+      })
+  static final class ReadyToStop extends ClientCommand {
+    private static final int NOT_READY = 3;
+
+    @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the node.")
+    private int id;
+
+    private boolean isReady;
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      try (NodeProbe node = cluster.askedNode()) {
+        StopCheck.Readiness readiness = StopCheck.read(node, cluster::admin, id);
+        isReady = readiness.isReady();
+        out.show(
+            readiness,
+            () -> {
+              out.line(
+                  isReady
+                      ? "Node %s may be stopped now.".formatted(id)
+                      : "Node %s should not be stopped now:".formatted(id));
+              readiness.reasons().forEach(each -> out.line("- " + each));
+            });
+      }
+    }
+
+    @Override
+    protected int exitCode() {
+      return isReady ? 0 : NOT_READY;
+    }
+  }
+
+  /** {@code barnabas cluster add-controller}. */
+  @Command(
+      name = "add-controller",
+      description = "Give a vote to a running node with the role controller.")
+  static final class AddController extends ClientCommand.WithAdmin {
+    @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
+    private int id;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      Voters.Change change = Voters.add(admin, id);
+      out.show(
+          change, "Node %s has a vote %s.".formatted(id, change.isChanged() ? "now" : "already"));
+    }
+  }
+
+  /** {@code barnabas cluster remove-controller}. */
+  @Command(
+      name = "remove-controller",
+      description = "Take a controller's vote away. A broker stays a broker.")
+  static final class RemoveController extends ClientCommand.WithAdmin {
+    @Parameters(paramLabel = "NODE", description = "The node.id of the controller.")
+    private int id;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      Voters.Change change = Voters.remove(admin, id);
+      out.show(
+          change,
+          () -> {
+            out.line("Node %s has no vote%s.".formatted(id, change.isChanged() ? " any more" : ""));
+            out.line(Voters.tolerance(Voters.countWithout(admin, id)));
+          });
+    }
+  }
+
+  /** {@code barnabas cluster remove-broker}. */
+  @Command(
+      name = "remove-broker",
+      description = {
+        "Remove a broker for good: copy its replicas to other brokers, take its vote away if it is"
+            + " a controller, wait until it is stopped, and unregister it.",
+        "The command can be repeated if it was interrupted."
+      })
+  static final class RemoveBroker extends ClientCommand.WithAdmin {
+
+    @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
+    private int id;
+
+    @Mixin private ThrottleOption throttle = new ThrottleOption();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      out.show(
+          BrokerRemoval.run(admin, id, throttle.bytesPerSecond(), out::progress),
+          "The cluster has forgotten node %s.".formatted(id));
+    }
+  }
+
+  /** {@code barnabas cluster unregister}. */
+  @Command(
+      name = "unregister",
+      description = {
+        "Make the cluster forget a node that is gone for good. Partitions do not wait for it any"
+            + " more, so records that only this node has are given up.",
+        "For a broker that runs, use remove-broker: it copies the replicas first. After this"
+            + " command, remove-broker gives the partitions other replicas."
+      })
+  static final class Unregister extends ClientCommand.WithAdmin {
+    @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
+    private int id;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      BrokerRemoval.unregister(admin, id);
+      out.show(Map.of("node", id), "The cluster has forgotten node %s.".formatted(id));
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The arguments and output of {@code barnabas cluster}. Start at {@link
+ * io.barnabas.cli.cluster.ClusterInfoCommand}.
+ */
+@NullMarked
+package io.barnabas.cli.cluster;
+
+import org.jspecify.annotations.NullMarked;

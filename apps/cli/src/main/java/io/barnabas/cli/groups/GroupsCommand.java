@@ -1,0 +1,263 @@
+package io.barnabas.cli.groups;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.Outcomes;
+import io.barnabas.admin.PerName;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.groups.GroupReset;
+import io.barnabas.admin.groups.GroupView;
+import io.barnabas.admin.groups.Groups;
+import io.barnabas.admin.topics.LogPosition;
+import io.barnabas.admin.topics.OffsetReset;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.options.WatchOption;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas groups}. */
+@Command(
+    name = "groups",
+    description = "List, describe, reset, configure and delete groups of consumers.",
+    subcommands = {
+      GroupsCommand.Show.class,
+      GroupsCommand.Describe.class,
+      GroupsCommand.Reset.class,
+      GroupsConfig.class,
+      GroupsCommand.Delete.class
+    })
+public final class GroupsCommand extends CommandGroup {
+
+  /** {@code barnabas groups list}. */
+  @Command(name = "list", description = "List the groups.")
+  static final class Show extends ClientCommand.WithAdmin {
+    @Option(
+        names = "--state",
+        paramLabel = "STATE",
+        split = ",",
+        description = "Only groups in this state, such as Stable or Empty. May be repeated.")
+    private List<String> states = List.of();
+
+    @Option(
+        names = "--type",
+        paramLabel = "TYPE",
+        split = ",",
+        description = "Only groups of this type, such as Classic or Consumer. May be repeated.")
+    private List<String> types = List.of();
+
+    @Mixin private WatchOption watch = new WatchOption();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      Set<GroupState> inStates =
+          chosen("state", states, EnumSet.complementOf(EnumSet.of(GroupState.UNKNOWN)));
+      Set<GroupType> ofTypes =
+          chosen("type", types, EnumSet.complementOf(EnumSet.of(GroupType.UNKNOWN)));
+      watch.run(out, () -> show(Groups.list(admin, inStates, ofTypes), out));
+    }
+
+    private static void show(List<Groups.Summary> groups, Output out) {
+      Table table = new Table("GROUP", "TYPE", "PROTOCOL", "STATE");
+      for (Groups.Summary each : groups) {
+        table.add(
+            each.group(),
+            each.type(),
+            each.protocol().isEmpty() ? "-" : each.protocol(),
+            each.state());
+      }
+      out.show(groups, table, "There are no such groups.");
+    }
+
+    /** The constants of an enumeration that the user named, in upper or lower case. */
+    static <E extends Enum<E>> Set<E> chosen(String what, List<String> texts, Set<E> all) {
+      return texts.stream().map(text -> chosen(what, text, all)).collect(Collectors.toSet());
+    }
+
+    private static <E extends Enum<E>> E chosen(String what, String text, Set<E> all) {
+      return all.stream()
+          .filter(each -> each.toString().equalsIgnoreCase(text))
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new InvalidArgumentException(
+                      "'%s' is no %s of a group: say one of %s."
+                          .formatted(
+                              text,
+                              what,
+                              all.stream()
+                                  .map(String::valueOf)
+                                  .collect(Collectors.joining(", ")))));
+    }
+  }
+
+  /** {@code barnabas groups describe}. */
+  @Command(
+      name = "describe",
+      description = "Show groups: the reader, the committed offset and the lag of each partition.")
+  static final class Describe extends ClientCommand {
+    @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups.")
+    private List<String> names = List.of();
+
+    @Option(
+        names = "--members",
+        description = "Also show each member, with its host and its partitions.")
+    private boolean withMembers;
+
+    @Mixin private WatchOption watch = new WatchOption();
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin();
+          NodeClient client = cluster.nodeClient()) {
+        Outcomes<GroupView> groups = name -> GroupView.read(admin, client, name);
+        watch.run(out, () -> showEach(names, groups, group -> print(out, group), out));
+      }
+    }
+
+    private void print(Output out, GroupView group) {
+      out.line(
+          "%s: %s, %s%s, %s, lag %s, coordinated by node %s"
+              .formatted(
+                  group.group(),
+                  group.type(),
+                  group.state(),
+                  group.assignor().isEmpty() ? "" : ", " + group.assignor(),
+                  Amounts.count(group.members().size(), "member"),
+                  Amounts.count(group.lag()),
+                  group.coordinator()));
+      if (withMembers && !group.members().isEmpty()) {
+        Table table = new Table("MEMBER", "INSTANCE", "CLIENT", "HOST", ">EPOCH", "OWNS");
+        for (GroupView.Member each : group.members()) {
+          table.add(
+              each.member(),
+              each.instance(),
+              each.client(),
+              each.host(),
+              each.epoch(),
+              each.owns().isEmpty() ? "-" : each.owns());
+        }
+        out.line(table);
+      }
+      if (!group.partitions().isEmpty()) {
+        Table table = new Table("TOPIC", ">PARTITION", ">COMMITTED", ">END", ">LAG", "MEMBER");
+        for (GroupView.Partition each : group.partitions()) {
+          table.add(
+              each.id().topic(),
+              each.id().partition(),
+              each.committed(),
+              each.end(),
+              each.lag(),
+              each.member());
+        }
+        out.line(table);
+      }
+      if (group.recordsWithoutCommit() > 0) {
+        out.line(
+            "The lag leaves out %s in partitions without a committed offset."
+                .formatted(Amounts.count(group.recordsWithoutCommit(), "record")));
+      }
+    }
+  }
+
+  /** {@code barnabas groups reset}. */
+  @Command(
+      name = "reset",
+      description = {
+        "Show new offsets for a group; --execute commits them.",
+        "The group must have no members. A missing group is created.",
+        "An offset outside the log becomes the start or the end of the log."
+      })
+  static final class Reset extends ClientCommand.WithAdmin {
+    @Parameters(paramLabel = "GROUP", description = "The group.")
+    private String group = "";
+
+    @Option(
+        names = {"-t", "--topic"},
+        paramLabel = "TOPIC[:N,N]",
+        description = {
+          "Only this topic, or these of its partitions. May be repeated.",
+          "Default: all partitions with a committed offset."
+        })
+    private List<String> topics = List.of();
+
+    @Option(
+        names = "--to",
+        paramLabel = "WHERE",
+        description = {
+          "Where to: beginning, end, an offset, -N for the last N records of each partition, a time"
+              + " such as 2026-11-21T13:00:00Z,",
+          "or a duration such as 1h30m or 7d for the records that have come since then."
+        })
+    private @Nullable String where;
+
+    @Option(
+        names = "--shift-by",
+        paramLabel = "N",
+        description = "Add this number to the committed offsets. It may be negative.")
+    private @Nullable Long shift;
+
+    @Option(names = "--execute", description = "Do it.")
+    private boolean execute;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      if ((where == null) == (shift == null)) {
+        throw new InvalidArgumentException("Say where to, either with --to or with --shift-by.");
+      }
+      OffsetReset reset =
+          where == null
+              ? new OffsetReset.By(Objects.requireNonNull(shift))
+              : new OffsetReset.To(LogPosition.parse(where));
+      GroupReset plan = GroupReset.plan(admin, group, topics, reset);
+      out.show(execute ? plan.execute(admin) : plan, () -> print(out, plan.partitions()));
+    }
+
+    private void print(Output out, List<GroupReset.Partition> rows) {
+      Table table = new Table("TOPIC", ">PARTITION", ">COMMITTED", ">THEN", ">END", ">LAG THEN");
+      for (GroupReset.Partition row : rows) {
+        table.add(
+            row.id().topic(),
+            row.id().partition(),
+            row.committed(),
+            Amounts.count(row.then()),
+            Amounts.count(row.end()),
+            Amounts.count(row.end() - row.then()));
+      }
+      out.line(table);
+      out.line(execute ? "It is done." : "Nothing is changed yet. Do it with --execute.");
+    }
+  }
+
+  /** {@code barnabas groups delete}. */
+  @Command(
+      name = "delete",
+      description = "Delete groups without members, and their committed offsets.")
+  static final class Delete extends ClientCommand.WithAdmin {
+    @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups.")
+    private List<String> groups = List.of();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      Outcomes<String> deleted = Groups.delete(admin, groups);
+      PerName.run(
+          groups,
+          group -> out.show(Map.of("group", deleted.await(group)), "Deleted " + group + "."));
+    }
+  }
+}

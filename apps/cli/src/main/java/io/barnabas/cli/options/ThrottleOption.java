@@ -1,0 +1,19 @@
+package io.barnabas.cli.options;
+
+import io.barnabas.admin.units.Sizes;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** {@code --throttle}, of the commands that copy replicas. */
+public final class ThrottleOption {
+  @Option(
+      names = "--throttle",
+      paramLabel = "RATE",
+      description = "The most that each node copies in a second, such as 20MiB. Default: no limit.")
+  private @Nullable String rate;
+
+  /** The limit for each node; 0 for none. */
+  public long bytesPerSecond() {
+    return rate == null ? 0 : Sizes.parseRate(rate);
+  }
+}

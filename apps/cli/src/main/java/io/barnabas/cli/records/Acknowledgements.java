@@ -1,0 +1,134 @@
+package io.barnabas.cli.records;
+
+import io.barnabas.admin.ErrorMessages;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcomes of a producer's records. The producer's thread reports them, and another thread
+ * reads them.
+ */
+final class Acknowledgements {
+  /** The offsets that the records got in one partition. */
+  record Range(int partition, long firstOffset, long lastOffset) {}
+
+  /**
+   * A line that was not acknowledged.
+   *
+   * @param partition -1 if none was chosen for it
+   */
+  record Failure(long line, int partition, Exception reason) {
+    /** The failure as a sentence. */
+    String sentence() {
+      return "Line %s was not %s: %s"
+          .formatted(
+              line, isRefusal(reason) ? "written" : "acknowledged", ErrorMessages.of(reason));
+    }
+  }
+
+  private final String outcome;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Map<Integer, Range> ranges = new TreeMap<>();
+  private final LineRanges written = new LineRanges();
+  private final LineRanges inDoubt = new LineRanges();
+  private volatile @Nullable Failure failure;
+
+  /**
+   * Begins without records.
+   *
+   * @param outcome the word for an acknowledged line, such as "written"
+   */
+  Acknowledgements(String outcome) {
+    this.outcome = outcome;
+  }
+
+  /**
+   * Notes that a line was written. The offset is -1 if the broker sent no answer, as with acks=0.
+   */
+  void acknowledged(long line, int partition, long offset) {
+    lock.lock();
+    try {
+      written.add(line);
+      ranges.merge(
+          partition,
+          new Range(partition, offset, offset),
+          (a, b) ->
+              new Range(
+                  partition,
+                  Math.min(a.firstOffset(), b.firstOffset()),
+                  Math.max(a.lastOffset(), b.lastOffset())));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Notes that a line was not acknowledged. Only the first failure is reported. */
+  void failed(long line, int partition, Exception reason) {
+    lock.lock();
+    try {
+      if (!isRefusal(reason)) {
+        inDoubt.add(line);
+      }
+      if (failure == null) {
+        failure = new Failure(line, partition, reason);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Whether the record was certainly not written. After other errors only the answer may be lost.
+   */
+  private static boolean isRefusal(Exception reason) {
+    return reason instanceof ApiException && !(reason instanceof RetriableException);
+  }
+
+  /** The first line that was not acknowledged. */
+  Optional<Failure> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  /** Says which lines need not be written again. Valid once no record is under way. */
+  String sentence() {
+    lock.lock();
+    try {
+      if (written.isEmpty() && !inDoubt.isEmpty()) {
+        return "No line was acknowledged; %s may have been %s.".formatted(inDoubt, outcome);
+      }
+      String sure =
+          written.isEmpty()
+              ? "No line was " + outcome
+              : "Of the input, %s %s %s"
+                  .formatted(written, written.isOne() ? "was" : "were", outcome);
+      return inDoubt.isEmpty() ? sure + "." : "%s; %s may have been.".formatted(sure, inDoubt);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The partitions and offsets of the records. */
+  List<Range> ranges() {
+    return List.copyOf(ranges.values());
+  }
+
+  /** The partitions and offsets of the records, if the text is short. */
+  @Override
+  public String toString() {
+    if (ranges.size() != 1) {
+      return ranges.isEmpty() ? "" : ", %s partitions".formatted(ranges.size());
+    }
+    int partition = ranges.keySet().iterator().next();
+    Range range = ranges.values().iterator().next();
+    return range.lastOffset() < 0
+        ? ", partition " + partition
+        : ", partition %s, offsets %s to %s"
+            .formatted(partition, range.firstOffset(), range.lastOffset());
+  }
+}

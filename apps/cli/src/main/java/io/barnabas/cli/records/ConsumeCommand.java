@@ -1,0 +1,288 @@
+package io.barnabas.cli.records;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.topics.LogPosition;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Progress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas consume}. */
+@Command(
+    name = "consume",
+    description = {
+      "Print the records of a topic, one in each line, and stop at the end.",
+      "Without --group the command commits no offsets and affects no other consumer."
+    })
+public final class ConsumeCommand extends ClientCommand {
+  private static final Duration POLL_LIMIT = Duration.ofMillis(200);
+
+  @Parameters(paramLabel = "TOPIC", description = "The topic.")
+  private String topic = "";
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "Only this partition. May be repeated.")
+  private List<Integer> partitions = new ArrayList<>();
+
+  @Option(
+      names = {"-g", "--group"},
+      paramLabel = "NAME",
+      description = {
+        "Read as a member of this consumer group. Skips the records that the group has"
+            + " read, and commits the printed records.",
+        "Then --from applies only to partitions without a committed offset."
+      })
+  private @Nullable String group;
+
+  @Option(
+      names = "--from",
+      paramLabel = "WHERE",
+      description = {
+        "Where to begin: beginning, end, an offset, -N for the last N records of each partition,",
+        "a time such as 2026-11-21T13:00:00Z, or a duration such as 1h30m or 7d for the records"
+            + " that have come since then. Default: beginning."
+      })
+  private String from = "beginning";
+
+  @Option(names = "--from-beginning", description = "The same as --from beginning.")
+  private boolean fromBeginning;
+
+  @Option(
+      names = {"-n", "--max"},
+      paramLabel = "N",
+      description = "Stop after this many records.")
+  private long max = Long.MAX_VALUE;
+
+  @Option(
+      names = {"-f", "--follow"},
+      description = "Do not stop at the end, but wait for more.")
+  private boolean follow;
+
+  @Option(
+      names = {"-k", "--keys"},
+      description = "Print keys.")
+  private boolean keys;
+
+  @Option(names = "--headers", description = "Print headers.")
+  private boolean headers;
+
+  @Option(names = "--timestamps", description = "Print timestamps.")
+  private boolean timestamps;
+
+  @Option(names = "--offsets", description = "Print partitions and offsets.")
+  private boolean offsets;
+
+  @Option(
+      names = "--committed",
+      description = "Leave out the records of open and aborted transactions.")
+  private boolean committed;
+
+  @Override
+  protected void run(ClientFactory cluster, Output out) {
+    LogPosition start = LogPosition.parse(from);
+    if (fromBeginning && !(start instanceof LogPosition.Beginning)) {
+      throw new InvalidArgumentException(
+          "Say where to begin either with --from or --from-beginning.");
+    }
+    Map<String, String> settings = settings();
+    if (group != null) {
+      settings.putAll(groupSettings(group, start));
+    }
+    RecordPrinter printer = new RecordPrinter(offsets, timestamps, headers, keys, out);
+    Progress progress = Progress.besideOutput();
+    Consumer<byte[], byte[]> consumer = cluster.consumer(settings);
+    try {
+      List<TopicPartition> wanted = partitions(consumer);
+      Map<TopicPartition, Long> ends = new HashMap<>();
+      if (group == null) {
+        consumer.assign(wanted);
+        ends.putAll(consumer.endOffsets(wanted));
+        seek(consumer, start, ends);
+      } else {
+        consumer.subscribe(List.of(topic), new Share(consumer, ends));
+      }
+      print(consumer, ends, printer, progress);
+    } catch (OffsetOutOfRangeException e) {
+      throw new AdminException(
+          "There is no such offset: " + e.offsetOutOfRangePartitions() + ".", e);
+    } finally {
+      progress.end();
+      consumer.close(CloseOptions.timeout(ClientFactory.closeLimit()));
+    }
+  }
+
+  private Map<String, String> settings() {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("auto.offset.reset", "none");
+    settings.put("enable.auto.commit", "false");
+    settings.put("allow.auto.create.topics", "false");
+    settings.put("isolation.level", committed ? "read_committed" : "read_uncommitted");
+    settings.put("max.poll.records", "5000");
+    return settings;
+  }
+
+  /** A group begins at its committed offsets. The start applies only to partitions without one. */
+  private Map<String, String> groupSettings(String name, LogPosition start) {
+    String otherwise =
+        switch (start) {
+          case LogPosition.Beginning() -> "earliest";
+          case LogPosition.End() -> "latest";
+          case LogPosition.Since(Duration age) -> "by_duration:" + age;
+          default -> "";
+        };
+    if (otherwise.isEmpty() || !partitions.isEmpty()) {
+      throw new InvalidArgumentException(
+          "With --group, --from is beginning, end or a duration, and the group chooses the"
+              + " partitions. To have it read elsewhere, see 'barnabas groups reset --help'.");
+    }
+    return Map.of("group.id", name, "auto.offset.reset", otherwise);
+  }
+
+  /** Keeps the ends of the partitions that the group has given to this member. */
+  private record Share(Consumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends)
+      implements ConsumerRebalanceListener {
+    @Override
+    public void onPartitionsAssigned(Collection<TopicPartition> given) {
+      ends.putAll(consumer.endOffsets(given));
+      // Commits the starts. Otherwise a group that begins at the end would begin at the new end
+      // next time, and miss the records in between.
+      Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
+      given.forEach(id -> starts.put(id, new OffsetAndMetadata(consumer.position(id))));
+      consumer.commitSync(starts);
+    }
+
+    @Override
+    public void onPartitionsRevoked(Collection<TopicPartition> taken) {
+      ends.keySet().removeAll(taken);
+    }
+  }
+
+  private List<TopicPartition> partitions(Consumer<byte[], byte[]> consumer) {
+    List<Integer> there =
+        consumer.partitionsFor(topic).stream().map(PartitionInfo::partition).sorted().toList();
+    if (there.isEmpty()) {
+      throw new AdminException("There is no topic " + topic + ".");
+    }
+    for (int partition : partitions) {
+      if (!there.contains(partition)) {
+        throw new AdminException("%s has no partition %s.".formatted(topic, partition));
+      }
+    }
+    return (partitions.isEmpty() ? there : partitions)
+        .stream().distinct().map(partition -> new TopicPartition(topic, partition)).toList();
+  }
+
+  private static void seek(
+      Consumer<byte[], byte[]> consumer, LogPosition from, Map<TopicPartition, Long> ends) {
+    switch (from) {
+      case LogPosition.Beginning() -> consumer.seekToBeginning(ends.keySet());
+      case LogPosition.End() -> ends.forEach(consumer::seek);
+      case LogPosition.Offset(long offset) -> seekToOffset(consumer, offset, ends);
+      case LogPosition.BeforeEnd(long records) ->
+          consumer
+              .beginningOffsets(ends.keySet())
+              .forEach((id, first) -> consumer.seek(id, Math.max(first, end(ends, id) - records)));
+      case LogPosition.Time where -> seekToTime(consumer, where, ends);
+      case LogPosition.Since where -> seekToTime(consumer, where, ends);
+    }
+  }
+
+  /** Partitions hold different offsets. It is enough if one partition has this offset. */
+  private static void seekToOffset(
+      Consumer<byte[], byte[]> consumer, long offset, Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, Long> starts = consumer.beginningOffsets(ends.keySet());
+    boolean isThere = false;
+    for (TopicPartition id : ends.keySet()) {
+      long nearest = Math.clamp(offset, end(starts, id), end(ends, id));
+      isThere |= nearest == offset;
+      consumer.seek(id, nearest);
+    }
+    if (!isThere) {
+      throw new AdminException(
+          "There is no such offset: the records are %s."
+              .formatted(
+                  ends.keySet().stream()
+                      .map(id -> "%s: %s to %s".formatted(id, end(starts, id), end(ends, id) - 1))
+                      .collect(Collectors.joining(", "))));
+    }
+  }
+
+  private static void seekToTime(
+      Consumer<byte[], byte[]> consumer, LogPosition where, Map<TopicPartition, Long> ends) {
+    long millis = where.time(System.currentTimeMillis()).orElseThrow();
+    Map<TopicPartition, Long> times = new HashMap<>();
+    ends.keySet().forEach(id -> times.put(id, millis));
+    Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
+    for (TopicPartition id : ends.keySet()) {
+      OffsetAndTimestamp first = found.get(id);
+      consumer.seek(id, first == null ? end(ends, id) : first.offset());
+    }
+  }
+
+  private static long end(Map<TopicPartition, Long> ends, TopicPartition id) {
+    return Objects.requireNonNull(ends.get(id));
+  }
+
+  private void print(
+      Consumer<byte[], byte[]> consumer,
+      Map<TopicPartition, Long> ends,
+      RecordPrinter printer,
+      Progress progress) {
+    while (progress.records() < max && (follow || !isAtEnd(consumer, ends))) {
+      Map<TopicPartition, OffsetAndMetadata> printed = new HashMap<>();
+      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_LIMIT)) {
+        boolean isWanted = follow || record.offset() < end(ends, topicPartition(record));
+        if (isWanted && progress.records() < max) {
+          printer.print(record);
+          if (group != null) {
+            printed.put(topicPartition(record), new OffsetAndMetadata(record.offset() + 1));
+          }
+          progress.add(
+              Math.max(record.serializedKeySize(), 0) + Math.max(record.serializedValueSize(), 0));
+        }
+      }
+      if (!printer.out().flush()) {
+        return;
+      }
+      if (!printed.isEmpty()) {
+        consumer.commitSync(printed);
+      }
+    }
+  }
+
+  private static TopicPartition topicPartition(ConsumerRecord<byte[], byte[]> record) {
+    return new TopicPartition(record.topic(), record.partition());
+  }
+
+  private static boolean isAtEnd(
+      Consumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends) {
+    // Without partitions a member waits until its group gives it some.
+    return !ends.isEmpty()
+        && ends.entrySet().stream()
+            .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+  }
+}

@@ -1,0 +1,21 @@
+package io.barnabas.cli.records;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/** Turns the lines of an input into records, in their order. Not thread-safe. */
+sealed interface LineFormat permits PlainLines, JsonLines {
+  /**
+   * The record of a line; empty if the line stands for none.
+   *
+   * @param number of the line, from 1
+   * @throws io.barnabas.admin.AdminException if the line is malformed
+   */
+  Optional<ProducerRecord<byte[], byte[]>> record(byte[] line, long number);
+
+  /** What the lines so far had that their author probably did not mean. */
+  default List<String> warnings() {
+    return List.of();
+  }
+}

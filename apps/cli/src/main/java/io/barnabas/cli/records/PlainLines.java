@@ -1,0 +1,65 @@
+package io.barnabas.cli.records;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Lines whose bytes are a record's value, or its key and its value. */
+final class PlainLines implements LineFormat {
+  private static final Pattern EXPORTED =
+      Pattern.compile("\\{\"topic\":\"[^\"]*\",\"partition\":[0-9]+,\"offset\":");
+
+  /** Enough for the longest name of a topic. */
+  private static final int HEAD_BYTES = 400;
+
+  private final String topic;
+  private final byte @Nullable [] separator;
+  private String head = "";
+  private long lines;
+  private long carriageReturns;
+
+  /**
+   * Begins before the first line.
+   *
+   * @param separator between key and value; null if there are no keys
+   */
+  PlainLines(String topic, @Nullable String separator) {
+    this.topic = topic;
+    this.separator = separator == null ? null : separator.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public Optional<ProducerRecord<byte[], byte[]>> record(byte[] line, long number) {
+    lines = number;
+    if (number == 1) {
+      head = new String(line, 0, Math.min(line.length, HEAD_BYTES), StandardCharsets.UTF_8);
+    }
+    if (line.length > 0 && line[line.length - 1] == '\r') {
+      carriageReturns++;
+    }
+    KeyedLine split = KeyedLine.split(line, separator, number);
+    return Optional.of(new ProducerRecord<>(topic, split.key(), split.value()));
+  }
+
+  @Override
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    if (EXPORTED.matcher(head).lookingAt()) {
+      warnings.add(
+          "The input looks like the output of 'consume --json', and each whole line became a value."
+              + " To import its keys, values and headers, use --format json.");
+    }
+    if (head.startsWith("\uFEFF")) {
+      warnings.add("The input begins with a byte order mark, which is part of the first record.");
+    }
+    // The last line may have no line end.
+    if (carriageReturns > 0 && carriageReturns >= lines - 1) {
+      warnings.add("The lines end with CRLF, so the values end with a carriage return.");
+    }
+    return warnings;
+  }
+}

@@ -1,0 +1,326 @@
+package io.barnabas.cli.records;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Progress;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas produce}. */
+@Command(
+    name = "produce",
+    description = {
+      "Write lines to a topic, one record for each.",
+      "The bytes of a line become the record's value unchanged, without the line feed.",
+      "With --format json, each line is a record as 'consume --json' prints it."
+    })
+public final class ProduceCommand extends ClientCommand {
+  private static final int MAX_RECORD_BYTES = 32 << 20;
+
+  /** What a line holds; named as on the command line. */
+  enum Format {
+    text,
+    json
+  }
+
+  /** How a producer may compress; named as on the command line. */
+  enum Compression {
+    none,
+    gzip,
+    snappy,
+    lz4,
+    zstd
+  }
+
+  /**
+   * The replicas that must have a record before it is acknowledged; named as on the command line.
+   */
+  enum Acks {
+    all("all"),
+    leader("1"),
+    none("0");
+
+    private final String setting;
+
+    Acks(String setting) {
+      this.setting = setting;
+    }
+  }
+
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+  private String topic = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "The file with the lines. Default: standard input.")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description = {
+        "What each line holds: text, or json for a record with its key, value, headers, partition"
+            + " and timestamp. Default: text."
+      })
+  private Format format = Format.text;
+
+  @Option(
+      names = "--ignore-partitions",
+      description = "With --format json: choose partitions by key, not as the lines say.")
+  private boolean ignoresPartitions;
+
+  @Option(
+      names = {"-k", "--key-separator"},
+      paramLabel = "TEXT",
+      description = {
+        "The separator of key and value in each line, \\t for a tab.",
+        "Default: there are no keys."
+      })
+  private @Nullable String keySeparator;
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "The partition. Default: by key, or spread over all.")
+  private @Nullable Integer partition;
+
+  @Option(
+      names = {"-H", "--header"},
+      paramLabel = "NAME=VALUE",
+      description = "A header of every record. May be repeated.")
+  private Map<String, String> headers = new LinkedHashMap<>();
+
+  @Option(
+      names = {"-z", "--compression"},
+      paramLabel = "TYPE",
+      defaultValue = "none",
+      description = "One of ${COMPLETION-CANDIDATES}. Default: none.")
+  private Compression compression = Compression.none;
+
+  @Option(
+      names = "--acks",
+      paramLabel = "REPLICAS",
+      defaultValue = "all",
+      description = "The replicas to wait for: ${COMPLETION-CANDIDATES}. Default: all in sync.")
+  private Acks acks = Acks.all;
+
+  @Option(
+      names = "--no-idempotence",
+      description = "Do not protect against records that are written twice or out of order.")
+  private boolean noIdempotence;
+
+  @Option(
+      names = {"-q", "--quiet"},
+      description = "Do not print the summary.")
+  private boolean quiet;
+
+  @Override
+  protected void run(ClientFactory cluster, Output out) {
+    if (format == Format.json && keySeparator != null) {
+      throw new InvalidArgumentException(
+          "With --format json the lines name their keys: leave out -k.");
+    }
+    Acknowledgements done = new Acknowledgements(acks == Acks.none ? "sent" : "written");
+    WritableTopic target = new WritableTopic(cluster, topic);
+    Progress progress;
+    Optional<AdminException> found;
+    try (InputStream in = open()) {
+      Producer<byte[], byte[]> producer = cluster.producer(settings());
+      progress = Progress.onTerminal();
+      ProducerShutdown end = new ProducerShutdown(producer, progress, done);
+      Input input = input(in);
+      found = write(producer, input, () -> check(target, producer, out), progress, done);
+      end.now();
+      input.format().warnings().forEach(out::warn);
+    } catch (IOException e) {
+      throw new AdminException(unreadable(e), e);
+    }
+    Optional<AdminException> problem =
+        done.failure()
+            .map(line -> new AdminException(target.sentence(line), line.reason()))
+            .or(() -> found);
+    if (problem.isPresent()) {
+      throw new AdminException(problem.get().getMessage() + " " + done.sentence(), problem.get());
+    }
+    if (!quiet) {
+      print(out, progress, done);
+    }
+  }
+
+  private InputStream open() throws IOException {
+    if (file == null) {
+      return System.in;
+    }
+    try {
+      return new FileInputStream(file.toString());
+    } catch (FileNotFoundException e) {
+      throw new AdminException("The file cannot be read: " + e.getMessage() + ".", e);
+    }
+  }
+
+  private Map<String, String> settings() {
+    boolean isIdempotent = !noIdempotence && acks == Acks.all;
+    return Map.of(
+        "acks",
+        acks.setting,
+        "enable.idempotence",
+        Boolean.toString(isIdempotent),
+        "compression.type",
+        compression.name(),
+        "linger.ms",
+        "5",
+        "batch.size",
+        "131072",
+        "buffer.memory",
+        Integer.toString(2 * MAX_RECORD_BYTES),
+        "max.request.size",
+        Integer.toString(MAX_RECORD_BYTES + (1 << 20)),
+        "max.block.ms",
+        "10000",
+        "delivery.timeout.ms",
+        "30000",
+        "request.timeout.ms",
+        "10000");
+  }
+
+  private static String unreadable(IOException failure) {
+    return "The input cannot be read: " + failure.getMessage() + ".";
+  }
+
+  /**
+   * What a command reads.
+   *
+   * @param format turns its lines into records
+   */
+  private record Input(LineReader lines, LineFormat format) {}
+
+  private Input input(InputStream in) {
+    if (format == Format.json) {
+      return new Input(new LineReader(in, JsonLines.MAX_LINE_BYTES), new JsonLines(topic));
+    }
+    String separator = keySeparator == null ? null : keySeparator.replace("\\t", "\t");
+    return new Input(new LineReader(in, MAX_RECORD_BYTES), new PlainLines(topic, separator));
+  }
+
+  /** Writes the lines. Returns the reason if a line or the topic cannot be used. */
+  private Optional<AdminException> write(
+      Producer<byte[], byte[]> producer,
+      Input input,
+      IntSupplier partitions,
+      Progress progress,
+      Acknowledgements done) {
+    Optional<AdminException> problem = Optional.empty();
+    try {
+      send(producer, input, partitions.getAsInt(), progress, done);
+    } catch (IOException e) {
+      problem = Optional.of(new AdminException(unreadable(e), e));
+    } catch (RuntimeException e) {
+      problem = Optional.of(new AdminException(ErrorMessages.of(e), e));
+    }
+    if (done.failure().isEmpty()) {
+      producer.flush();
+    }
+    return problem;
+  }
+
+  /** Returns the number of the topic's partitions, once it takes records. */
+  private int check(WritableTopic target, Producer<byte[], byte[]> producer, Output out) {
+    int partitions =
+        target.check(producer, partition, keySeparator != null || format == Format.json);
+    if (target.isNew()) {
+      out.warn(
+          "Created the topic %s with %s, because it did not exist."
+              .formatted(topic, Amounts.count(partitions, "partition")));
+    }
+    return partitions;
+  }
+
+  /** Returns when all lines are on their way, or one of them has failed. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback gets the outcome of the record.
+  private void send(
+      Producer<byte[], byte[]> producer,
+      Input input,
+      int partitions,
+      Progress progress,
+      Acknowledgements done)
+      throws IOException {
+    List<Header> common = new ArrayList<>();
+    headers.forEach((name, value) -> common.add(new RecordHeader(name, utf8(value))));
+    byte[] line = input.lines().next();
+    while (line != null && done.failure().isEmpty()) {
+      long number = input.lines().lineNumber();
+      Optional<ProducerRecord<byte[], byte[]>> read = input.format().record(line, number);
+      if (read.isPresent()) {
+        ProducerRecord<byte[], byte[]> record = placed(read.get(), number, partitions);
+        common.forEach(record.headers()::add);
+        producer.send(
+            record,
+            (metadata, failure) -> {
+              if (failure == null) {
+                done.acknowledged(number, metadata.partition(), metadata.offset());
+              } else {
+                done.failed(number, metadata.partition(), failure);
+              }
+            });
+        progress.add(line.length);
+      }
+      line = input.lines().next();
+    }
+  }
+
+  /** The record in the partition that the options or its line ask for. */
+  private ProducerRecord<byte[], byte[]> placed(
+      ProducerRecord<byte[], byte[]> record, long number, int partitions) {
+    Integer wanted = partition != null || ignoresPartitions ? partition : record.partition();
+    if (wanted != null && wanted >= partitions) {
+      throw new AdminException(
+          "Line %s is for partition %s, but %s has %s: add partitions, or use --ignore-partitions."
+              .formatted(number, wanted, topic, Amounts.count(partitions, "partition")));
+    }
+    return new ProducerRecord<>(
+        topic, wanted, record.timestamp(), record.key(), record.value(), record.headers());
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private record Summary(
+      String topic,
+      long records,
+      long bytes,
+      long millis,
+      List<Acknowledgements.Range> partitions) {}
+
+  private void print(Output out, Progress progress, Acknowledgements done) {
+    long millis = progress.elapsedNanos() / 1_000_000;
+    out.show(
+        new Summary(topic, progress.records(), progress.bytes(), millis, done.ranges()),
+        "Wrote " + progress + " to " + topic + done + ".");
+  }
+}

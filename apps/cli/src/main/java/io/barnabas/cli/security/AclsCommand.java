@@ -1,0 +1,273 @@
+package io.barnabas.cli.security;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.security.Acl;
+import io.barnabas.admin.security.AclPreset;
+import io.barnabas.admin.security.Acls;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import io.barnabas.metadata.security.Authorizer.Subject;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas acls}. */
+@Command(
+    name = "acls",
+    description = "List, create, delete and test access rules (ACLs).",
+    subcommands = {
+      AclsCommand.Show.class,
+      AclsCommand.Create.class,
+      AclsCommand.Grant.class,
+      AclsCommand.Delete.class,
+      AclsCommand.Check.class
+    })
+public final class AclsCommand extends CommandGroup {
+
+  private static void print(List<Acl> acls, String ifNone, Output out) {
+    Table table = new Table("PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "HOST");
+    for (Acl acl : acls) {
+      table.add(acl.principal(), acl.permission(), acl.operation(), acl.resource(), acl.host());
+    }
+    out.show(acls, table, ifNone);
+  }
+
+  /** {@code barnabas acls list}. */
+  @Command(
+      name = "list",
+      description = "List the access rules: all, or those of a user or for a resource.")
+  static final class Show extends ClientCommand {
+    @Option(names = "--user", paramLabel = "NAME", description = "Only the rules of this user.")
+    private @Nullable String user;
+
+    @Mixin private AclResource resource = new AclResource();
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      ResourcePatternFilter resources = resource.filter();
+      Optional<String> principal = Optional.ofNullable(user).map(Acl::principalOf);
+      try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
+        print(Acls.list(admin, resources, principal), "There are no such rules.", out);
+      }
+    }
+  }
+
+  /** {@code barnabas acls create}. */
+  @Command(
+      name = "create",
+      description = {
+        "Allow a user operations on a resource, or deny them.",
+        "A rule that denies overrides all rules that allow."
+      })
+  static final class Create extends ClientCommand {
+    @Option(
+        names = "--user",
+        required = true,
+        paramLabel = "NAME",
+        description = "The user; * means all users.")
+    private String user = "";
+
+    @Mixin private AclResource resource = new AclResource();
+
+    @Option(
+        names = "--host",
+        paramLabel = "HOST",
+        description = "Only from this address, or from a range such as 10.0.0.0/8.")
+    private String host = "*";
+
+    @Option(names = "--deny", description = "Deny the operations instead of allowing them.")
+    private boolean deny;
+
+    @Parameters(
+        paramLabel = "OPERATION",
+        arity = "1..*",
+        description = "read, write, create, delete, alter, describe, describe-configs, …, or all.")
+    private List<String> operations = List.of();
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      ResourcePattern pattern = resource.require();
+      Acls.refuseWildcard(pattern);
+      AclPermissionType permission = deny ? AclPermissionType.DENY : AclPermissionType.ALLOW;
+      List<AclBinding> rules =
+          operations.stream()
+              .map(Acl::parseOperation)
+              .map(
+                  operation ->
+                      new AclBinding(
+                          pattern,
+                          new AccessControlEntry(
+                              Acl.principalOf(user), host, operation, permission)))
+              .toList();
+      try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
+        print(Acls.create(admin, rules), "", out);
+      }
+    }
+  }
+
+  /** {@code barnabas acls grant}. */
+  @Command(
+      name = "grant",
+      description = {
+        "Allow a user what Connect, Streams, MirrorMaker, Schema Registry or a console needs.",
+        "Connectors and applications also need rules for their topics: see 'acls create'."
+      })
+  static final class Grant extends ClientCommand {
+    @Option(
+        names = "--user",
+        required = true,
+        paramLabel = "NAME",
+        description = "The user as which the program logs in.")
+    private String user = "";
+
+    @Option(
+        names = "--host",
+        paramLabel = "HOST",
+        description = "Only from this address, or from a range such as 10.0.0.0/8.")
+    private String host = "*";
+
+    @Parameters(
+        index = "0",
+        paramLabel = "PROGRAM",
+        description = "connect, streams, mirror-source, mirror-target, schema-registry or console.")
+    private String program = "";
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "NAME",
+        description =
+            "The application.id of streams, the group of connect or schema-registry, or"
+                + " MirrorMaker's alias of the other cluster.")
+    private @Nullable String name;
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      List<AclBinding> rules =
+          AclPreset.of(program).rules(Acl.principalOf(user), host, Optional.ofNullable(name));
+      try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
+        print(Acls.create(admin, rules), "", out);
+      }
+    }
+  }
+
+  /** {@code barnabas acls delete}. */
+  @Command(
+      name = "delete",
+      description = {
+        "Delete access rules, and show the deleted rules.",
+        "A rule must name exactly the given resource. Naming a topic does not delete a"
+            + " rule for a prefix."
+      })
+  static final class Delete extends ClientCommand {
+    @Option(names = "--user", paramLabel = "NAME", description = "Only the rules of this user.")
+    private @Nullable String user;
+
+    @Mixin private AclResource resource = new AclResource();
+
+    @Parameters(
+        paramLabel = "OPERATION",
+        arity = "0..*",
+        description = "Only the rules for these operations.")
+    private List<String> operations = List.of();
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      Optional<ResourcePattern> pattern = resource.find();
+      if (user == null && pattern.isEmpty()) {
+        throw new InvalidArgumentException("Name a user or a resource: --user, --topic, …");
+      }
+      List<AclOperation> wanted = operations.stream().map(Acl::parseOperation).toList();
+      ResourcePatternFilter exactly =
+          pattern.map(ResourcePattern::toFilter).orElse(ResourcePatternFilter.ANY);
+      Optional<String> principal = Optional.ofNullable(user).map(Acl::principalOf);
+      try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
+        print(Acls.delete(admin, exactly, principal, wanted), "There were no such rules.", out);
+      }
+    }
+  }
+
+  /** {@code barnabas acls test}. */
+  @Command(
+      name = "test",
+      description = {
+        "Say whether a user may do something, and which rule decides.",
+        "The exit code is 0 if the user may, 1 if not."
+      })
+  static final class Check extends ClientCommand {
+    private static final int FORBIDDEN = 1;
+
+    @Option(names = "--user", required = true, paramLabel = "NAME", description = "The user.")
+    private String user = "";
+
+    @Mixin private AclResource resource = new AclResource();
+
+    @Option(names = "--host", paramLabel = "ADDRESS", description = "The user's address.")
+    private String host = "127.0.0.1";
+
+    @Parameters(index = "0", paramLabel = "OPERATION", description = "Such as read or write.")
+    private String operation = "";
+
+    private boolean isAllowed;
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      ResourcePattern pattern = resource.require();
+      AclOperation asked = Acl.parseOperation(operation);
+      Subject subject = new Subject(Acl.principalOf(user), host);
+      try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
+        Acls.Decision decision = Acls.test(admin, subject, asked, pattern);
+        isAllowed = decision.isAllowed();
+        out.show(
+            decision,
+            "%s %s %s %s: %s."
+                .formatted(
+                    subject.principal(),
+                    isAllowed ? "may" : "may not",
+                    Acl.text(asked),
+                    Acl.text(pattern),
+                    reason(decision)));
+        if (!decision.isEnforced() && !out.isJson()) {
+          out.line("The cluster does not enforce its rules yet: authorizer.class.name is not set.");
+        }
+      }
+    }
+
+    @Override
+    protected int exitCode() {
+      return isAllowed ? 0 : FORBIDDEN;
+    }
+
+    private static String reason(Acls.Decision decision) {
+      return switch (decision.reason()) {
+        case SUPER_USER -> "super.users names this user";
+        case NO_RULES -> "there is no rule for this resource";
+        case NO_RULE_FITS -> "no rule allows it";
+        case RULE -> {
+          Acl acl = decision.rule().orElseThrow();
+          yield "a rule says '%s %s %s on %s from %s'"
+              .formatted(
+                  acl.permission(),
+                  acl.principal(),
+                  acl.operation(),
+                  acl.resource(),
+                  acl.host().equals("*") ? "any host" : acl.host());
+        }
+      };
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.barnabas.cli.security;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.security.Tokens;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas tokens}. */
+@Command(
+    name = "tokens",
+    description = "Create, list, renew and end delegation tokens.",
+    subcommands = {
+      TokensCommand.Create.class,
+      TokensCommand.Show.class,
+      TokensCommand.Renew.class,
+      TokensCommand.Expire.class
+    })
+public final class TokensCommand extends CommandGroup {
+
+  /** {@code barnabas tokens create}. */
+  @Command(name = "create", description = "Ask for a token, and print its id and its HMAC.")
+  static final class Create extends ClientCommand.WithAdmin {
+    @Option(
+        names = "--owner",
+        paramLabel = "USER",
+        description = "The user that the token stands for. Default: the one that asks.")
+    private @Nullable String owner;
+
+    @Option(
+        names = "--renewer",
+        paramLabel = "USER",
+        description = "A user that may renew and end the token. May be repeated.")
+    private List<String> renewers = new ArrayList<>();
+
+    @Option(
+        names = "--lifetime",
+        paramLabel = "TIME",
+        description = "No renewal makes it last longer, such as 2d. Default: the nodes' limit.")
+    private @Nullable String lifetime;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      Optional<Duration> most = Optional.ofNullable(lifetime).flatMap(Times::duration);
+      if (lifetime != null && most.isEmpty()) {
+        throw new InvalidArgumentException("--lifetime is not like 12h or 2d.");
+      }
+      Tokens.Created created = Tokens.create(admin, Optional.ofNullable(owner), renewers, most);
+      out.show(
+          created,
+          () -> {
+            out.line("ID    " + created.token().id());
+            out.line("HMAC  " + created.hmac());
+            out.line("ENDS  " + Amounts.time(created.token().expiryMs()));
+          });
+    }
+  }
+
+  /** {@code barnabas tokens list}. */
+  @Command(name = "list", description = "List the tokens that this user may see, without HMACs.")
+  static final class Show extends ClientCommand.WithAdmin {
+    @Override
+    protected void run(Admin admin, Output out) {
+      List<Tokens.Token> tokens = Tokens.list(admin);
+      Table table = new Table("ID", "OWNER", "RENEWERS", "ENDS");
+      for (Tokens.Token each : tokens) {
+        table.add(
+            each.id(),
+            each.owner(),
+            each.renewers().isEmpty() ? "-" : each.renewers(),
+            Amounts.time(each.expiryMs()));
+      }
+      out.show(tokens, table, "There are no tokens that this user may see.");
+    }
+  }
+
+  private static void confirm(Tokens.Expiry token, String verb, Output out) {
+    out.show(
+        token,
+        "The token %s %s at %s.".formatted(token.id(), verb, Amounts.time(token.expiryMs())));
+  }
+
+  /** {@code barnabas tokens renew}. */
+  @Command(name = "renew", description = "Let a token last longer, within its lifetime.")
+  static final class Renew extends ClientCommand {
+    @Parameters(paramLabel = "ID", description = "The token's id.")
+    private String id = "";
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin()) {
+        confirm(Tokens.renew(admin, id), "ends", out);
+      }
+    }
+  }
+
+  /** {@code barnabas tokens expire}. */
+  @Command(
+      name = "expire",
+      description = "End a token now. An operator can end those of other users.")
+  static final class Expire extends ClientCommand {
+    @Parameters(paramLabel = "ID", description = "The token's id.")
+    private String id = "";
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin(Tokens.OPERATOR_CLIENT_ID)) {
+        confirm(Tokens.expire(admin, id), "ended", out);
+      }
+    }
+  }
+}

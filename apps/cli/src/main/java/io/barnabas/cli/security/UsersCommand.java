@@ -1,0 +1,156 @@
+package io.barnabas.cli.security;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.PerName;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.security.ProtectedUsers;
+import io.barnabas.admin.security.Tokens;
+import io.barnabas.admin.security.Users;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas users}. */
+@Command(
+    name = "users",
+    description = "List, create and delete the users that log in with SCRAM.",
+    subcommands = {UsersCommand.Show.class, UsersCommand.Create.class, UsersCommand.Delete.class})
+public final class UsersCommand extends CommandGroup {
+
+  /** {@code barnabas users list}. */
+  @Command(name = "list", description = "List the users that can log in with SCRAM.")
+  static final class Show extends ClientCommand.WithAdmin {
+    @Override
+    protected void run(Admin admin, Output out) {
+      List<Users.User> users = Users.list(admin);
+      Table table = new Table("USER", "MECHANISMS");
+      users.forEach(each -> table.add(each.user(), String.join(", ", each.mechanisms())));
+      out.show(users, table, "There are no users that log in with SCRAM.");
+    }
+  }
+
+  /** {@code barnabas users create}. */
+  @Command(
+      name = "create",
+      description = {
+        "Create a user, or give one a new password.",
+        "The user can log in with SCRAM-SHA-256 and SCRAM-SHA-512."
+      })
+  static final class Create extends ClientCommand {
+
+    @Parameters(index = "0", paramLabel = "USER", description = "The user's name.")
+    private String user = "";
+
+    @Option(
+        names = "--password-file",
+        paramLabel = "FILE",
+        description =
+            "A file whose first line is the password. Without it, the command asks for the"
+                + " password, or reads it from the standard input.")
+    private @Nullable Path passwordFile;
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin()) {
+        Users.setPassword(admin, user, password());
+      }
+      out.show(Map.of("user", user), "%s can log in with the new password.".formatted(user));
+      if (!cluster.usesSasl()) {
+        System.err.println(
+            "This listener asks for no password. Only listeners with SASL_SSL or SASL_PLAINTEXT"
+                + " do.");
+      }
+    }
+
+    private String password() {
+      Console console = passwordFile == null ? System.console() : null;
+      String password =
+          console != null && console.isTerminal()
+              ? new String(console.readPassword("Password of %s: ", user))
+              : firstLine();
+      if (password.isEmpty()) {
+        throw new AdminException("The password must not be empty.");
+      }
+      return password;
+    }
+
+    private String firstLine() {
+      try (InputStream in =
+              passwordFile == null ? System.in : new FileInputStream(passwordFile.toString());
+          BufferedReader reader =
+              new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
+        String line = reader.readLine();
+        return line == null ? "" : line;
+      } catch (IOException e) {
+        throw new AdminException("The password cannot be read: %s.".formatted(e.getMessage()), e);
+      }
+    }
+  }
+
+  /** {@code barnabas users delete}. */
+  @Command(
+      name = "delete",
+      description = {
+        "Delete users, and end the delegation tokens that they own or have asked for.",
+        "Only a super user or a user with describe-tokens on the owner finds these tokens.",
+        "Open connections with a password stay until they must log in again."
+      })
+  static final class Delete extends ClientCommand {
+    @Parameters(paramLabel = "USER", arity = "1..*", description = "The users' names.")
+    private List<String> users = List.of();
+
+    @Option(
+        names = "--force",
+        description = "Also delete the nodes' own user, the last super user, or your own user.")
+    private boolean force;
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin(Tokens.OPERATOR_CLIENT_ID)) {
+        if (!force) {
+          try (NodeClient client = cluster.nodeClient(Tokens.OPERATOR_CLIENT_ID)) {
+            ProtectedUsers.read(admin, client).checkDeletion(users);
+          }
+        }
+        PerName.run(users, user -> print(Users.delete(admin, user), out));
+      }
+    }
+
+    private static void print(Users.Deleted deleted, Output out) {
+      out.show(
+          deleted,
+          () -> {
+            String user = deleted.user();
+            out.line(
+                deleted.hadPassword()
+                    ? "Deleted " + user + "."
+                    : user + " has no password of SCRAM.");
+            deleted
+                .endedTokens()
+                .ifPresentOrElse(
+                    ids -> ids.forEach(id -> out.line("Ended the delegation token " + id + ".")),
+                    () ->
+                        out.line(
+                            "If this user has delegation tokens, they go on. To end them, run this"
+                                + " command again with a password or a certificate."));
+          });
+    }
+  }
+}

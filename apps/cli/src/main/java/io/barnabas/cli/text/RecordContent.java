@@ -1,0 +1,38 @@
+package io.barnabas.cli.text;
+
+import io.barnabas.admin.json.Json;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key, value and headers of a record, for JSON. JSON has no bytes: those that are not UTF-8 are
+ * written in base 64, under a name that says so.
+ */
+public record RecordContent(
+    @Json.Inline Map<String, Optional<String>> key,
+    @Json.Inline Map<String, Optional<String>> value,
+    List<HeaderContent> headers) {
+  /** A header. */
+  public record HeaderContent(String name, @Json.Inline Map<String, Optional<String>> value) {}
+
+  /** The content of a record. */
+  public static RecordContent of(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
+    List<HeaderContent> contents = new ArrayList<>(headers.length);
+    for (Header header : headers) {
+      contents.add(new HeaderContent(header.key(), field("value", header.value())));
+    }
+    return new RecordContent(field("key", key), field("value", value), contents);
+  }
+
+  private static Map<String, Optional<String>> field(String name, byte @Nullable [] bytes) {
+    Optional<String> text = bytes == null ? Optional.empty() : Bytes.decode(bytes);
+    return bytes == null || text.isPresent()
+        ? Map.of(name, text)
+        : Map.of(name + "Base64", Optional.of(Base64.getEncoder().encodeToString(bytes)));
+  }
+}

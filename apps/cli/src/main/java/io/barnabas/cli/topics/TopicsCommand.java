@@ -1,0 +1,365 @@
+package io.barnabas.cli.topics;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.Outcomes;
+import io.barnabas.admin.PerName;
+import io.barnabas.admin.balance.BalanceExecution;
+import io.barnabas.admin.balance.ReplicationChange;
+import io.barnabas.admin.topics.LogPosition;
+import io.barnabas.admin.topics.OffsetTarget;
+import io.barnabas.admin.topics.ReplicaProbe;
+import io.barnabas.admin.topics.ReplicaView;
+import io.barnabas.admin.topics.TopicSummary;
+import io.barnabas.admin.topics.TopicView;
+import io.barnabas.admin.topics.Topics;
+import io.barnabas.admin.topics.Trim;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.client.SettingsPrinter;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.options.ThrottleOption;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas topics}. */
+@Command(
+    name = "topics",
+    description = "List, describe, create, change and delete topics.",
+    subcommands = {
+      TopicsCommand.Show.class,
+      TopicsCommand.Describe.class,
+      TopicsCommand.Create.class,
+      TopicsCommand.AddPartitions.class,
+      TopicsCommand.Replicas.class,
+      TopicsCommand.DeleteRecords.class,
+      TopicsCommand.Delete.class,
+      TopicsConfig.class
+    })
+public final class TopicsCommand extends CommandGroup {
+
+  /** {@code barnabas topics list}. */
+  @Command(name = "list", description = "List the topics.")
+  static final class Show extends ClientCommand.WithAdmin {
+    @Option(names = "--internal", description = "Also list the cluster's internal topics.")
+    private boolean internal;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      List<TopicSummary> topics = TopicSummary.list(admin, internal);
+      Table table = new Table("TOPIC", ">PARTITIONS", ">REPLICAS", "HEALTH");
+      topics.forEach(
+          each -> table.add(each.topic(), each.partitions(), each.replicas(), health(each)));
+      out.show(topics, table, "There are no topics.");
+    }
+
+    private static String health(TopicSummary topic) {
+      if (topic.withoutLeader() > 0) {
+        return topic.withoutLeader() + " without leader";
+      }
+      return topic.underReplicated() > 0 ? topic.underReplicated() + " under-replicated" : "ok";
+    }
+  }
+
+  /** {@code barnabas topics describe}. */
+  @Command(
+      name = "describe",
+      description = "Show topics: partitions, leaders, replicas, offsets, settings.")
+  static final class Describe extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics.")
+    private List<String> names = List.of();
+
+    @Option(
+        names = "--replicas",
+        description = {
+          "Also show each replica as its node reports it: the leader epoch, the start and"
+              + " the end of its log, and its high watermark.",
+          "A node that is away reports nothing. A replica that is behind may report no"
+              + " high watermark."
+        })
+    private boolean replicas;
+
+    @Override
+    protected void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin();
+          ReplicaProbe probe = cluster.replicaProbe()) {
+        Outcomes<TopicView> topics =
+            TopicView.read(admin, names, replicas ? Optional.of(probe) : Optional.empty());
+        showEach(names, topics, topic -> print(out, topic), out);
+      }
+    }
+
+    private void print(Output out, TopicView topic) {
+      out.line(
+          "%s: %s, %s, id %s"
+              .formatted(
+                  topic.topic(),
+                  Amounts.count(topic.partitions().size(), "partition"),
+                  Amounts.count(topic.replicationFactor(), "replica"),
+                  topic.id()));
+      topic.settings().forEach((name, value) -> out.line("  " + name + "=" + value));
+      Table table = new Table(">PARTITION", ">LEADER", "REPLICAS", "IN SYNC", ">START", ">END");
+      for (TopicView.Partition each : topic.partitions()) {
+        table.add(
+            each.partition(),
+            each.leader() < 0 ? "none" : each.leader(),
+            each.replicas(),
+            each.isr(),
+            each.startOffset(),
+            each.endOffset());
+      }
+      out.line(table);
+      if (replicas) {
+        out.line(replicaTable(topic.partitions()));
+      }
+    }
+
+    /** A dash stands for a value that a replica does not report. */
+    static Table replicaTable(List<TopicView.Partition> partitions) {
+      Table table =
+          new Table(
+              ">PARTITION",
+              ">NODE",
+              "ROLE",
+              "STATE",
+              ">LEADER EPOCH",
+              ">START",
+              ">END",
+              ">HIGH WATERMARK",
+              ">LAG");
+      for (TopicView.Partition partition : partitions) {
+        for (ReplicaView each : partition.replicaStates().orElseThrow()) {
+          ReplicaProbe.Progress log = each.progress();
+          table.add(
+              partition.partition(),
+              each.node(),
+              each.isLeader() ? "leader" : "follower",
+              each.state(),
+              log.leaderEpoch(),
+              log.startOffset(),
+              log.endOffset(),
+              log.highWatermark(),
+              each.lag());
+        }
+      }
+      return table;
+    }
+  }
+
+  /** {@code barnabas topics create}. */
+  @Command(name = "create", description = "Create topics.")
+  static final class Create extends ClientCommand.WithAdmin {
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics.")
+    private List<String> names = List.of();
+
+    @Option(
+        names = {"-p", "--partitions"},
+        paramLabel = "N",
+        description = "How many partitions each has. Default: the cluster's setting.")
+    private @Nullable Integer partitions;
+
+    @Option(
+        names = {"-r", "--replicas"},
+        paramLabel = "N",
+        description = "How many replicas each partition has. Default: the cluster's setting.")
+    private @Nullable Short replicas;
+
+    @Option(
+        names = {"-c", "--config"},
+        paramLabel = "NAME=VALUE",
+        description = "A setting of the topics, such as retention.ms=7d. May be repeated.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Option(names = "--if-not-exists", description = "Leave topics alone that exist.")
+    private boolean ifNotExists;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      Outcomes<Topics.Created> outcomes =
+          Topics.create(
+              admin,
+              names,
+              Optional.ofNullable(partitions),
+              Optional.ofNullable(replicas),
+              settings);
+      PerName.run(
+          names,
+          name -> {
+            try {
+              Topics.Created topic = outcomes.await(name);
+              out.show(
+                  topic,
+                  "Created %s: %s, %s."
+                      .formatted(
+                          name,
+                          Amounts.count(topic.partitions(), "partition"),
+                          Amounts.count(topic.replicas(), "replica")));
+              SettingsPrinter.warnOfRetention(settings, out);
+            } catch (TopicExistsException e) {
+              if (!ifNotExists) {
+                throw new AdminException("The topic " + name + " exists already.", e);
+              }
+            }
+          });
+    }
+  }
+
+  /** {@code barnabas topics add-partitions}. */
+  @Command(
+      name = "add-partitions",
+      description = {
+        "Give a topic more partitions.",
+        "Records with keys may then go to other partitions than before."
+      })
+  static final class AddPartitions extends ClientCommand.WithAdmin {
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+    private String name = "";
+
+    @Parameters(
+        index = "1",
+        paramLabel = "TOTAL",
+        description = "How many partitions it has afterwards.")
+    private int total;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      out.show(
+          Topics.addPartitions(admin, name, total),
+          "%s has %s now.".formatted(name, Amounts.count(total, "partition")));
+    }
+  }
+
+  /** {@code barnabas topics replicas}. */
+  @Command(
+      name = "replicas",
+      description = "Change the number of a topic's replicas, and wait until they are copied.")
+  static final class Replicas extends ClientCommand.WithAdmin {
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+    private String name = "";
+
+    @Parameters(
+        index = "1",
+        paramLabel = "COUNT",
+        description = "The replicas of each partition afterwards.")
+    private int count;
+
+    @Mixin private ThrottleOption throttle = new ThrottleOption();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      if (count < 1) {
+        throw new InvalidArgumentException("COUNT must be 1 or more.");
+      }
+      BalanceExecution execution =
+          BalanceExecution.of(admin, throttle.bytesPerSecond(), out::progress);
+      out.show(
+          ReplicationChange.run(admin, name, count, execution),
+          "%s has %s now.".formatted(name, Amounts.count(count, "replica")));
+    }
+  }
+
+  /** {@code barnabas topics trim}. */
+  @Command(
+      name = "trim",
+      aliases = "delete-records",
+      description = {
+        "Delete the oldest records of topics for good.",
+        "Without --execute the command only shows what it would delete."
+      })
+  static final class DeleteRecords extends ClientCommand.WithAdmin {
+    @Parameters(
+        paramLabel = "TOPIC",
+        arity = "1..*",
+        description = "The topics, or some of their partitions, as in orders:0,3.")
+    private List<String> topics = List.of();
+
+    @Option(
+        names = "--before",
+        required = true,
+        paramLabel = "WHERE",
+        description = {
+          "The first record that stays in each partition: an offset, -N to keep the last N offsets,"
+              + " a time such as 2026-11-21T13:00:00Z, a duration such as 7d to keep the records"
+              + " that have come since then, or end to keep none."
+        })
+    private String before = "";
+
+    @Option(names = "--execute", description = "Do it.")
+    private boolean execute;
+
+    @Option(names = "--force", description = "Also trim internal topics.")
+    private boolean force;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      if (before.matches("[0-9]+M")) {
+        throw new InvalidArgumentException(
+            "'%s' could mean minutes or months: write minutes as in 6m, and months as in 180d."
+                .formatted(before));
+      }
+      Trim plan = Trim.plan(admin, topics, LogPosition.parse(before), force);
+      Trim trim = execute ? plan.execute(admin) : plan;
+      out.show(trim, () -> print(out, trim.partitions()));
+    }
+
+    private void print(Output out, List<OffsetTarget> targets) {
+      Table table = new Table("TOPIC", ">PARTITION", ">START", ">THEN", ">END", ">DELETES");
+      for (OffsetTarget target : targets) {
+        table.add(
+            target.id().topic(),
+            target.id().partition(),
+            Amounts.count(target.start()),
+            Amounts.count(target.then()),
+            Amounts.count(target.end()),
+            Amounts.count(target.then() - target.start()));
+      }
+      out.line(table);
+      out.line(execute ? "It is done." : "Nothing is deleted yet. Do it with --execute.");
+    }
+  }
+
+  /** {@code barnabas topics delete}. */
+  @Command(name = "delete", description = "Delete topics with all their records.")
+  static final class Delete extends ClientCommand.WithAdmin {
+    @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics.")
+    private List<String> names = List.of();
+
+    @Option(names = "--if-exists", description = "Say nothing about topics that do not exist.")
+    private boolean ifExists;
+
+    @Option(
+        names = "--force",
+        description = "Also delete internal topics, such as __consumer_offsets.")
+    private boolean force;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      Outcomes<String> deleted = Topics.delete(admin, names, force);
+      PerName.run(
+          names,
+          name -> {
+            try {
+              out.show(Map.of("topic", deleted.await(name)), "Deleted " + name + ".");
+            } catch (UnknownTopicOrPartitionException e) {
+              if (!ifExists) {
+                throw e;
+              }
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.barnabas.cli.topics;
+
+import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.SettingsPrinter;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.text.Output;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas topics config}. */
+@Command(
+    name = "config",
+    description = "Show and change the settings of a topic.",
+    subcommands = {TopicsConfig.Get.class, TopicsConfig.Set.class, TopicsConfig.Unset.class})
+final class TopicsConfig extends CommandGroup {
+  private static void printOwn(Admin admin, String topic, Output out) {
+    Map<String, String> own = ResourceSettings.ofTopic(topic).own(admin);
+    if (out.isJson()) {
+      out.json(own);
+    } else if (own.isEmpty()) {
+      out.line(topic + " has no settings of its own.");
+    } else {
+      own.forEach((name, value) -> out.line(name + "=" + value));
+    }
+  }
+
+  /** {@code barnabas topics config get}. */
+  @Command(name = "get", description = "Show the settings of a topic.")
+  static final class Get extends ClientCommand.WithAdmin {
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+    private String topic = "";
+
+    @Parameters(
+        index = "1..*",
+        arity = "0..*",
+        paramLabel = "NAME",
+        description = "Only these settings. Default: all.")
+    private List<String> wanted = new ArrayList<>();
+
+    @Option(names = "--own", description = "Only the topic's own settings.")
+    private boolean own;
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      new SettingsPrinter(ResourceSettings.ofTopic(topic), admin, out).get(wanted, own);
+    }
+  }
+
+  /** {@code barnabas topics config set}. */
+  @Command(name = "set", description = "Give a topic settings of its own.")
+  static final class Set extends ClientCommand.WithAdmin {
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+    private String topic = "";
+
+    @Parameters(
+        index = "1..*",
+        arity = "1..*",
+        paramLabel = "NAME=VALUE",
+        description = "The settings, such as retention.ms=7d or retention.bytes=10GiB.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      ResourceSettings.ofTopic(topic).alter(admin, settings, List.of());
+      printOwn(admin, topic, out);
+      SettingsPrinter.warnOfRetention(settings, out);
+    }
+  }
+
+  /** {@code barnabas topics config unset}. */
+  @Command(
+      name = "unset",
+      description = "Remove a topic's own settings, so that the defaults apply.")
+  static final class Unset extends ClientCommand.WithAdmin {
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+    private String topic = "";
+
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME", description = "The settings.")
+    private List<String> names = new ArrayList<>();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      ResourceSettings.ofTopic(topic).alter(admin, Map.of(), names);
+      printOwn(admin, topic, out);
+    }
+  }
+}

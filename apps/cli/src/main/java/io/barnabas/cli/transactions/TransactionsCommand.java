@@ -1,0 +1,151 @@
+package io.barnabas.cli.transactions;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.PerName;
+import io.barnabas.admin.transactions.HeldUpPartition;
+import io.barnabas.admin.transactions.TransactionSummary;
+import io.barnabas.admin.transactions.TransactionView;
+import io.barnabas.admin.transactions.Transactions;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.options.CommandGroup;
+import io.barnabas.cli.options.WatchOption;
+import io.barnabas.cli.text.Output;
+import io.barnabas.cli.text.Table;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code barnabas transactions}. */
+@Command(
+    name = "transactions",
+    description = "List, describe and abort the transactions of producers.",
+    subcommands = {
+      TransactionsCommand.Show.class,
+      TransactionsCommand.Describe.class,
+      TransactionsCommand.Abort.class
+    })
+public final class TransactionsCommand extends CommandGroup {
+
+  /** {@code barnabas transactions list}. */
+  @Command(
+      name = "list",
+      description = {
+        "List the open transactions, the oldest first, with the partitions that they hold up.",
+        "Consumers of committed records wait in these partitions until the transaction ends."
+      })
+  static final class Show extends ClientCommand.WithAdmin {
+    @Option(
+        names = "--all",
+        description = "Also the transactional ids without an open transaction.")
+    private boolean withEnded;
+
+    @Mixin private WatchOption watch = new WatchOption();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      watch.run(out, () -> show(admin, out));
+    }
+
+    private void show(Admin admin, Output out) {
+      List<TransactionSummary> all = TransactionSummary.all(admin, withEnded);
+      Table table =
+          new Table("TRANSACTION", "STATE", ">OPEN FOR", ">PRODUCER", ">PARTITIONS", "HOLDS UP");
+      for (TransactionSummary each : all) {
+        List<String> held = each.holdsUp().stream().map(HeldUpPartition::toString).toList();
+        table.add(
+            each.transaction(),
+            each.state(),
+            each.openForMs().isEmpty() ? "-" : Amounts.duration(each.openForMs().getAsLong()),
+            each.producer(),
+            each.partitions(),
+            held.isEmpty() ? "-" : String.join(", ", held));
+      }
+      out.show(all, table, "There are no open transactions.");
+    }
+  }
+
+  /** {@code barnabas transactions describe}. */
+  @Command(
+      name = "describe",
+      description = "Show transactions: their producers, their partitions and the held-up records.")
+  static final class Describe extends ClientCommand.WithAdmin {
+    @Parameters(paramLabel = "TRANSACTION", arity = "1..*", description = "The transactional ids.")
+    private List<String> ids = List.of();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      showEach(ids, id -> TransactionView.read(admin, id), view -> print(out, view), out);
+    }
+
+    private static void print(Output out, TransactionView view) {
+      out.line(
+          "%s: %s, since %s, time-out %s, producer %s in epoch %s, coordinated by node %s"
+              .formatted(
+                  view.transaction(),
+                  view.state(),
+                  Amounts.time(view.startMs().orElse(-1)),
+                  Amounts.duration(view.timeoutMs()),
+                  view.producer(),
+                  view.epoch(),
+                  view.coordinator()));
+      Map<TopicPartition, String> held = new HashMap<>();
+      view.holdsUp().forEach(each -> held.put(each.id(), Amounts.count(each.records())));
+      Table table = new Table("TOPIC", ">PARTITION", ">RECORDS HELD UP");
+      view.partitions()
+          .forEach(id -> table.add(id.topic(), id.partition(), held.getOrDefault(id, "-")));
+      if (!view.partitions().isEmpty()) {
+        out.line(table);
+      }
+    }
+  }
+
+  /** {@code barnabas transactions abort}. */
+  @Command(
+      name = "abort",
+      description = {
+        "Abort transactions. Their producers can write nothing more, and must be started anew."
+      })
+  static final class Abort extends ClientCommand.WithAdmin {
+    @Parameters(paramLabel = "TRANSACTION", arity = "0..*", description = "The transactional ids.")
+    private List<String> ids = List.of();
+
+    @Option(
+        names = "--hanging",
+        paramLabel = "TOPIC:PARTITION",
+        description = {
+          "Abort the open transaction in this partition, if no coordinator knows it.",
+          "May be repeated."
+        })
+    private List<String> hanging = List.of();
+
+    @Override
+    protected void run(Admin admin, Output out) {
+      if (ids.isEmpty() && hanging.isEmpty()) {
+        throw new InvalidArgumentException("Say which transactions, or --hanging TOPIC:PARTITION.");
+      }
+      PerName.run(
+          ids,
+          id ->
+              out.show(
+                  Map.of("transaction", id),
+                  Transactions.abort(admin, id)
+                      ? "Aborted the transaction of " + id + "."
+                      : id + " had no open transaction. Its producer is fenced."));
+      Consumer<HeldUpPartition> aborted =
+          held ->
+              out.show(
+                  Map.of("partition", held.id()),
+                  "Aborted the transaction of producer %s in %s."
+                      .formatted(held.producer().producerId(), held.id()));
+      PerName.run(hanging, partition -> Transactions.abortHanging(admin, partition, aborted));
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.barnabas.cli.records;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.admin.AdminException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LinesTest {
+  private static List<String> lines(String text) throws IOException {
+    LineReader reader =
+        new LineReader(new ByteArrayInputStream(text.getBytes(ISO_8859_1)), 1 << 20);
+    List<String> lines = new ArrayList<>();
+    for (byte[] line = reader.next(); line != null; line = reader.next()) {
+      lines.add(new String(line, ISO_8859_1));
+      assertThat(reader.lineNumber()).isEqualTo(lines.size());
+    }
+    return lines;
+  }
+
+  @Test
+  void linesAreBytesWithoutTheirEnds() throws IOException {
+    assertThat(lines("")).isEmpty();
+    assertThat(lines("\n")).containsExactly("");
+    assertThat(lines("a\r\n\n\u00ff\u0000b")).containsExactly("a\r", "", "\u00ff\u0000b");
+  }
+
+  /** Lines around the size of the buffer and far beyond it. */
+  @ParameterizedTest
+  @ValueSource(ints = {(1 << 18) - 1, 1 << 18, (1 << 18) + 1, 1 << 20})
+  void longLinesAreWhole(int length) throws IOException {
+    String line = "x".repeat(length);
+    assertThat(lines("short\n" + line + "\n" + line)).containsExactly("short", line, line);
+  }
+
+  @Test
+  void aLineWithoutEndIsRefusedBeforeItFillsTheMemory() {
+    assertThatThrownBy(() -> lines("ok\n" + "x".repeat(3 << 20)))
+        .isInstanceOf(AdminException.class)
+        .hasMessage("Line 2 is longer than 1048576 bytes.");
+  }
+
+  @Test
+  void theFirstSeparatorEndsTheKey() {
+    KeyedLine line = KeyedLine.split(bytes("k::v::w"), bytes("::"), 1);
+    assertThat(line.key()).isEqualTo(bytes("k"));
+    assertThat(line.value()).isEqualTo(bytes("v::w"));
+    assertThat(KeyedLine.split(bytes("k::v"), null, 1).key()).isNull();
+    assertThatThrownBy(() -> KeyedLine.split(bytes("k:v"), bytes("::"), 7))
+        .isInstanceOf(AdminException.class)
+        .hasMessageContaining("Line 7");
+  }
+
+  @Test
+  void linesThatWereWrittenAreNamedAsRanges() {
+    Acknowledgements done = new Acknowledgements("written");
+    assertThat(done.sentence()).isEqualTo("No line was written.");
+    done.acknowledged(1, 0, 0);
+    assertThat(done.sentence()).isEqualTo("Of the input, line 1 was written.");
+    for (long line : new long[] {5, 3, 2, 9, 8, 11}) {
+      done.acknowledged(line, 0, line);
+    }
+    done.failed(4, 0, new RecordTooLargeException("too large"));
+    assertThat(done.sentence())
+        .isEqualTo("Of the input, lines 1 to 3, 5, 8 to 9, 11 were written.");
+    done.failed(6, 1, new TimeoutException("no answer"));
+    done.failed(7, 1, new KafkaException("closed"));
+    assertThat(done.sentence())
+        .isEqualTo(
+            "Of the input, lines 1 to 3, 5, 8 to 9, 11 were written; lines 6 to 7 may have been.");
+    assertThat(done.failure().orElseThrow().sentence())
+        .isEqualTo("Line 4 was not written: too large (MESSAGE_TOO_LARGE).");
+  }
+
+  @Test
+  void aLineThatMayHaveBeenWrittenIsNotCalledUnwritten() {
+    Acknowledgements done = new Acknowledgements("written");
+    done.failed(1, 0, new TimeoutException("no answer"));
+    assertThat(done.sentence())
+        .isEqualTo("No line was acknowledged; line 1 may have been written.");
+  }
+
+  @Test
+  void manyRangesAreCutShort() {
+    LineRanges odd = new LineRanges();
+    for (int line = 1; line < 100; line += 2) {
+      odd.add(line);
+    }
+    assertThat(odd).hasToString("lines 1, 3, 5, 7, 9, 11, 13, 15, 17, 19, and some more up to 99");
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(ISO_8859_1);
+  }
+}
