@@ -86,7 +86,7 @@ final class EntryLog implements Closeable {
     }
     refuseIfMoreFollows(position);
     if (position < file.size()) {
-      LOG.warn("{} is cut from {} to {} bytes: the rest is no entry", path, file.size(), end);
+      LOG.warn("Truncated {} from {} to {} bytes: the rest is not a valid entry", path, file.size(), end);
     }
     file.truncate(end);
     // Of a killed process the last frame may be there whole and yet not forced. If its fsync has
@@ -114,7 +114,7 @@ final class EntryLog implements Closeable {
       Optional<EntryFrame> later = EntryFrame.decode(rest);
       if (later.isPresent() && later.get().firstIndex() > lastIndex) {
         throw new IOException(
-            ("%s is damaged at byte %s: entry %s cannot be read, which was on disk;"
+            ("%s is corrupt at byte %s: entry %s cannot be read, which was on disk;"
                     + " restore it from a backup")
                 .formatted(path, position, lastIndex + 1));
       }
@@ -182,7 +182,7 @@ final class EntryLog implements Closeable {
       file.append(new EntryFrame(lastIndex + 1, List.of()).encode());
     } catch (IOException e) {
       LOG.warn(
-          "If the last entry in {} is damaged, the next start cannot notice that: {}",
+          "If the last entry in {} is corrupt, the next restart cannot detect that: {}",
           path,
           e.getMessage());
     }

@@ -62,7 +62,7 @@ final class SnapshotFile {
           || content.getInt()
               != checksum(content.slice(HEADER_BYTES, content.limit() - HEADER_BYTES))
           || content.getLong() != index) {
-        throw new IOException("The snapshot " + path + " is damaged; restore it from a backup");
+        throw new IOException("The snapshot " + path + " is corrupt; restore it from a backup");
       }
       byte[] state = new byte[content.remaining()];
       content.get(state);

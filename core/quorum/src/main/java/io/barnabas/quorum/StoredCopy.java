@@ -88,7 +88,7 @@ public final class StoredCopy implements StoredEntries {
       if (frame.firstIndex() != runs.getLast().nextIndex()) {
         if (frame.firstIndex() != 1) {
           throw new IOException(
-              "%s is damaged: entry %s cannot be read; restore it from a backup"
+              "%s is corrupt: entry %s cannot be read; restore it from a backup"
                   .formatted(file, runs.getLast().nextIndex()));
         }
         runs.add(new Run(1, new ArrayList<>()));

@@ -178,7 +178,7 @@ class SingleNodeQuorumTest {
 
     entries[EntryFrame.HEADER_BYTES + Integer.BYTES]++;
     write(newest, entries);
-    assertThatThrownBy(() -> StoredCopy.find(disk, DIRECTORY)).hasMessageContaining("is damaged");
+    assertThatThrownBy(() -> StoredCopy.find(disk, DIRECTORY)).hasMessageContaining("is corrupt");
   }
 
   private void write(Path path, byte[] content) throws IOException {
@@ -259,7 +259,7 @@ class SingleNodeQuorumTest {
       assertThatThrownBy(() -> live(NO_SNAPSHOTS, (world, quorum) -> {}))
           .hasRootCauseInstanceOf(IOException.class)
           .rootCause()
-          .hasMessageContaining("is damaged at byte %s: ", position / frame * frame);
+          .hasMessageContaining("is corrupt at byte %s: ", position / frame * frame);
       disk.corrupt(FIRST_LOG, position, 1 << (position % 8));
     }
     // What says that the last one is on disk is itself of no importance.
@@ -276,7 +276,7 @@ class SingleNodeQuorumTest {
     disk.corrupt(snapshot, 20, 4);
     assertThatThrownBy(() -> live(options, (world, quorum) -> {}))
         .rootCause()
-        .hasMessage("The snapshot %s is damaged; restore it from a backup".formatted(snapshot));
+        .hasMessage("The snapshot %s is corrupt; restore it from a backup".formatted(snapshot));
   }
 
   @Test

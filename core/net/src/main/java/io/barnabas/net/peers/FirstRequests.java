@@ -21,11 +21,11 @@ final class FirstRequests {
     open.write(exchange.frame());
     int bytes = read(open, Integer.BYTES).getInt();
     if (bytes < Integer.BYTES || bytes > MAX_ANSWER_BYTES) {
-      throw new IOException("an answer to %s of %s bytes".formatted(exchange, bytes));
+      throw new IOException("a response to %s of %s bytes".formatted(exchange, bytes));
     }
     ByteBuffer body = read(open, bytes);
     if (!exchange.hasId(body.getInt())) {
-      throw new IOException("an answer to no request");
+      throw new IOException("a response to no request");
     }
     return parse(exchange, body);
   }
@@ -35,7 +35,7 @@ final class FirstRequests {
     try {
       return exchange.read(body);
     } catch (RuntimeException e) {
-      throw new IOException("an answer to %s that cannot be read: %s".formatted(exchange, e), e);
+      throw new IOException("a response to %s that cannot be read: %s".formatted(exchange, e), e);
     }
   }
 

@@ -118,7 +118,7 @@ final class PeerConnection {
   }
 
   private void expire(Exchange exchange, int timeoutMs) {
-    String what = "%s: no reply to %s within %s ms".formatted(peer, exchange, timeoutMs);
+    String what = "%s: no response to %s within %s ms".formatted(peer, exchange, timeoutMs);
     boolean neverSent;
     boolean waits;
     monitor.lock();
@@ -158,7 +158,7 @@ final class PeerConnection {
     }
     if (leftNanos <= 0) {
       long silentMs = TimeUnit.NANOSECONDS.toMillis(silentNanos);
-      end(new IOException("%s: no reply to anything for %s ms".formatted(peer, silentMs)));
+      end(new IOException("%s: no response at all for %s ms".formatted(peer, silentMs)));
     }
   }
 
@@ -229,7 +229,7 @@ final class PeerConnection {
             .clock()
             .schedule(
                 TimeUnit.MILLISECONDS.toNanos(limits.connectTimeoutMs()),
-                () -> end(new IOException("%s: no answer in time".formatted(peer))));
+                () -> end(new IOException("%s: no response in time".formatted(peer))));
     try {
       return PeerVersions.ask(open, name);
     } finally {
@@ -336,19 +336,19 @@ final class PeerConnection {
     } catch (IOException e) {
       end(broken(e));
     } catch (RuntimeException | OutOfMemoryError e) {
-      end(new IOException("%s: a reply that cannot be read: %s".formatted(peer, e), e));
+      end(new IOException("%s: a response that cannot be read: %s".formatted(peer, e), e));
     }
   }
 
   private void receive(Connection open, int length, int correlationId) throws IOException {
     Exchange exchange = oldest();
     if (exchange == null || !exchange.hasId(correlationId)) {
-      throw new IOException("a reply to no request, or not to the oldest");
+      throw new IOException("a response to no request, or not to the oldest");
     }
     int rest = length - Integer.BYTES;
     if (rest < 0 || length > limits.maxReplyBytes()) {
       throw new IOException(
-          "a reply to %s of %s bytes; at most %s are taken"
+          "a response to %s of %s bytes; at most %s are taken"
               .formatted(exchange, length, limits.maxReplyBytes()));
     }
     ByteBuffer bytes = ByteBuffer.allocate(rest);

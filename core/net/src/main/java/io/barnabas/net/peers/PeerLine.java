@@ -119,7 +119,7 @@ public final class PeerLine implements AutoCloseable {
           "%s:%s: %s".formatted(to.getHostString(), to.getPort(), e.getMessage()), e);
     } catch (RuntimeException | OutOfMemoryError e) {
       throw new IOException(
-          "%s:%s: a reply that cannot be read: %s".formatted(to.getHostString(), to.getPort(), e),
+          "%s:%s: a response that cannot be read: %s".formatted(to.getHostString(), to.getPort(), e),
           e);
     } finally {
       boolean givenUpUnsent = !waits && brokenBy != null;
@@ -233,11 +233,11 @@ public final class PeerLine implements AutoCloseable {
     int end = Integer.BYTES + bytes.getInt(0);
     if (end < HEAD_BYTES || end - Integer.BYTES > limits.maxReplyBytes()) {
       throw new IOException(
-          "a reply to %s of %s bytes; at most %s are taken"
+          "a response to %s of %s bytes; at most %s are taken"
               .formatted(exchange, end - Integer.BYTES, limits.maxReplyBytes()));
     }
     if (!exchange.hasId(bytes.getInt(Integer.BYTES))) {
-      throw new IOException("a reply to no request, or not to the last");
+      throw new IOException("a response to no request, or not to the last");
     }
     if (bytes.capacity() < end) {
       int capacity = end <= MAX_SPARE_BYTES ? 2 * end : end;
@@ -249,7 +249,7 @@ public final class PeerLine implements AutoCloseable {
     }
     readUpTo(end, open, bytes);
     if (bytes.position() > end) {
-      throw new IOException("more than the reply to " + exchange);
+      throw new IOException("more than the response to " + exchange);
     }
     return bytes.flip().position(HEAD_BYTES);
   }
@@ -377,7 +377,7 @@ public final class PeerLine implements AutoCloseable {
   }
 
   private void watch() {
-    cutIf(this::isOverdue, "there was no reply in time");
+    cutIf(this::isOverdue, "there was no response in time");
   }
 
   /** Under the lock. Sets the timer again if the connection goes on. */

@@ -90,7 +90,7 @@ public final class SaslNetwork implements Network {
 
   private void tell(String address, String why) {
     if (!why.equals(refusals.put(address, why))) {
-      LOG.warn("The node cannot log in at {} as {}: {}.", address, user.name(), why);
+      LOG.warn("The node cannot authenticate to {} as {}: {}.", address, user.name(), why);
     }
   }
 

@@ -43,7 +43,7 @@ final class KeyServer implements KeySource {
     try {
       return read(client);
     } catch (ConnectException e) {
-      throw new IOException("nothing answers there", e);
+      throw new IOException("nothing responds there", e);
     } catch (InterruptedException e) {
       throw new IllegalStateException("Nothing interrupts threads here", e);
     } finally {
@@ -59,7 +59,7 @@ final class KeyServer implements KeySource {
         client.send(request, HttpResponse.BodyHandlers.ofInputStream());
     try (InputStream body = answer.body()) {
       if (answer.statusCode() != OK) {
-        throw new IOException("the server answers with the status " + answer.statusCode());
+        throw new IOException("the server responds with the status " + answer.statusCode());
       }
       byte[] content = body.readNBytes(MAX_BYTES + 1);
       if (content.length > MAX_BYTES) {

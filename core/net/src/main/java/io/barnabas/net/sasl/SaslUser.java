@@ -29,11 +29,11 @@ public record SaslUser(String mechanism, String name, Password password) {
                   new String[] {mechanism}, null, "kafka", null, Map.of(), this::handle)
               : new ScramSaslClient(ScramMechanism.forMechanismName(mechanism), this::handle);
       if (client == null) {
-        throw new SaslException("This JDK cannot log in with " + mechanism);
+        throw new SaslException("This JDK cannot authenticate with " + mechanism);
       }
       return client;
     } catch (NoSuchAlgorithmException e) {
-      throw new SaslException("This JDK cannot log in with " + mechanism, e);
+      throw new SaslException("This JDK cannot authenticate with " + mechanism, e);
     }
   }
 

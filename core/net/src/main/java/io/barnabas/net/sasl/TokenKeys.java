@@ -153,7 +153,7 @@ public final class TokenKeys implements AutoCloseable {
           settings.address(),
           reason,
           isFirst
-              ? "Until then no client can log in with a token."
+              ? "Until then no client can authenticate with a token."
               : "The previous keys stay in use.");
     }
     problem = reason;

@@ -103,7 +103,7 @@ final class Authentication {
   void check(ByteBuffer frame) throws MalformedRequestException {
     if (hasFailed) {
       // The refusal may wait behind an earlier request. Meanwhile the client gets no further try.
-      throw new MalformedRequestException("its login has failed");
+      throw new MalformedRequestException("its authentication has failed");
     }
     requestBytes = frame.remaining();
     short api = frame.getShort(frame.position());
@@ -112,11 +112,11 @@ final class Authentication {
     }
     if (principal == null && api != ApiKeys.API_VERSIONS.id) {
       throw new MalformedRequestException(
-          "it has not logged in, and this listener expects a login by SASL with "
+          "it has not authenticated, and this listener requires SASL with "
               + String.join(" or ", servers.mechanisms()));
     }
     if (principal != null && expires && world.clock().nanoTime() - expiresNanos > 0) {
-      throw new MalformedRequestException("its login has expired, and it has not logged in again");
+      throw new MalformedRequestException("its session has expired, and it has not re-authenticated");
     }
     if (delegation.isPresent() && delegation.get().leftMs().getAsLong() <= 0) {
       throw new MalformedRequestException("its delegation token has ended");
@@ -196,7 +196,7 @@ final class Authentication {
   }
 
   private static String sentence(RefusedLoginException e) {
-    return "it could not log in: " + e.reason();
+    return "it failed to authenticate: " + e.reason();
   }
 
   /**
@@ -208,7 +208,7 @@ final class Authentication {
     requestBytes = token.length;
     SaslExchange current = exchange;
     if (current == null) {
-      throw new IllegalStateException("No login is under way");
+      throw new IllegalStateException("No authentication is in progress");
     }
     try {
       return answer(current, token);

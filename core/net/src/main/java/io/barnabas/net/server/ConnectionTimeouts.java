@@ -38,7 +38,7 @@ final class ConnectionTimeouts {
    */
   void look(long nowNanos, boolean memoryScarce, boolean placesScarce) {
     if (!connection.isLoggedIn() && nowNanos - beganNanos >= LOGIN_NANOS) {
-      connection.end("it has not logged in for too long");
+      connection.end("it has not authenticated in time");
     }
     long movementsNow = connection.movements();
     if (movementsNow != movements || connection.isOwing()) {

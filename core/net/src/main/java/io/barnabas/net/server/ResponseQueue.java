@@ -90,7 +90,7 @@ final class ResponseQueue {
     monitor.lock();
     try {
       if (call.state() == State.DONE || call.state() == State.TAKEN) {
-        throw new IllegalStateException("a second answer to " + call);
+        throw new IllegalStateException("a second response to " + call);
       }
       if (!ended && call.state() == State.OPEN) {
         call.ready(State.DONE, response, closeReason);

@@ -85,7 +85,7 @@ final class ResponseWriter implements Writable {
     long written = streamedBytes + out.position() - begin;
     if (written != length + (long) Integer.BYTES) {
       throw new IllegalStateException(
-          "an answer of %s bytes took %s".formatted(length + Integer.BYTES, written));
+          "a response of %s bytes took %s".formatted(length + Integer.BYTES, written));
     }
     if (sample != null) {
       unsent.add(sample);

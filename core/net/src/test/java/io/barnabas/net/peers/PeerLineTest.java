@@ -179,7 +179,7 @@ class PeerLineTest {
           long begun = world.clock().nanoTime();
           assertThatThrownBy(() -> ask(line, peer.address(), "9000"))
               .isInstanceOf(IOException.class)
-              .hasMessageContaining("no reply in time");
+              .hasMessageContaining("no response in time");
           assertThat(TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - begun))
               .isBetween(3_500L, 3_600L);
           assertThat(ask(line, peer.address(), "1")).isEqualTo("1");

@@ -323,7 +323,7 @@ class PeersTest {
           CompletableFuture<ApiMessage> slow = send(peers, peer.address(), "slow");
           assertThatThrownBy(slow::join)
               .hasCauseInstanceOf(IOException.class)
-              .hasMessageContaining("no reply");
+              .hasMessageContaining("no response");
           assertThat(world.clock().nanoTime() - begin)
               .isBetween(TIMEOUT_MS * 1_000_000L, TIMEOUT_MS * 1_100_000L);
           assertThat(clusterId(send(peers, peer.address(), "again").join())).isEqualTo("again");
@@ -357,7 +357,7 @@ class PeersTest {
                 peers.send(
                     peer.address(), ApiKeys.METADATA, VERSION, FakePeer.ask("hasty" + i), 10);
             CompletableFuture<ApiMessage> last = send(peers, peer.address(), "last" + i);
-            assertThatThrownBy(hasty::join).hasMessageContaining("no reply");
+            assertThatThrownBy(hasty::join).hasMessageContaining("no response");
             assertThat(clusterId(patient.join())).isEqualTo("patient" + i);
             assertThat(clusterId(last.join())).isEqualTo("last" + i);
           }

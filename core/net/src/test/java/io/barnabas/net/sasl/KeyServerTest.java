@@ -51,6 +51,6 @@ class KeyServerTest {
     } finally {
       server.stop(0);
     }
-    assertThatThrownBy(() -> at(server, "/keys").read()).hasMessageContaining("nothing answers");
+    assertThatThrownBy(() -> at(server, "/keys").read()).hasMessageContaining("nothing responds");
   }
 }

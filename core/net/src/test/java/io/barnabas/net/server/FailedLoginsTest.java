@@ -135,6 +135,6 @@ class FailedLoginsTest {
           logIn(client, "PLAIN", "\0alice\0another guess");
         });
 
-    assertThat(failures).singleElement().asString().startsWith("User:alice: it could not log in");
+    assertThat(failures).singleElement().asString().startsWith("User:alice: it failed to authenticate");
   }
 }

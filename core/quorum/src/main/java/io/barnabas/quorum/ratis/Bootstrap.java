@@ -142,7 +142,7 @@ final class Bootstrap {
         .orphans()
         .map(
             directory ->
-                ("node %s has partitions of the cluster %s in %s, and no controller that answers"
+                ("node %s has partitions of the cluster %s in %s, and no controller that responds"
                      + " has that cluster's metadata. Start a controller with its metadata"
                      + " directory, mounted or restored from a backup. A new cluster begins only if"
                      + " all data directories are empty")
@@ -169,7 +169,7 @@ final class Bootstrap {
     if (!missing.isEmpty()) {
       return new Round(
           Optional.empty(),
-          "the voters " + missing + " do not answer yet. A new cluster begins once all voters run");
+          "the voters " + missing + " do not respond yet. A new cluster begins once all voters run");
     }
     Optional<Voter> differing =
         answers.entrySet().stream()
@@ -191,7 +191,7 @@ final class Bootstrap {
     }
     int lowest = greetings.named().getFirst().nodeId();
     if (lowest != self.nodeId()) {
-      return new Round(Optional.empty(), "voter %s founds the cluster".formatted(lowest));
+      return new Round(Optional.empty(), "voter %s bootstraps the cluster".formatted(lowest));
     }
     Optional<Voter> shared = answers.isEmpty() ? greetings.sharedServer() : Optional.empty();
     if (shared.isPresent()) {
@@ -264,7 +264,8 @@ final class Bootstrap {
           Optional.empty(),
           "this node was alone until now, and the voters "
               + missing
-              + " do not answer; start them, new ones with empty data directories. One that belongs"
+              + " do not respond; start them, new ones with empty data directories. One"
+              + " that belongs"
               + " to this cluster already would say that this node's metadata is an old copy");
     }
     List<Integer> invited =

@@ -349,7 +349,7 @@ final class MemberChanges {
     RaftConfiguration members = node.configuration();
     if (members != null && members.getCurrentPeers().size() == 1) {
       group.get().restartSoon();
-      return "This leader could not change the members, and begins anew";
+      return "This leader could not change the members, and restarts Raft";
     }
     return group.get().handOver()
         ? "This leader could not change the members, and leads no longer"

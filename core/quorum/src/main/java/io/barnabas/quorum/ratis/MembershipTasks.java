@@ -125,7 +125,7 @@ final class MembershipTasks {
           && answer.isSettled()
           && answer.standing().orElseThrow().generation().isLaterThan(cluster.generation())) {
         throw new IOException(
-            "The cluster was founded anew on node "
+            "The cluster was re-bootstrapped on node "
                 + answer.self().nodeId()
                 + " while this node ran; start this one again, so that it joins");
       }
@@ -180,7 +180,8 @@ final class MembershipTasks {
     granted = vote && invited && refusal.isEmpty();
     return granted && grantedBefore
         ? Optional.of(
-            "the active controller runs an older release, which gives this node no vote; upgrade"
+            "the active controller runs an older release, which does not make this node"
+                + " a voter; upgrade"
                 + " all controllers")
         : Optional.of(refusal).filter(text -> !text.isEmpty());
   }

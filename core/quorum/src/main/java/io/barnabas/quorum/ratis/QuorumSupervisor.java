@@ -223,8 +223,8 @@ final class QuorumSupervisor {
     } else if (found.place() > before.get().place()) {
       LOG.warn(
           found.begun()
-              ? "The cluster {} is founded anew with this node's metadata (founding {})"
-              : "The cluster {} was founded anew, or went on, without this node (founding {}): what"
+              ? "The cluster {} is re-bootstrapped with this node's metadata (generation {})"
+              : "The cluster {} was re-bootstrapped, or went on, without this node (generation {}): what"
                   + " it had of the metadata is set aside, and it joins as a new member",
           id,
           found.generation().number());
@@ -320,7 +320,7 @@ final class QuorumSupervisor {
       return false;
     }
     forgottenRounds = 0;
-    LOG.info("Ratis sends nothing to a member of the quorum any more: leadership is begun anew");
+    LOG.info("Ratis sends nothing to a member of the quorum any more: its leadership restarts");
     if (division.getRaftConf().getCurrentPeers().size() == 1) {
       kept.restart();
     } else if (!kept.handOver()) {
@@ -347,16 +347,16 @@ final class QuorumSupervisor {
       stoppedByOthers = true;
       kept.restart();
     } else if (kept.takeRestart()) {
-      LOG.info("A change of the quorum's members does not come to an end: it begins anew here");
+      LOG.info("A change of the quorum's members does not finish: Raft restarts on this node");
       kept.restart();
     } else if (settled
         && follows
         && !votes
         && (role != RaftPeerRole.LISTENER || kept.node().mayStand())) {
-      LOG.info("This node has no vote in the quorum any more, and follows from now on");
+      LOG.info("This node is no longer a voter of the quorum, and is now an observer");
       kept.restart();
     } else if (settled && votes && kept.node().mayTakeVote()) {
-      LOG.info("This node has a vote in the quorum from now on");
+      LOG.info("This node is now a voter of the quorum");
       kept.restart();
     } else if (hangs(kept, division, votes)) {
       kept.restart();
@@ -415,7 +415,7 @@ final class QuorumSupervisor {
                 votes
                     ? tasks.askForLeader(kept.cluster(), division.getRaftConf())
                     : CompletableFuture.completedFuture(Optional.empty()));
-    reason.ifPresent(text -> LOG.warn("{}. Raft begins anew here", text));
+    reason.ifPresent(text -> LOG.warn("{}. Raft restarts on this node", text));
     return reason.isPresent();
   }
 

@@ -381,8 +381,7 @@ public final class RatisQuorum implements Quorum {
     }
     if (!question.generation().equals(Optional.of(cluster.generation()))) {
       throw new IOException(
-          "The cluster was founded anew; the node that asks has to be started again, in this"
-              + " release");
+          "The cluster was re-bootstrapped; restart the requesting node with this release");
     }
     return running;
   }

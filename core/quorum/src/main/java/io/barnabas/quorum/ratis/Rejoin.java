@@ -98,7 +98,7 @@ final class Rejoin {
         // One that only waits may never begin: this node would be missed where it was.
         return newest.get().isSettled() || own.restored()
             ? joinAnew(own, other, ours)
-            : waiting("node " + newest.get().self().nodeId() + " founds the cluster anew");
+            : waiting("node " + newest.get().self().nodeId() + " re-bootstraps the cluster");
       }
       if (!own.restored() && Bootstrap.overruling(own, ours).isPresent()) {
         // This founding stays overruled while the others are down.
@@ -140,7 +140,7 @@ final class Rejoin {
 
   private static String twoFoundings(Generation own, Generation other, int otherNode) {
     return other.contradicts(own)
-        ? "this cluster was founded anew on two nodes, this one and node "
+        ? "this cluster was re-bootstrapped on two nodes, this one and node "
             + otherNode
             + "; repeat ./barnabas cluster recover on the one that is to count"
         : earlierOneServes(otherNode);
@@ -150,7 +150,8 @@ final class Rejoin {
   static String earlierOneServes(int otherNode) {
     return "node "
         + otherNode
-        + " runs with this cluster as it was before it was founded anew here; to go on with that,"
+        + " runs with this cluster as it was before it was re-bootstrapped here; to go"
+        + " on with that,"
         + " empty this node's data directory, so that it joins; to go on with what is here, stop"
         + " all controllers and repeat ./barnabas cluster recover on this node";
   }
@@ -252,7 +253,7 @@ final class Rejoin {
             + " has the newest metadata of all controllers"
             + (newer.get().isSettled()
                 ? ": start it again, so that the cluster goes on with that"
-                : ", and founds the cluster anew"));
+                : ", and re-bootstraps the cluster"));
   }
 
   /** Of equal ones that of the lowest node counts. */

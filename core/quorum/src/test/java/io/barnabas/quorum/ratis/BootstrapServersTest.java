@@ -83,7 +83,7 @@ class BootstrapServersTest {
         Bootstrap.Round round = new Bootstrap(first, first.self(), rpc).ask();
         assertThat(round.cluster()).isEmpty();
         assertThat(round.obstacle())
-            .contains("[127.0.0.1:" + nodes.options(2).port() + "] do not answer");
+            .contains("[127.0.0.1:" + nodes.options(2).port() + "] do not respond");
       }
     }
   }

@@ -107,7 +107,7 @@ class FoundedAnewTest {
       try (MembershipRpc rpc = new MembershipRpc(old)) {
         Bootstrap.Round unheard = new Bootstrap(old, old.self(), rpc).ask();
         assertThat(unheard.cluster()).isEmpty();
-        assertThat(unheard.obstacle()).contains("2@", "3@", "do not answer");
+        assertThat(unheard.obstacle()).contains("2@", "3@", "do not respond");
       }
       nodes.start(2, 3);
       try (RatisQuorum first = RatisQuorum.open(nodes.world, old)) {
@@ -308,7 +308,7 @@ class FoundedAnewTest {
       lost(nodes, 3).foundAnew();
       while (!RatisQuorum.isRestored(nodes.directory(3))) {
         // On a slow machine only one of the others answers in time.
-        assertThat(obstacle(nodes, 3)).contains("as it was before it was founded anew here");
+        assertThat(obstacle(nodes, 3)).contains("as it was before it was re-bootstrapped here");
       }
       RatisQuorum third = nodes.open(3);
       nodes.stop(1);
@@ -358,7 +358,7 @@ class FoundedAnewTest {
         toFirst.hold(false);
         toSecond.hold(false);
         assertThat(alone.await(seen -> !seen.failures().isEmpty()).failures().getFirst())
-            .hasMessageContaining("as it was before it was founded anew here");
+            .hasMessageContaining("as it was before it was re-bootstrapped here");
       }
       assertThat(RatisQuorum.isRestored(nodes.directory(3))).isTrue();
     }

@@ -31,7 +31,7 @@ public record ExistingData(
     return new ExistingData(
         Optional.empty(),
         stored -> {
-          throw new IOException("This quorum cannot be founded anew");
+          throw new IOException("This quorum cannot be re-bootstrapped");
         });
   }
 }

@@ -318,7 +318,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
     Throwable cause = reply == null ? thrown : reply.getException();
     index.completeExceptionally(
         new IOException(
-            "No leader of the quorum answers" + (cause == null ? "" : ": " + cause.getMessage()),
+            "No leader of the quorum responds" + (cause == null ? "" : ": " + cause.getMessage()),
             cause));
   }
 

@@ -179,7 +179,7 @@ public sealed interface MembershipMessage {
           generation,
           in.readBoolean());
     } catch (IllegalArgumentException e) {
-      throw new IOException("Unknown question " + kind, e);
+      throw new IOException("Unknown request " + kind, e);
     }
   }
 

@@ -376,7 +376,7 @@ public final class MembershipRpc implements Closeable {
 
     @Override
     public void onCompleted() {
-      answer.completeExceptionally(new IOException("Ended without an answer"));
+      answer.completeExceptionally(new IOException("Ended without a response"));
     }
   }
 

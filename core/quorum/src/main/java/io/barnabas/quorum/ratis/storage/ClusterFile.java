@@ -103,14 +103,14 @@ public record ClusterFile(
                   .toList(),
               Boolean.parseBoolean(properties.getProperty(RESTORED))));
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      throw new IOException(file + " is damaged: " + e.getMessage(), e);
+      throw new IOException(file + " is corrupt: " + e.getMessage(), e);
     }
   }
 
   private static String value(Properties properties, String name, Path file) throws IOException {
     String value = properties.getProperty(name);
     if (value == null) {
-      throw new IOException(file + " is damaged: no " + name);
+      throw new IOException(file + " is corrupt: no " + name);
     }
     return value;
   }

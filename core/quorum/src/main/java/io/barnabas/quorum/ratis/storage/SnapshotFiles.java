@@ -175,7 +175,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     byte[] state = new byte[buffer.remaining()];
     buffer.get(state);
     if (checksum != checksum(state)) {
-      throw new IOException("Snapshot %s is damaged".formatted(file));
+      throw new IOException("Snapshot %s is corrupt".formatted(file));
     }
     return new Content(index, state);
   }

@@ -146,6 +146,6 @@ public final class LeadershipCheck {
       open.remove(question);
     }
     question.confirmed.completeExceptionally(
-        new IOException("Most voters of the quorum do not answer this node"));
+        new IOException("Most voters of the quorum do not respond this node"));
   }
 }

@@ -130,7 +130,7 @@ public final class RecipientCheck<Q, A> extends ForwardingServerCallListener<Q>
   /** The thread that takes the call's requests hangs, so the listener is not told. */
   @Override
   public void cut() {
-    end("Begins anew");
+    end("Restarts");
   }
 
   @Override

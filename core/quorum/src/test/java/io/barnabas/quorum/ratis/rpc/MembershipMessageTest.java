@@ -40,7 +40,7 @@ class MembershipMessageTest {
     byte[] later = bytes.replace("HERE", "LATE").getBytes(StandardCharsets.ISO_8859_1);
     assertThatThrownBy(() -> MembershipMessage.question(later))
         .isInstanceOf(IOException.class)
-        .hasMessage("Unknown question LATE");
+        .hasMessage("Unknown request LATE");
   }
 
   @Test
