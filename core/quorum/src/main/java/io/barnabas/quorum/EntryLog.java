@@ -86,7 +86,11 @@ final class EntryLog implements Closeable {
     }
     refuseIfMoreFollows(position);
     if (position < file.size()) {
-      LOG.warn("Truncated {} from {} to {} bytes: the rest is not a valid entry", path, file.size(), end);
+      LOG.warn(
+          "Truncated {} from {} to {} bytes: the rest is not a valid entry",
+          path,
+          file.size(),
+          end);
     }
     file.truncate(end);
     // Of a killed process the last frame may be there whole and yet not forced. If its fsync has

@@ -1,28 +1,40 @@
 package io.barnabas.tidy;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static io.barnabas.tidy.Compiled.CLASSES;
+import static io.barnabas.tidy.Compiled.packageOf;
+import static io.barnabas.tidy.Compiled.topLevelName;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Who may use whom. */
+/** Which module, package and class may use which. */
 class ArchitectureTest {
-  private static final String HOUSE = "io.barnabas.";
-
   private static final String SIMULATED_WORLD = "world.simulated";
-
   private static final String SIMULATED_QUORUM = "quorum.simulated";
 
-  /** Each room with the rooms it may use; nothing else in the house may be used. */
-  private static final Map<String, Set<String>> ARROWS =
+  private static final Set<String> CORE =
+      Set.of("world", "log", "metadata", "quorum", "replica", "coordinator", "net", "control");
+
+  /** A feature uses the core, settings and api, but no other feature. */
+  private static final Set<String> BELOW_FEATURES = union(CORE, Set.of("settings", "api"));
+
+  private static final Set<String> FEATURES =
+      Set.of("records", "cluster", "groups", "transactions", "security");
+
+  /** Each module that is not a feature, with the modules that it may use. */
+  private static final Map<String, Set<String>> MODULES =
       Map.ofEntries(
           entry("world", Set.of()),
           entry(SIMULATED_WORLD, Set.of("world")),
@@ -34,36 +46,25 @@ class ArchitectureTest {
           entry("coordinator", Set.of("world", "log", "metadata", "replica")),
           entry("net", Set.of("world")),
           entry("control", Set.of("world", "log", "metadata", "quorum", "net")),
+          entry("settings", CORE),
+          entry("api", union(CORE, Set.of("settings"))),
+          entry("server", union(BELOW_FEATURES, FEATURES)),
+          entry("admin", Set.of("world", "metadata")),
+          entry("console", union(BELOW_FEATURES, Set.of("server"))),
           entry(
-              "server",
+              "cli",
               Set.of(
                   "world",
                   "log",
                   "metadata",
-                  "quorum",
-                  "replica",
-                  "coordinator",
-                  "net",
-                  "control")),
-          entry(
-              "console",
-              Set.of(
-                  "world",
-                  "log",
-                  "metadata",
-                  "quorum",
-                  "replica",
-                  "coordinator",
-                  "net",
                   "control",
-                  "server")),
-          entry("cli", Set.of("world", "log", "metadata", "control", "server", "console")));
+                  "settings",
+                  "server",
+                  "admin",
+                  "console")));
 
-  /**
-   * The rooms that have several packages, each of these with the others in its room that it may
-   * use.
-   */
-  private static final Map<String, Set<String>> PACKAGE_ARROWS =
+  /** Packages with the other packages of their module that they may use. */
+  private static final Map<String, Set<String>> PACKAGES =
       Map.ofEntries(
           entry("log.inspect", Set.of()),
           entry("log.settings", Set.of()),
@@ -105,45 +106,13 @@ class ArchitectureTest {
                   "log.partition",
                   "log.compaction",
                   "log.journal")),
-          entry("net", Set.of("net.tls", "net.sasl")),
           entry("net.tls", Set.of()),
           entry("net.sasl", Set.of()),
           entry("net.peers", Set.of("net.sasl")),
-          entry("control", Set.of()),
-          entry("control.membership", Set.of("control")),
-          entry(
-              "server",
-              Set.of(
-                  "server.api",
-                  "server.audit",
-                  "server.forwarding",
-                  "server.quotas",
-                  "server.replication",
-                  "server.settings",
-                  "server.telemetry")),
-          entry(
-              "server.api",
-              Set.of(
-                  "server.audit",
-                  "server.forwarding",
-                  "server.quotas",
-                  "server.settings",
-                  "server.telemetry",
-                  "server.verification")),
-          entry("server.audit", Set.of()),
-          entry("server.forwarding", Set.of()),
-          entry("server.replication", Set.of("server.settings")),
-          entry("server.quotas", Set.of()),
-          entry("server.settings", Set.of()),
-          entry("server.telemetry", Set.of()),
-          entry("console", Set.of("console.http", "console.metrics")),
           entry("console.http", Set.of()),
-          entry("console.metrics", Set.of("console.http", "console.otlp")),
-          entry("console.otlp", Set.of()),
-          entry("console.jmx", Set.of("console.metrics")),
-          entry("server.verification", Set.of()));
+          entry("console.otlp", Set.of()));
 
-  /** The types of the room log that other rooms use; besides, cli uses all of log.inspect. */
+  /** The types of log that other modules use; cli also uses all of log.inspect. */
   private static final Set<String> LOG_TYPES =
       Set.of(
           "log.DirectoryInUseException",
@@ -185,97 +154,106 @@ class ArchitectureTest {
           "log.settings.LogConfig",
           "log.settings.LogDirectoryOptions");
 
-  private final JavaClasses classes = new ClassFileImporter().importPackages("io.barnabas");
-
   @Test
-  void roomsUseOnlyTheRoomsBelowThem() {
-    Set<String> violations = new TreeSet<>();
-    for (JavaClass origin : classes) {
-      for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
-        String target = dependency.getTargetClass().getName();
-        if (target.startsWith(HOUSE) && !mayUse(room(origin.getName()), room(target))) {
-          violations.add(dependency.getDescription());
-        }
-      }
-    }
-    assertThat(violations).isEmpty();
+  void everyClassBelongsToAKnownModule() {
+    assertThat(CLASSES.stream().map(ArchitectureTest::moduleOf).collect(Collectors.toSet()))
+        .isEqualTo(union(MODULES.keySet(), FEATURES));
   }
 
   @Test
-  void packagesUseOnlyThePackagesBelowThem() {
-    Set<String> violations = new TreeSet<>();
-    for (JavaClass origin : classes) {
-      Set<String> known = PACKAGE_ARROWS.get(packageInHouse(origin));
-      if (known != null) {
-        for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
-          JavaClass target = dependency.getTargetClass();
-          if (target.getName().startsWith(HOUSE)
-              && room(target.getName()).equals(room(origin.getName()))
-              && !packageInHouse(target).equals(packageInHouse(origin))
-              && !known.contains(packageInHouse(target))) {
-            violations.add(dependency.getDescription());
-          }
-        }
-      }
-    }
-    assertThat(violations).isEmpty();
+  void modulesUseOnlyTheModulesBelowThem() {
+    assertThat(
+            uses(
+                (from, to) ->
+                    !moduleOf(from).equals(moduleOf(to))
+                        && !MODULES
+                            .getOrDefault(moduleOf(from), BELOW_FEATURES)
+                            .contains(moduleOf(to))))
+        .isEmpty();
   }
 
   @Test
-  void otherRoomsUseOnlyTheTypesOfTheLogThatAreMeantForThem() {
-    Set<String> used = new TreeSet<>();
-    for (JavaClass origin : classes) {
-      for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
-        String target = dependency.getTargetClass().getName();
-        if (target.startsWith(HOUSE + "log.")
-            && !target.startsWith(HOUSE + "log.inspect.")
-            && !room(origin.getName()).equals("log")) {
-          used.add(target.substring(HOUSE.length()).replaceFirst("\\$.*", ""));
-        }
-      }
-    }
-    assertThat(LOG_TYPES).containsAll(used);
+  void packagesFormNoCycle() {
+    slices().matching("io.barnabas.(**)").should().beFreeOfCycles().check(CLASSES);
   }
 
   @Test
-  void everyPackageOfARoomWithArrowsHasSome() {
-    Set<String> rooms = new TreeSet<>();
-    PACKAGE_ARROWS.keySet().forEach(each -> rooms.add(room(HOUSE + each + ".")));
-    assertThat(classes)
-        .filteredOn(each -> rooms.contains(room(each.getName())))
-        .isNotEmpty()
-        .allSatisfy(each -> assertThat(PACKAGE_ARROWS).containsKey(packageInHouse(each)));
+  void listedPackagesUseOnlyThePackagesBelowThem() {
+    assertThat(CLASSES)
+        .filteredOn(each -> moduleOf(each).equals("log"))
+        .allSatisfy(each -> assertThat(PACKAGES).containsKey(packageOf(each)));
+    assertThat(
+            uses(
+                (from, to) ->
+                    PACKAGES.containsKey(packageOf(from))
+                        && moduleOf(from).equals(moduleOf(to))
+                        && !packageOf(from).equals(packageOf(to))
+                        && !PACKAGES
+                            .getOrDefault(packageOf(from), Set.of())
+                            .contains(packageOf(to))))
+        .isEmpty();
   }
 
   @Test
-  void everyClassLivesInARoom() {
-    assertThat(classes)
-        .extracting(JavaClass::getName)
-        .filteredOn(name -> !name.startsWith(HOUSE + "tidy."))
-        .isNotEmpty()
-        .allSatisfy(name -> assertThat(ARROWS).containsKey(room(name)));
+  void otherModulesUseOnlyTheTypesOfTheLogThatAreMeantForThem() {
+    assertThat(
+            uses(
+                (from, to) ->
+                    moduleOf(to).equals("log")
+                        && !moduleOf(from).equals("log")
+                        && !packageOf(to).equals("log.inspect")
+                        && !LOG_TYPES.contains(topLevelName(to))))
+        .isEmpty();
   }
 
-  private static boolean mayUse(String from, String to) {
-    return from.equals(to)
-        || from.equals("tidy")
-        || ARROWS.getOrDefault(from, Set.of()).contains(to);
+  @Test
+  void noClassAccessesTheMutableFieldsOfAnother() {
+    List<JavaFieldAccess> mutable =
+        CLASSES.stream()
+            .flatMap(each -> each.getFieldAccessesFromSelf().stream())
+            .filter(access -> Compiled.isOurs(access.getTargetOwner()) && isMutable(access))
+            .toList();
+    assertThat(mutable).isNotEmpty();
+    assertThat(
+            mutable.stream().filter(access -> !isOwn(access)).map(JavaFieldAccess::getDescription))
+        .isEmpty();
   }
 
-  private static String packageInHouse(JavaClass each) {
-    String name = each.getPackageName();
-    return name.startsWith(HOUSE) ? name.substring(HOUSE.length()) : "";
+  private static boolean isMutable(JavaFieldAccess access) {
+    return access
+        .getTarget()
+        .resolveMember()
+        .filter(field -> !field.getModifiers().contains(JavaModifier.FINAL))
+        .isPresent();
   }
 
-  /** The part of the name after the house's. */
-  private static String room(String className) {
-    String inHouse = className.substring(HOUSE.length());
-    for (String simulated : List.of(SIMULATED_WORLD, SIMULATED_QUORUM)) {
-      if (inHouse.startsWith(simulated + ".")) {
-        return simulated;
-      }
-    }
-    int dot = inHouse.indexOf('.');
-    return dot < 0 ? inHouse : inHouse.substring(0, dot);
+  /** Classes in one file share their fields. A subclass does not share those of its superclass. */
+  private static boolean isOwn(JavaFieldAccess access) {
+    JavaClass owner = access.getTarget().resolveMember().orElseThrow().getOwner();
+    return Compiled.isOurs(owner)
+        && topLevelName(owner).equals(topLevelName(access.getOriginOwner()));
+  }
+
+  /** Describes the uses between our classes that match a condition. */
+  private static List<String> uses(BiPredicate<JavaClass, JavaClass> condition) {
+    return CLASSES.stream()
+        .flatMap(each -> each.getDirectDependenciesFromSelf().stream())
+        .filter(use -> Compiled.isOurs(use.getTargetClass()))
+        .filter(use -> condition.test(use.getOriginClass(), use.getTargetClass()))
+        .map(Dependency::getDescription)
+        .sorted()
+        .toList();
+  }
+
+  private static String moduleOf(JavaClass type) {
+    String name = packageOf(type) + ".";
+    return Stream.of(SIMULATED_WORLD, SIMULATED_QUORUM)
+        .filter(simulated -> name.startsWith(simulated + "."))
+        .findFirst()
+        .orElse(name.substring(0, name.indexOf('.')));
+  }
+
+  private static Set<String> union(Set<String> some, Set<String> more) {
+    return Stream.concat(some.stream(), more.stream()).collect(Collectors.toUnmodifiableSet());
   }
 }

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,16 +14,14 @@ import org.junit.jupiter.api.Test;
 
 /** Only the real world reaches outside; everyone else goes through {@code World}. */
 class BannedCallsTest {
-  private static final String REAL_WORLD = "io.barnabas.world.Real";
-
-  private final JavaClasses classes = new ClassFileImporter().importPackages("io.barnabas");
+  private static final String REAL_WORLD = "io.barnabas.world.real.";
 
   @Test
   void onlyTheRealWorldReachesOutside() throws IOException {
     Allowed allowed = Allowed.read("allowed-calls.txt");
     Set<String> violations = new TreeSet<>();
-    for (JavaClass origin : classes) {
-      if (!origin.getName().startsWith(REAL_WORLD) && !isTidy(origin)) {
+    for (JavaClass origin : Compiled.CLASSES) {
+      if (!origin.getName().startsWith(REAL_WORLD)) {
         forbiddenCalls(origin)
             .filter(call -> !allowed.allows(origin.getName(), target(call)))
             .forEach(call -> violations.add(call.getDescription()));
@@ -39,7 +35,7 @@ class BannedCallsTest {
   @Test
   void theRealWorldIsSeenToReachOutside() {
     Set<String> seen =
-        classes.stream()
+        Compiled.CLASSES.stream()
             .filter(origin -> origin.getName().startsWith(REAL_WORLD))
             .flatMap(BannedCallsTest::forbiddenCalls)
             .map(BannedCallsTest::target)
@@ -54,10 +50,6 @@ class BannedCallsTest {
             "java.nio.channels.FileChannel.open",
             "java.nio.channels.SocketChannel.open",
             "java.security.SecureRandom.<init>");
-  }
-
-  private static boolean isTidy(JavaClass origin) {
-    return origin.getPackageName().equals(BannedCallsTest.class.getPackageName());
   }
 
   private static Stream<? extends JavaCodeUnitAccess<?>> forbiddenCalls(JavaClass origin) {

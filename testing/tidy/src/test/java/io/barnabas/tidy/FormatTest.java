@@ -7,7 +7,6 @@ import com.google.googlejavaformat.java.FormatterException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,23 +16,22 @@ class FormatTest {
   private static final boolean REWRITE = Boolean.getBoolean("tidy.rewrite");
 
   @Test
-  void sourcesAreFormatted() throws IOException, FormatterException {
-    Formatter formatter = new Formatter();
-    List<String> unformatted = new ArrayList<>();
-    for (Path file : Sources.javaFiles()) {
+  void sourcesAreFormatted() throws IOException {
+    List<Path> unformatted =
+        Sources.javaFiles().parallelStream().filter(file -> !isFormatted(file)).toList();
+    assertThat(unformatted).as("run this test with -Dtidy.rewrite=true to format these").isEmpty();
+  }
+
+  private static boolean isFormatted(Path file) {
+    try {
       String source = Files.readString(file);
-      String formatted = formatter.formatSourceAndFixImports(source);
-      if (!formatted.equals(source)) {
-        unformatted.add(Sources.name(file));
-        if (REWRITE) {
-          Files.writeString(file, formatted);
-        }
+      String formatted = new Formatter().formatSourceAndFixImports(source);
+      if (REWRITE && !formatted.equals(source)) {
+        Files.writeString(file, formatted);
       }
-    }
-    if (!REWRITE) {
-      assertThat(unformatted)
-          .as("run this test with -Dtidy.rewrite=true to format these")
-          .isEmpty();
+      return REWRITE || formatted.equals(source);
+    } catch (IOException | FormatterException e) {
+      throw new AssertionError(file + " cannot be formatted", e);
     }
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
 class TidyTest {
   private static final int MAX_METHOD_LINES = 70;
   private static final int MAX_FILE_LINES = 500;
+  private static final int MAX_EXCEPTED_FILE_LINES = 800;
+  private static final int MAX_PACKAGE_FILES = 30;
   private static final int MAX_LINE_CHARACTERS = 100;
 
   /** Written in two pieces so that this file does not hold them. */
@@ -55,7 +58,8 @@ class TidyTest {
   }
 
   private void checkLines(String name, List<String> lines) {
-    if (lines.size() > MAX_FILE_LINES && !allowed.allows(name, "file")) {
+    if (lines.size() > MAX_EXCEPTED_FILE_LINES
+        || (lines.size() > MAX_FILE_LINES && !allowed.allows(name, "file"))) {
       violations.add(name + ": " + lines.size() + " lines");
     }
     for (int i = 0; i < lines.size(); i++) {
@@ -103,6 +107,18 @@ class TidyTest {
           .forEach(line -> violations.add(Sources.name(file) + ": " + line.strip()));
     }
     assertThat(violations).isEmpty();
+  }
+
+  @Test
+  void noPackageHasTooManyFiles() {
+    Map<String, Long> sizes =
+        files.stream()
+            .filter(file -> Sources.name(file).contains("/src/main/"))
+            .collect(Collectors.groupingBy(TidyTest::modulePackage, Collectors.counting()));
+    assertThat(sizes)
+        .isNotEmpty()
+        .allSatisfy(
+            (name, size) -> assertThat(size).as(name).isLessThanOrEqualTo(MAX_PACKAGE_FILES));
   }
 
   @Test

@@ -119,7 +119,8 @@ public final class PeerLine implements AutoCloseable {
           "%s:%s: %s".formatted(to.getHostString(), to.getPort(), e.getMessage()), e);
     } catch (RuntimeException | OutOfMemoryError e) {
       throw new IOException(
-          "%s:%s: a response that cannot be read: %s".formatted(to.getHostString(), to.getPort(), e),
+          "%s:%s: a response that cannot be read: %s"
+              .formatted(to.getHostString(), to.getPort(), e),
           e);
     } finally {
       boolean givenUpUnsent = !waits && brokenBy != null;

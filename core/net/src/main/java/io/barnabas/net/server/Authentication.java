@@ -116,7 +116,8 @@ final class Authentication {
               + String.join(" or ", servers.mechanisms()));
     }
     if (principal != null && expires && world.clock().nanoTime() - expiresNanos > 0) {
-      throw new MalformedRequestException("its session has expired, and it has not re-authenticated");
+      throw new MalformedRequestException(
+          "its session has expired, and it has not re-authenticated");
     }
     if (delegation.isPresent() && delegation.get().leftMs().getAsLong() <= 0) {
       throw new MalformedRequestException("its delegation token has ended");

@@ -135,6 +135,9 @@ class FailedLoginsTest {
           logIn(client, "PLAIN", "\0alice\0another guess");
         });
 
-    assertThat(failures).singleElement().asString().startsWith("User:alice: it failed to authenticate");
+    assertThat(failures)
+        .singleElement()
+        .asString()
+        .startsWith("User:alice: it failed to authenticate");
   }
 }

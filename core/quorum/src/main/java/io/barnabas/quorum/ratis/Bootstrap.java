@@ -169,7 +169,9 @@ final class Bootstrap {
     if (!missing.isEmpty()) {
       return new Round(
           Optional.empty(),
-          "the voters " + missing + " do not respond yet. A new cluster begins once all voters run");
+          "the voters "
+              + missing
+              + " do not respond yet. A new cluster begins once all voters run");
     }
     Optional<Voter> differing =
         answers.entrySet().stream()

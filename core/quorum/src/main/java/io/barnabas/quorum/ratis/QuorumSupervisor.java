@@ -224,8 +224,8 @@ final class QuorumSupervisor {
       LOG.warn(
           found.begun()
               ? "The cluster {} is re-bootstrapped with this node's metadata (generation {})"
-              : "The cluster {} was re-bootstrapped, or went on, without this node (generation {}): what"
-                  + " it had of the metadata is set aside, and it joins as a new member",
+              : "The cluster {} was re-bootstrapped, or went on, without this node (generation {}):"
+                  + " what it had of the metadata is set aside, and it joins as a new member",
           id,
           found.generation().number());
     }
