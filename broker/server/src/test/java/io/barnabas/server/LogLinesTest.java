@@ -92,10 +92,12 @@ class LogLinesTest {
           start(cluster, leader);
           cluster.await(
               "both are in sync", LIMIT_MS, () -> partition(cluster, topic).isr().size() == 2);
-          assertThat(lines("removed"))
+          assertThat(lines("Truncated"))
               .singleElement()
               .asString()
-              .endsWith("t-0 removed 1 record from offset 1 on, never replicated to its leader");
+              .endsWith(
+                  "Truncated t-0 to offset 1: 1 record that the leader does not have. None was"
+                      + " below this replica's high watermark");
         });
   }
 

@@ -41,7 +41,7 @@ final class LogCloser {
    * Closes a log.
    *
    * @return whether all of its records are on disk. True for a log that was out of use before;
-   *     false if no file could be opened to force it
+   *     false if no file could be opened to fsync it
    */
   static boolean close(PartitionLog log) {
     boolean isUsable = log.isUsable();
@@ -52,7 +52,7 @@ final class LogCloser {
   private void run() {
     for (PartitionLog log = open.poll(); log != null; log = open.poll()) {
       if (!close(log)) {
-        LOG.warn("{} is not all on disk", log.id());
+        LOG.warn("{} was closed with records that are not fsynced", log.id());
         areAllOnDisk = false;
       }
     }

@@ -99,7 +99,7 @@ public final class LogDirectories {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The ids of the directories that have no room for more records. Never waits. */
+  /** The ids of the directories that have no space for more records. Never waits. */
   public Set<Uuid> full() {
     return byId.entrySet().stream()
         .filter(each -> each.getValue().room().isFull())

@@ -26,6 +26,7 @@ import io.barnabas.world.World;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
     disk = new WatchedDisk(world.disk(), world.clock());
     reserve = new ReservedSpace(disk.unwatched(), path);
     reserve.open();
-    // A killed process may have renamed or removed a folder and not forced that. A later power loss
+    // A killed process may have renamed or removed a folder and not fsynced that. A later power
+    // loss
     // would bring it back, and with it a partition that has moved since.
     disk.forceDirectory(path);
     JournalReplay.Outcome replay = replay(world);
@@ -245,9 +247,9 @@ public final class LogDirectory implements DataDirectory, Closeable {
     failure.onFailure(listener);
   }
 
-  /** Has one listener hear of damage that is found from now on. */
-  public void onDamage(CorruptionListener listener) {
-    services.onDamage(listener);
+  /** Has one listener hear of corruption that is found from now on. */
+  public void onCorruption(CorruptionListener listener) {
+    services.onCorruption(listener);
   }
 
   DirectoryServices services() {
@@ -280,7 +282,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     return logs.openFuture(id, config);
   }
 
-  /** Forces an open copy and closes it; from then on it is the partition, whatever happens. */
+  /** Fsyncs an open copy and closes it; from then on it is the partition, whatever happens. */
   void promote(TopicIdPartition id) throws IOException {
     logs.promote(id);
   }
@@ -327,8 +329,8 @@ public final class LogDirectory implements DataDirectory, Closeable {
       mark.set();
     } catch (IOException e) {
       LOG.error(
-          "It cannot be noted that {} has failed: restart the machine before this node, or what it"
-              + " wrote last may be lost when the power fails",
+          "The failure of {} could not be recorded. Reboot the machine before you restart this"
+              + " node, or a power loss may take its last writes",
           path,
           e);
     }
@@ -350,10 +352,10 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * Opens a partition's log, recovering or making it; the same object while it is open.
    *
    * @param isCopied whether others have all of it that was acknowledged. Then a bad batch with good
-   *     ones behind it is damage even where a crash can have torn something; else all from it on is
-   *     cut off there
-   * @throws CorruptLogException if it is damaged
-   * @throws KafkaStorageException if the disk has no room for it now, or the directory has failed,
+   *     ones behind it is corruption even where a crash can have torn something; else all from it
+   *     on is truncated there
+   * @throws CorruptLogException if it is corrupt
+   * @throws KafkaStorageException if the disk has no space for it now, or the directory has failed,
    *     of which this may be the first sign
    */
   public PartitionLog openOrCreate(TopicIdPartition id, LogConfig config, boolean isCopied)
@@ -362,14 +364,14 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Opens a partition's log that was found damaged, anew, after all of it has been read and was
+   * Opens a partition's log that was found corrupt, anew, after all of it has been read and was
    * good. What was open of it is closed.
    *
-   * @throws CorruptLogException if it is still damaged, or gone
+   * @throws CorruptLogException if it is still corrupt, or gone
    * @throws KafkaStorageException as {@link #openOrCreate}
    */
-  public PartitionLog reopenIfSound(TopicIdPartition id, LogConfig config) throws IOException {
-    return logs.reopenIfSound(id, config);
+  public PartitionLog reopenIfIntact(TopicIdPartition id, LogConfig config) throws IOException {
+    return logs.reopenIfIntact(id, config);
   }
 
   /** Takes a partition away at once; its files go after the topic's file.delete.delay.ms. */
@@ -378,13 +380,13 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   /**
-   * Takes a partition's damaged files out of the way, in place of those that were before, and keeps
+   * Takes a partition's corrupt files out of the way, in place of those that were before, and keeps
    * them for people to look at until the partition is deleted.
    *
    * @return where they are now; empty if there were none
    */
-  public Optional<Path> setDamagedAside(TopicIdPartition id) throws IOException {
-    return logs.setDamagedAside(id);
+  public Optional<Path> setCorruptAside(TopicIdPartition id) throws IOException {
+    return logs.setCorruptAside(id);
   }
 
   /** Takes a partition that is not open out of the way; its files stay, for people to decide. */
@@ -393,7 +395,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   private void makeRecoverable() throws IOException {
-    PeriodicLogWork.of(
+    onEach(
         logs.all(),
         log -> {
           // What was put off when the disk was full.
@@ -420,8 +422,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private void freeResources() throws IOException {
     services.openFiles().closeIdle();
     if (services.room().isFull()) {
-      PeriodicLogWork.retain(
-          services,
+      applyRetention(
           logs.all().stream()
               .filter(log -> log.parts().segments().state().hasDeletedRecords())
               .toList());
@@ -429,11 +430,58 @@ public final class LogDirectory implements DataDirectory, Closeable {
   }
 
   void clean() throws IOException {
-    PeriodicLogWork.retain(services, logs.all());
+    applyRetention(logs.all());
+  }
+
+  /** Work on the files of a log. */
+  private interface Work {
+    void run(PartitionLog log) throws IOException;
   }
 
   /**
-   * Forces and closes all logs and marks the directory as closed in good order, by the broker that
+   * Runs work on logs. A log that is corrupt or has no space does not stop the work on the others.
+   *
+   * @throws NotWrittenException at the end, if a log had no space
+   */
+  private static void onEach(Iterable<PartitionLog> logs, Work work) throws NotWrittenException {
+    Optional<NotWrittenException> full = Optional.empty();
+    for (PartitionLog log : logs) {
+      try {
+        log.attempt(() -> work.run(log));
+      } catch (NotWrittenException e) {
+        full = Optional.of(e);
+      }
+    }
+    if (full.isPresent()) {
+      throw full.get();
+    }
+  }
+
+  /**
+   * Removes the records that the topics' settings no longer keep, with one checkpoint for all logs.
+   */
+  private void applyRetention(Iterable<PartitionLog> logs) throws IOException {
+    List<PartitionLog> raised = new ArrayList<>();
+    try {
+      onEach(
+          logs,
+          log -> {
+            if (log.raiseStartByRetention()) {
+              raised.add(log);
+            }
+          });
+    } finally {
+      // Also after an error: a full disk needs the space.
+      if (!raised.isEmpty()) {
+        // The files of a segment may go only once its log's higher start is on disk.
+        services.checkpoint();
+        onEach(raised, PartitionLog::removeBelowStart);
+      }
+    }
+  }
+
+  /**
+   * Fsyncs and closes all logs and marks the directory as closed in good order, by the broker that
    * used it last.
    */
   @Override
@@ -441,7 +489,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     try {
       logs.end(this::closeAll);
     } catch (NotWrittenException e) {
-      LOG.warn("The next start recovers, as after a crash: {}", e.getMessage());
+      LOG.warn("The shutdown is not clean, so the restart runs recovery: {}", e.getMessage());
     } finally {
       held.close();
     }
@@ -451,7 +499,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
    * Forgets what a crash or a failure may have done to logs once all of them are on disk. A start
    * that ends early has not even opened them.
    */
-  private void forgetTroubles() throws IOException {
+  private void forgetFailures() throws IOException {
     Set<Uuid> unforced = logs.unforcedTopics();
     boolean areOthersKnown = !unforcedTopics().equals(Optional.of(unforced));
     if ((areOthersKnown || files.failure().isFound()) && areAllOpen()) {
@@ -468,7 +516,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
     if (areOnDisk && failure().isEmpty()) {
       services.checkpoint();
       files.watermarks().write(logs.checkpointed());
-      forgetTroubles();
+      forgetFailures();
       epochs.leave();
       journal.remove();
     }

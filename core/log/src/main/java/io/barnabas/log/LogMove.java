@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * then no reader uses the copy, and a start continues the move. The last steps:
  *
  * <ol>
- *   <li>The log takes no more appends, and the copy gets the rest and is forced.
+ *   <li>The log takes no more appends, and the copy gets the rest and is fsynced.
  *   <li>The copy's folder gets the partition's name. If the power fails now, both directories have
- *       the partition with the same records, and a start takes one of them.
+ *       the partition with the same records, and recovery takes one of them.
  *   <li>The log's folder is deleted.
  * </ol>
  *
@@ -85,7 +85,7 @@ public final class LogMove {
     return copy.view().logEndOffset();
   }
 
-  /** Whether the move can go on: the copy is sound, and its directory works. */
+  /** Whether the move can go on: the copy is intact, and its directory works. */
   public boolean isPossible() {
     return copy.isUsable();
   }
@@ -95,7 +95,7 @@ public final class LogMove {
    *
    * @param log as it is open now; it may have been truncated or opened again since the last call
    * @return the number of bytes; 0 if the copy has all batches
-   * @throws CorruptLogException if the log is damaged
+   * @throws CorruptLogException if the log is corrupt
    */
   public int copy(PartitionLog log, int mostBytes) throws IOException {
     // Before the ends are compared, so that the next call notices a truncation from now on.
@@ -163,7 +163,7 @@ public final class LogMove {
 
   /** Removes all records from the copy that the log does not have. */
   private void align(PartitionLog log) throws IOException {
-    cutWhereTheyPart(log);
+    truncateWhereTheyDiverge(log);
     LogView from = log.view();
     LogView to = copy.view();
     // The copy starts above the log if the log was emptied and begun at a lower offset, or if
@@ -189,7 +189,7 @@ public final class LogMove {
   }
 
   /** Truncates the copy where the last common epoch ends, as a follower does. */
-  private void cutWhereTheyPart(PartitionLog log) throws IOException {
+  private void truncateWhereTheyDiverge(PartitionLog log) throws IOException {
     boolean isCut = true;
     while (isCut) {
       LogView to = copy.view();
@@ -232,7 +232,7 @@ public final class LogMove {
     try {
       source.delete(id());
     } catch (IOException | RuntimeException e) {
-      // The next start sets the old files aside.
+      // The next restart sets the old files aside.
       LOG.warn("{} is in {}, but its old files stay", id(), target.path(), e);
     }
   }

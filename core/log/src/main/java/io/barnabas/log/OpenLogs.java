@@ -56,7 +56,7 @@ final class OpenLogs {
   private final DirectoryFiles files;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentHashMap<>();
 
-  /** The files that the replay has forced, until their folder is first opened. */
+  /** The files that the replay has fsynced, until their folder is first opened. */
   private final Map<Path, List<Path>> replayed;
 
   /** Threads that open logs share this lock. All other work holds it alone. */
@@ -72,8 +72,8 @@ final class OpenLogs {
   /**
    * None are open yet.
    *
-   * @param scrubber reads the logs that are open, to find damage
-   * @param replayed by folder, the files that the replay of the journal has forced
+   * @param scrubber reads the logs that are open, to find corruption
+   * @param replayed by folder, the files that the replay of the journal has fsynced
    */
   OpenLogs(DirectoryServices directory, Scrubber scrubber, Map<Path, List<Path>> replayed) {
     this.replayed = new ConcurrentHashMap<>(replayed);
@@ -129,7 +129,7 @@ final class OpenLogs {
     }
   }
 
-  /** Like {@link #under}, for a log that may have no room now. The caller may try again later. */
+  /** Like {@link #under}, for a log that may have no space now. The caller may try again later. */
   private <T> T opened(TopicIdPartition id, Lock held, Work<T> opening) throws IOException {
     try {
       return under(held, opening);
@@ -180,7 +180,7 @@ final class OpenLogs {
           PartitionLog log = Objects.requireNonNull(logs.get(id), "an open copy");
           if (!LogCloser.close(log)) {
             logs.remove(id);
-            throw new KafkaStorageException("The copy of " + id + " could not be forced");
+            throw new KafkaStorageException("The copy of " + id + " could not be fsynced");
           }
           // So that the log is opened without being read, and with the high watermark that clients
           // have seen.
@@ -237,8 +237,8 @@ final class OpenLogs {
     return log;
   }
 
-  /** As {@link LogDirectory#reopenIfSound}. */
-  PartitionLog reopenIfSound(TopicIdPartition id, LogConfig config) throws IOException {
+  /** As {@link LogDirectory#reopenIfIntact}. */
+  PartitionLog reopenIfIntact(TopicIdPartition id, LogConfig config) throws IOException {
     return opened(
         id,
         lock.writeLock(),
@@ -268,21 +268,21 @@ final class OpenLogs {
       directory.journal().settle(journalled(id, folder));
     }
     OffsetCheckpoints.Bounds bounds = files.bounds().of(id.topicPartition());
-    // A topic that is not forced may lose much in a crash, and the cluster does not rely on it.
-    boolean gapIsDamage = isCopied && !files.unforced().mayLack(id.topicId());
+    // A topic that is not fsynced may lose much in a crash, and the cluster does not rely on it.
+    boolean gapIsCorruption = isCopied && !files.unforced().mayLack(id.topicId());
     LogLoader.Known known =
         new LogLoader.Known(
             bounds.start(),
             bounds.recoveryPoint(),
             readAll,
-            gapIsDamage,
+            gapIsCorruption,
             files.failure().isFound(),
             Objects.requireNonNullElse(replayed.remove(folder), List.of()));
     PartitionLog log = new PartitionLog(directory, id, folder, config, known);
     // The log may have lost its end, or the checkpoints may be from an earlier topic of this name.
     try {
-      files.watermarks().cut(id.topicPartition(), log.view().logEndOffset());
-      files.cleaned().cut(id.topicPartition(), log.view().logEndOffset());
+      files.watermarks().truncate(id.topicPartition(), log.view().logEndOffset());
+      files.cleaned().truncate(id.topicPartition(), log.view().logEndOffset());
     } catch (IOException e) {
       log.close(false);
       throw e;
@@ -293,7 +293,7 @@ final class OpenLogs {
 
   private void checkOwner(Path folder, TopicIdPartition id) throws IOException {
     if (files.folders().isMisspelt(folder, id)) {
-      LOG.warn("{} had one letter wrong, and is written anew", files.folders().mark(folder));
+      LOG.warn("{} had one corrupt character, and is rewritten", files.folders().mark(folder));
       files.folders().mark(folder, id);
       return;
     }
@@ -354,9 +354,9 @@ final class OpenLogs {
   /** Returns false if the deletion has to be tried again. The caller does not ask twice. */
   private boolean deleteClosed(TopicIdPartition id, long delayMs) throws IOException {
     try {
-      Path damaged = files.folders().damaged(id);
-      if (files.disk().exists(damaged)) {
-        directory.later(delayMs, () -> files.folders().remove(damaged));
+      Path corrupt = files.folders().corrupt(id);
+      if (files.disk().exists(corrupt)) {
+        directory.later(delayMs, () -> files.folders().remove(corrupt));
       }
       Path gone = files.folders().renamed(files.folders().of(id), unique() + DELETED);
       if (takeAway(id, gone)) {
@@ -375,20 +375,20 @@ final class OpenLogs {
     }
   }
 
-  /** As {@link LogDirectory#setDamagedAside}. */
-  Optional<Path> setDamagedAside(TopicIdPartition id) throws IOException {
+  /** As {@link LogDirectory#setCorruptAside}. */
+  Optional<Path> setCorruptAside(TopicIdPartition id) throws IOException {
     return opened(
         id,
         lock.writeLock(),
         () -> {
           close(id);
-          Path damaged = files.folders().damaged(id);
+          Path corrupt = files.folders().corrupt(id);
           if (!files.folders().isOf(files.folders().of(id), id)) {
             return Optional.empty();
           }
-          files.folders().remove(damaged);
-          takeAway(id, damaged);
-          return Optional.of(damaged);
+          files.folders().remove(corrupt);
+          takeAway(id, corrupt);
+          return Optional.of(corrupt);
         });
   }
 
@@ -418,7 +418,7 @@ final class OpenLogs {
     directory.journal().forget(gone, Long.MAX_VALUE, 0);
     directory.journal().close(gone);
     // The files that speak of it are written by the housekeeper, for all that are gone by then, and
-    // when there is room; or before a log of that name is made.
+    // when there is space; or before a log of that name is made.
     files.bounds().forget(id.topicPartition());
     files.watermarks().forget(id.topicPartition());
     files.cleaned().forget(id.topicPartition());

@@ -112,7 +112,7 @@ public final class PartitionLog {
     parts.lifecycle().attempt(work);
   }
 
-  /** Forces all earlier appends on this thread, which must be a platform thread. */
+  /** Fsyncs all earlier appends on this thread, which must be a platform thread. */
   public void flush() {
     parts.flushes().flush();
   }
@@ -124,7 +124,7 @@ public final class PartitionLog {
   public static void makeSafe(List<PartitionLog> logs) {
     for (int i = 0; i < logs.size(); i++) {
       LogFlushes flushes = logs.get(i).parts.flushes();
-      if (i < logs.size() - 1 && flushes.mustForce()) {
+      if (i < logs.size() - 1 && flushes.needsFsync()) {
         flushes.flushSoon();
       } else {
         flushes.makeSafe();
@@ -140,7 +140,7 @@ public final class PartitionLog {
     parts.flushes().makeSafeSoon();
   }
 
-  /** Has another thread force all earlier appends. */
+  /** Has another thread fsync all earlier appends. */
   public void flushSoon() {
     parts.flushes().flushSoon();
   }
@@ -150,7 +150,7 @@ public final class PartitionLog {
     parts.maintenance().seal();
   }
 
-  /** Writes the files that spare a start after a crash to read the log. */
+  /** Writes the files that spare a recovery from reading the whole log. */
   void makeRecoverable() throws IOException {
     parts.maintenance().makeRecoverable();
   }
@@ -162,19 +162,19 @@ public final class PartitionLog {
 
   /**
    * Reads batches and checks them against their checksums. If one does not match, the log is
-   * damaged: it takes no appends and no reads from then on, and the directory calls its listener.
+   * corrupt: it takes no appends and no reads from then on, and the directory calls its listener.
    * May wait for the disk.
    *
    * @param fromOffset of the first batch to check; the log's start if that is higher
    * @param mostBytes ends the check after so many bytes, but not before one batch
    * @return the offset to go on with; the log end if nothing is left to check
-   * @throws CorruptLogException if it is damaged
+   * @throws CorruptLogException if it is corrupt
    */
   public long verify(long fromOffset, int mostBytes) throws CorruptLogException {
     return parts.verification().verify(fromOffset, mostBytes);
   }
 
-  /** Whether it still takes appends: it is open and sound, and its directory has not failed. */
+  /** Whether it still takes appends: it is open and intact, and its directory has not failed. */
   public boolean isUsable() {
     return parts.lifecycle().isUsable();
   }
@@ -241,7 +241,7 @@ public final class PartitionLog {
    *
    * @param maxBytes not exceeded, except by a first batch when {@code atLeastOneBatch}
    * @throws OffsetOutOfRangeException if the offset is below the start or above the end
-   * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is damaged
+   * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is corrupt
    */
   public LogSlice read(
       long fromOffset, long upToOffsetExclusive, int maxBytes, boolean atLeastOneBatch)
@@ -334,7 +334,7 @@ public final class PartitionLog {
   /**
    * The first record whose timestamp is not below this one.
    *
-   * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is damaged
+   * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is corrupt
    */
   public Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs) throws IOException {
     return parts.times().first(timestampMs);
@@ -344,7 +344,7 @@ public final class PartitionLog {
    * The first record with the greatest timestamp below an offset; offset and timestamp -1 if there
    * is none.
    *
-   * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is damaged
+   * @throws org.apache.kafka.common.errors.KafkaStorageException if the log is corrupt
    */
   public OffsetAndTimestamp maxTimestamp(long belowOffset) throws IOException {
     return parts.times().greatest(belowOffset);
@@ -439,7 +439,7 @@ public final class PartitionLog {
    * disk.
    *
    * @throws org.apache.kafka.common.errors.KafkaStorageException if the disk is too full for the
-   *     settings that a start after a crash must know; nothing changed
+   *     settings that recovery must know; nothing changed
    */
   public void updateConfig(LogConfig changed) {
     if (parts.context().configure(changed)) {
@@ -451,7 +451,7 @@ public final class PartitionLog {
     return parts.context().config();
   }
 
-  /** Closes the files. A clean close first forces the log and spares the next start a scan. */
+  /** Closes the files. A clean close first fsyncs the log and spares the next recovery a scan. */
   void close(boolean clean) {
     parts.maintenance().close(clean);
   }

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the logs of a directory in turn, slowly, and compares them with their checksums. Begins
- * again after a long pause. Otherwise damage to old records would stay unnoticed until the other
- * replicas are damaged, too. Any thread may call {@link #add} and {@link #remove}; the rest runs on
- * the housekeeper's thread.
+ * again after a long pause. Otherwise corruption of old records would stay unnoticed until the
+ * other replicas are corrupt, too. Any thread may call {@link #add} and {@link #remove}; the rest
+ * runs on the housekeeper's thread.
  */
 final class Scrubber {
   /** The bytes that are read at a time. */

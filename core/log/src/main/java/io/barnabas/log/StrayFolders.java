@@ -59,7 +59,7 @@ public final class StrayFolders {
               ? fullName(found.id(), checkpoints)
               : Optional.of(found.id().topic());
       if (topic.isEmpty()) {
-        LOG.warn("{} is left alone: its name has not all of the topic's", found.folder());
+        LOG.warn("{} is skipped: its name has only a part of the topic's name", found.folder());
         continue;
       }
       TopicIdPartition id =
@@ -130,6 +130,6 @@ public final class StrayFolders {
     HighWatermarkCheckpoint watermarks = new HighWatermarkCheckpoint(disk, directory);
     watermarks.forget(partition);
     watermarks.writeForgotten(partition);
-    new CleanerCheckpoint(disk, directory).cut(partition, 0);
+    new CleanerCheckpoint(disk, directory).truncate(partition, 0);
   }
 }

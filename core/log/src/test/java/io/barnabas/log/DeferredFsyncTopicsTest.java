@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a crash a directory knows which topics may lack acknowledged records. */
 class DeferredFsyncTopicsTest {
-  private static final TopicIdPartition FORCED = new TopicIdPartition(new Uuid(3, 4), 0, "forced");
+  private static final TopicIdPartition FLUSHING =
+      new TopicIdPartition(new Uuid(3, 4), 0, "forced");
   private static final long DISK_BYTES = 1L << 30;
 
   @ParameterizedTest
@@ -52,7 +53,7 @@ class DeferredFsyncTopicsTest {
       throws IOException {
     LogConfig weak = config("flush.messages", "1000");
     LogDirectory logs = open(world);
-    logs.openOrCreate(FORCED, config());
+    logs.openOrCreate(FLUSHING, config());
     PartitionLog log = logs.openOrCreate(ID, fromTheStart ? weak : config());
     for (int i = 0; i < 5; i++) {
       log.append(batch("value-" + i), CLIENT);
@@ -73,7 +74,7 @@ class DeferredFsyncTopicsTest {
             () -> {
               try (LogDirectory logs = open(second)) {
                 Set<Uuid> known = logs.unforcedTopics().orElseThrow();
-                assertThat(known).doesNotContain(FORCED.topicId());
+                assertThat(known).doesNotContain(FLUSHING.topicId());
                 PartitionLog log = logs.openOrCreate(ID, config());
                 lost[0] = log.view().logEndOffset() < acknowledged;
                 assertThat(!lost[0] || known.contains(ID.topicId())).isTrue();
@@ -96,15 +97,15 @@ class DeferredFsyncTopicsTest {
                 logs.openOrCreate(ID, weak);
                 logs.openOrCreate(second, weak);
                 logs.openOrCreate(other, weak);
-                PartitionLog log = logs.openOrCreate(FORCED, weak);
+                PartitionLog log = logs.openOrCreate(FLUSHING, weak);
                 log.append(batch("value"), CLIENT);
                 log.updateConfig(config());
                 logs.delete(ID);
                 assertThat(logs.unforcedTopics().orElseThrow())
-                    .contains(ID.topicId(), FORCED.topicId());
+                    .contains(ID.topicId(), FLUSHING.topicId());
                 logs.delete(second);
                 assertThat(logs.unforcedTopics().orElseThrow())
-                    .containsExactlyInAnyOrder(other.topicId(), FORCED.topicId());
+                    .containsExactlyInAnyOrder(other.topicId(), FLUSHING.topicId());
               }
               try (LogDirectory logs = open(world)) {
                 assertThat(logs.unforcedTopics().orElseThrow()).containsExactly(other.topicId());

@@ -138,8 +138,8 @@ final class EnginePartition {
   void changeRole() throws IOException {
     boolean led = leads;
     leads = random.nextInt(3) > 0;
-    boolean cuts = !leads && random.nextInt(2) == 0;
-    if (cuts || led != leads || random.nextInt(2) == 0) {
+    boolean truncations = !leads && random.nextInt(2) == 0;
+    if (truncations || led != leads || random.nextInt(2) == 0) {
       leaderEpoch++;
     }
     script.add("%s in epoch %s", leads ? "leads" : "follows", leaderEpoch);
@@ -148,7 +148,7 @@ final class EnginePartition {
     } else {
       log().beginToFollow(leaderEpoch);
     }
-    if (cuts) {
+    if (truncations) {
       truncate();
     }
   }

@@ -71,7 +71,7 @@ class FailedOpeningTest {
 
   @Test
   void aLogThatCannotBeReadAgainFailsTheDirectory() {
-    fails(DiskOperation.READ, FailedOpeningTest::isData, logs -> logs.reopenIfSound(ID, config()));
+    fails(DiskOperation.READ, FailedOpeningTest::isData, logs -> logs.reopenIfIntact(ID, config()));
   }
 
   @Test
@@ -95,7 +95,7 @@ class FailedOpeningTest {
 
   @Test
   void damagedFilesThatCannotBeSetAsideFailTheDirectory() {
-    fails(DiskOperation.RENAME, path -> true, logs -> logs.setDamagedAside(ID));
+    fails(DiskOperation.RENAME, path -> true, logs -> logs.setCorruptAside(ID));
   }
 
   @Test
@@ -130,7 +130,7 @@ class FailedOpeningTest {
           assertThatThrownBy(() -> logs.openOrCreate(ID, config()))
               .isInstanceOf(CorruptLogException.class)
               .hasMessageContaining(MARK.toString());
-          assertThat(logs.setDamagedAside(ID)).isPresent();
+          assertThat(logs.setCorruptAside(ID)).isPresent();
           PartitionLog anew = logs.openOrCreate(ID, config());
           fill(anew, 1);
           assertThat(valuesOf(anew)).isEqualTo(expected(0, 1));

@@ -102,7 +102,7 @@ class FlippedBitsTest {
   private void check(World world, Path flipped) throws IOException {
     try (LogDirectory logs = Compacted.open(world)) {
       List<CorruptLogException> heard = new ArrayList<>();
-      logs.onDamage((id, damage) -> heard.add(damage));
+      logs.onCorruption((id, damage) -> heard.add(damage));
       for (Expected right : expected) {
         check(world, logs, right, flipped, heard);
       }

@@ -168,7 +168,7 @@ class JournalDiskTest {
   private void closeWithoutFsync(SimulatedWorld world, LogDirectory logs) throws IOException {
     fill(journalled(world, logs), 2);
     disk.delete(FOLDER.resolve("partition.metadata"));
-    assertThatThrownBy(() -> logs.reopenIfSound(ID, config()))
+    assertThatThrownBy(() -> logs.reopenIfIntact(ID, config()))
         .isInstanceOf(CorruptLogException.class);
   }
 

@@ -77,7 +77,7 @@ class JournalReplayTest {
           flushed(log);
           disk.corrupt(Samples.log(0), disk.size(Samples.log(0)) - 2, 1);
 
-          PartitionLog reopened = logs.reopenIfSound(ID, config());
+          PartitionLog reopened = logs.reopenIfIntact(ID, config());
 
           assertThat(reopened.view().logEndOffset()).isEqualTo(1);
           fill(reopened, 2);
@@ -92,7 +92,7 @@ class JournalReplayTest {
     live(
         (world, logs) -> {
           fill(journalled(world, logs, config()), 5);
-          logs.reopenIfSound(ID, config());
+          logs.reopenIfIntact(ID, config());
         });
     live(
         (world, logs) ->

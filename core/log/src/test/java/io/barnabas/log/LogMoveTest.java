@@ -272,7 +272,7 @@ class LogMoveTest {
             () -> {
               try (Node node = new Node(world)) {
                 List<TopicIdPartition> heard = new ArrayList<>();
-                node.second.onDamage((id, damage) -> heard.add(id));
+                node.second.onCorruption((id, damage) -> heard.add(id));
                 PartitionLog log = node.open();
                 AtomicLong flushedEnd = new AtomicLong();
                 for (int i = 0; i < BEFORE; i++) {

@@ -147,7 +147,7 @@ class RetentionTest {
             world -> {
               try (LogDirectory logs = open(world)) {
                 List<TopicIdPartition> damaged = new ArrayList<>();
-                logs.onDamage((id, damage) -> damaged.add(id));
+                logs.onCorruption((id, damage) -> damaged.add(id));
                 fill(logs.openOrCreate(ID, config), 10);
                 PartitionLog sound = logs.openOrCreate(other, config);
                 fill(sound, 10);
@@ -373,7 +373,7 @@ class RetentionTest {
             world -> {
               LogDirectory logs = open(world);
               List<TopicIdPartition> damaged = new ArrayList<>();
-              logs.onDamage((id, damage) -> damaged.add(id));
+              logs.onCorruption((id, damage) -> damaged.add(id));
               fill(logs.openOrCreate(ID, config), 10);
               sleepMinutes(world, 1);
               world.disk().rename(DIRECTORY, DIRECTORY.resolveSibling("elsewhere"));

@@ -102,7 +102,7 @@ class TruncationTest {
             () -> {
               try (LogDirectory logs = open(world)) {
                 List<TopicIdPartition> heard = new ArrayList<>();
-                logs.onDamage((id, damage) -> heard.add(id));
+                logs.onCorruption((id, damage) -> heard.add(id));
                 PartitionLog log = logs.openOrCreate(ID, config("segment.bytes", "310"));
                 fill(log, 6);
                 world.threads().sleep(TimeUnit.MINUTES.toNanos(1));

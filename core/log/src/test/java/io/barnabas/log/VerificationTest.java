@@ -153,7 +153,7 @@ class VerificationTest {
         machine -> {
           try (LogDirectory logs = open(machine)) {
             List<TopicIdPartition> heard = new ArrayList<>();
-            logs.onDamage((id, damage) -> heard.add(id));
+            logs.onCorruption((id, damage) -> heard.add(id));
             PartitionLog log = logs.openOrCreate(ID, CONFIG);
             fill(log, RECORDS);
             flip(machine, 4, IN_A_VALUE);
@@ -192,7 +192,7 @@ class VerificationTest {
                   LogDirectoryOptions.defaults().journal());
           try (LogDirectory logs = LogDirectory.open(machine, DIRECTORY, hourly)) {
             List<TopicIdPartition> heard = new ArrayList<>();
-            logs.onDamage((id, damage) -> heard.add(id));
+            logs.onCorruption((id, damage) -> heard.add(id));
             PartitionLog log = logs.openOrCreate(ID, CONFIG);
             fill(log, RECORDS);
             machine.threads().sleep(TimeUnit.MINUTES.toNanos(1));
@@ -211,12 +211,12 @@ class VerificationTest {
         machine -> {
           try (LogDirectory logs = open(machine)) {
             fill(logs.openOrCreate(ID, CONFIG), RECORDS);
-            Path aside = logs.setDamagedAside(ID).orElseThrow();
+            Path aside = logs.setCorruptAside(ID).orElseThrow();
             PartitionLog anew = logs.openOrCreate(ID, CONFIG);
             assertThat(anew.view().logEndOffset()).isZero();
             fill(anew, 3);
-            assertThat(logs.setDamagedAside(ID)).contains(aside);
-            assertThat(logs.setDamagedAside(ID)).isEmpty();
+            assertThat(logs.setCorruptAside(ID)).contains(aside);
+            assertThat(logs.setCorruptAside(ID)).isEmpty();
             assertThat(machine.disk().content(aside.resolve(log(0).getFileName())).length)
                 .isEqualTo(3 * batch("value-0").remaining());
             fill(logs.openOrCreate(ID, CONFIG), 1);
@@ -238,13 +238,13 @@ class VerificationTest {
           flip(machine, 4, IN_A_VALUE);
           try (LogDirectory logs = open(machine)) {
             assertThat(logs.openOrCreate(ID, CONFIG).isUsable()).isTrue();
-            assertThatThrownBy(() -> logs.reopenIfSound(ID, CONFIG))
+            assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG))
                 .isInstanceOf(CorruptLogException.class);
             flip(machine, 4, IN_A_VALUE);
-            PartitionLog log = logs.reopenIfSound(ID, CONFIG);
+            PartitionLog log = logs.reopenIfIntact(ID, CONFIG);
             assertThat(valuesOf(log)).isEqualTo(expected(0, RECORDS));
-            logs.setDamagedAside(ID);
-            assertThatThrownBy(() -> logs.reopenIfSound(ID, CONFIG))
+            logs.setCorruptAside(ID);
+            assertThatThrownBy(() -> logs.reopenIfIntact(ID, CONFIG))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("gone");
           }

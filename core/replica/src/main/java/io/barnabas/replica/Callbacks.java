@@ -36,12 +36,12 @@ final class Callbacks {
     collected.forEach(each -> run(id, each));
   }
 
-  /** Runs a callback. Its failure must not stop the others, or the thread that forces files. */
+  /** Runs a callback. Its failure must not stop the others, or the thread that fsyncs files. */
   static void run(TopicIdPartition id, Runnable callback) {
     try {
       callback.run();
     } catch (RuntimeException e) {
-      LOG.error("A defect: a callback for {} failed", id, e);
+      LOG.error("Bug: a callback for {} failed", id, e);
     }
   }
 }

@@ -206,15 +206,14 @@ public final class IsrProposer {
     }
   }
 
-  /** Waits for the answers. Returns none if the outcome is unknown or the node stops. */
+  /** Waits for the responses. Returns none if the outcome is unknown or the node stops. */
   private List<IsrAnswer> await(CompletableFuture<List<IsrAnswer>> future) {
     CompletableFuture<List<IsrAnswer>> known =
         future.handle(
             (answers, failure) -> {
               if (failure != null) {
                 LOG.info(
-                    "The outcome of a change of in-sync replicas is unknown, so it is proposed"
-                        + " again: {}",
+                    "The outcome of an ISR change is unknown, so it is proposed again: {}",
                     reason(failure));
               }
               return failure == null ? answers : List.of();
@@ -245,7 +244,7 @@ public final class IsrProposer {
     }
   }
 
-  /** Stops proposing, without waiting for the answer to the present request. */
+  /** Stops proposing, without waiting for the response to the present request. */
   public void stop() {
     WorldThread started;
     monitor.lock();

@@ -13,8 +13,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * Compaction removes a marker {@code delete.retention.ms} after the transaction's records. It waits
  * for the assigned replicas ({@link CompactedEnds}), but older releases do not, and a replica may
  * have been unassigned for a while. Such a replica would take aborted records for committed ones,
- * or hold consumers up for ever. So it must copy the log anew. A cut at the transaction's start
- * would not do: it would remove the markers of earlier transactions, too.
+ * or hold consumers up for ever. So it must copy the log anew. A truncation at the transaction's
+ * start would not do: it would remove the markers of earlier transactions, too.
  *
  * <p>One fetcher uses it at a time. A change of the leader does not restart a long copy.
  */
@@ -34,7 +34,7 @@ public final class MissedMarkerCheck {
   }
 
   /**
-   * Looks at an answer before its batches are appended. Returns whether the log must be emptied.
+   * Looks at a response before its batches are appended. Returns whether the log must be emptied.
    */
   public boolean mustBeginAgain(PartitionLog log, ByteBuffer batches, long highWatermark) {
     long end = log.view().logEndOffset();
@@ -62,7 +62,7 @@ public final class MissedMarkerCheck {
     return false;
   }
 
-  /** Notes that the log was emptied. If that has failed, the next answer demands it again. */
+  /** Notes that the log was emptied. If that has failed, the next response demands it again. */
   public void begunAgain() {
     hasBegunAgain = true;
   }

@@ -33,14 +33,14 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /**
  * One partition's replica on this node. Requests that it refuses get {@link ApiException}s with
  * Kafka's codes. Its records count as replicated up to the high watermark, which only goes back
- * when a follower has to cut its log. Thread-safe.
+ * when a follower has to truncate its log. Thread-safe.
  */
 public final class Replica {
   private final PartitionLog log;
   private final ReplicaContext context;
   private final ReplicationState replication;
-  private final RoleReads reads;
-  private final MissedMarkerCheck catchUp = new MissedMarkerCheck();
+  private final ReplicaReads reads;
+  private final MissedMarkerCheck missedMarkerCheck = new MissedMarkerCheck();
   private final CompactedEnds compactedEnds;
   private volatile boolean deletable;
 
@@ -62,7 +62,7 @@ public final class Replica {
     sending = new ReplicaThrottle(context.throttles().sending());
     fetching = new ReplicaThrottle(context.throttles().fetching());
     replication = new ReplicationState(log, context, epochInDoubt);
-    reads = new RoleReads(log, replication);
+    reads = new ReplicaReads(log, replication);
     compactedEnds = new CompactedEnds(log, context.nodeId(), replication::role);
     // Before the high watermark, which lets compaction begin.
     log.watchCompactedByOthers(() -> compactedEnds.ofOthers(context.nodeId()));
@@ -185,7 +185,7 @@ public final class Replica {
 
   /**
    * Appends a client's batches that are one part of a request. The caller then calls {@link
-   * AppendTicket#makeSafe} for all parts, so that one write to the disk and one answer to a
+   * AppendTicket#makeSafe} for all parts, so that one write to the disk and one response to a
    * follower take them together.
    *
    * @throws ApiException as above
@@ -249,8 +249,8 @@ public final class Replica {
   }
 
   /**
-   * Reads records from an immutable view of the log. Waits only if the read shows damage, until the
-   * log was checked.
+   * Reads records from an immutable view of the log. Waits only if the read shows corruption, until
+   * the log was checked.
    *
    * @throws ApiException NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
    *     OFFSET_OUT_OF_RANGE or KAFKA_STORAGE_ERROR
@@ -278,7 +278,7 @@ public final class Replica {
    */
   public ReplicaRead readNothing(FetchSpec spec) {
     checkReadable(spec);
-    return ReplicaReads.nothing(log, spec, highWatermark());
+    return reads.nothing(spec, highWatermark());
   }
 
   private Role checkReadable(FetchSpec spec) {
@@ -335,8 +335,8 @@ public final class Replica {
         boolean sends = !held && read.records().sizeBytes() > 0;
         if (replication.fetched(follower, bounds, leader.leaderEpoch(), sends) && sends) {
           // The follower did not accept the records that it was sent, perhaps because they are
-          // damaged.
-          ReplicaReads.verify(log, spec, read);
+          // corrupt.
+          reads.verify(spec, read);
         }
       }
       return held ? read.withoutRecords() : read;
@@ -350,7 +350,7 @@ public final class Replica {
     return sending.isExceeded() && !leader.isr().contains(follower.broker());
   }
 
-  /** Counts the bytes of records in an answer to a follower. */
+  /** Counts the bytes of records in a response to a follower. */
   public void sent(long bytes) {
     sending.record(bytes);
   }
@@ -375,8 +375,7 @@ public final class Replica {
         return reads.listOffset(leader(currentLeaderEpoch), timestampMs, limit);
       }
       role(currentLeaderEpoch);
-      return ReplicaReads.listOffset(
-          log, timestampMs, log.view().logEndOffset(), log.latestEpoch().value());
+      return reads.offsetBelow(timestampMs, log.view().logEndOffset(), log.latestEpoch().value());
     } catch (IOException e) {
       throw ReplicaErrors.storage(id(), e);
     }
@@ -458,8 +457,8 @@ public final class Replica {
     return compactedEnds;
   }
 
-  public MissedMarkerCheck catchUp() {
-    return catchUp;
+  public MissedMarkerCheck missedMarkerCheck() {
+    return missedMarkerCheck;
   }
 
   /** The state of this partition's replication. */
@@ -479,11 +478,11 @@ public final class Replica {
     deletable = !config.log().compacted() || config.log().cleanupPolicy().contains("delete");
     sending.apply(config.throttledSenders().contains(id().partition(), context.nodeId()));
     fetching.apply(config.throttledFetchers().contains(id().partition(), context.nodeId()));
-    catchUp.takeDeleteRetention(config.log().deleteRetentionMs());
+    missedMarkerCheck.takeDeleteRetention(config.log().deleteRetentionMs());
     log.updateConfig(config.log());
   }
 
-  /** Takes a new role. Ignores an older one. Does not wait for a force. */
+  /** Takes a new role. Ignores an older one. Does not wait for an fsync. */
   public void changeRole(Role changed, int minInsyncReplicas) {
     replication.update(changed, minInsyncReplicas);
   }

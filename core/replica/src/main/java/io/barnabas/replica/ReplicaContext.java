@@ -18,7 +18,7 @@ public record ReplicaContext(
     Clock clock,
     Supplier<ClusterImage> image,
     RecordDeletions deletions,
-    IsrProposer isrChanges,
+    IsrProposer isrProposer,
     ReplicationQuotas throttles,
     HungDiskGuard aside) {
   /** The epoch of a broker's registration, as far as this node knows; -1 if it has none. */

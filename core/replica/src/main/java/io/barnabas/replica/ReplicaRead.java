@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param records whole batches, perhaps none
  * @param readableEnd the end of the range that the reader may read
- * @param divergingEpoch set, without records, if the reader must cut its log: the end of the epoch
- *     of its last record in this log
+ * @param divergingEpoch set, without records, if the reader must truncate its log: the end of the
+ *     epoch of its last record in this log
  */
 public record ReplicaRead(
     LogSlice records,

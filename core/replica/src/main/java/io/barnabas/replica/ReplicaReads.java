@@ -5,27 +5,90 @@ import io.barnabas.log.PartitionLog;
 import io.barnabas.log.partition.OffsetAndTimestamp;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.segment.LogSlice;
+import io.barnabas.replica.isr.Role;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Reads from a replica's log. The callers check that the replica may be read. */
+/**
+ * Reads for a request that has found the replica in a role that may be read. A change of the role
+ * may truncate the log and its epochs at any time. So a response that moves a reader to another
+ * offset is given only if the role is still the same afterwards. Thread-safe.
+ */
 final class ReplicaReads {
-  private ReplicaReads() {}
+  private final PartitionLog log;
+  private final ReplicationState replication;
+
+  ReplicaReads(PartitionLog log, ReplicationState replication) {
+    this.log = log;
+    this.replication = replication;
+  }
 
   /** As {@link Replica#read}. */
-  static ReplicaRead read(PartitionLog log, FetchSpec spec, long highWatermark) throws IOException {
+  ReplicaRead read(Role role, FetchSpec spec) throws IOException {
+    try {
+      ReplicaRead read = read(spec, replication.highWatermark());
+      if (read.divergingEpoch().isPresent()) {
+        checkStill(role);
+      }
+      return read;
+    } catch (OffsetOutOfRangeException e) {
+      checkStill(role);
+      throw e;
+    }
+  }
+
+  /** As {@link Replica#listOffset}, for the limits that only a leader knows. */
+  OffsetAndTimestamp listOffset(Role.Leader role, long timestampMs, ReadLimit limit)
+      throws IOException {
+    // Asked first, because the high watermark may settle after it was read.
+    boolean mayLag = !replication.isSettled();
+    long watermark = replication.highWatermark();
+    long upTo = limit == ReadLimit.LAST_STABLE_OFFSET ? log.lastStableOffset(watermark) : watermark;
+    if (mayLag && mayHaveBeenServed(timestampMs, upTo, role)) {
+      throw ReplicaErrors.unsettled(log.id());
+    }
+    OffsetAndTimestamp found = offsetBelow(timestampMs, upTo, role.leaderEpoch());
+    checkStill(role);
+    return found;
+  }
+
+  /** Whether the previous leader may have given a response at or above this offset. */
+  private boolean mayHaveBeenServed(long timestampMs, long upTo, Role role) throws IOException {
+    if (timestampMs < 0 && timestampMs != ListOffsetsRequest.MAX_TIMESTAMP) {
+      return timestampMs == ListOffsetsRequest.LATEST_TIMESTAMP;
+    }
+    long end = log.view().logEndOffset();
+    return offsetBelow(timestampMs, end, role.leaderEpoch()).offset() >= upTo;
+  }
+
+  /** As {@link Replica#endOffsetForEpoch}. */
+  EpochEnd endOffsetForEpoch(Role.Leader role, int epoch) {
+    EpochEnd end = log.endOffsetForEpoch(epoch);
+    checkStill(role);
+    return end;
+  }
+
+  private void checkStill(Role before) {
+    Role now = replication.roleAfterChange();
+    if (now.leaderEpoch() != before.leaderEpoch()
+        || now instanceof Role.Leader != before instanceof Role.Leader) {
+      throw ReplicaErrors.notLeader(log.id());
+    }
+  }
+
+  private ReplicaRead read(FetchSpec spec, long highWatermark) throws IOException {
     LogView view = log.view();
-    Optional<EpochEnd> diverging = divergence(log, view, spec);
+    Optional<EpochEnd> diverging = divergence(view, spec);
     long stable = log.lastStableOffset(highWatermark);
     long upTo = end(view, spec, highWatermark, stable);
-    LogSlice slice = diverging.isPresent() ? LogSlice.EMPTY : slice(log, spec, upTo);
+    LogSlice slice = diverging.isPresent() ? LogSlice.EMPTY : slice(spec, upTo);
     return new ReplicaRead(slice, highWatermark, stable, view.logStartOffset(), upTo, diverging);
   }
 
   /** As {@link Replica#readNothing}. */
-  static ReplicaRead nothing(PartitionLog log, FetchSpec spec, long highWatermark) {
+  ReplicaRead nothing(FetchSpec spec, long highWatermark) {
     LogView view = log.view();
     long stable = log.lastStableOffset(highWatermark);
     return new ReplicaRead(
@@ -45,8 +108,8 @@ final class ReplicaReads {
     };
   }
 
-  /** Reads records. If the read fails or finds nothing, checks the log for damage. */
-  private static LogSlice slice(PartitionLog log, FetchSpec spec, long upTo) throws IOException {
+  /** Reads records. If the read fails or finds nothing, checks the log for corruption. */
+  private LogSlice slice(FetchSpec spec, long upTo) throws IOException {
     LogSlice slice;
     try {
       slice =
@@ -63,8 +126,8 @@ final class ReplicaReads {
     return slice;
   }
 
-  /** Checks the records for damage, and closes the read if they are damaged. */
-  static void verify(PartitionLog log, FetchSpec spec, ReplicaRead read) throws IOException {
+  /** Checks the records for corruption, and closes the read if they are corrupt. */
+  void verify(FetchSpec spec, ReplicaRead read) throws IOException {
     try {
       log.verify(spec.fetchOffset(), read.records().sizeBytes());
     } catch (IOException e) {
@@ -73,7 +136,7 @@ final class ReplicaReads {
     }
   }
 
-  private static Optional<EpochEnd> divergence(PartitionLog log, LogView view, FetchSpec spec) {
+  private Optional<EpochEnd> divergence(LogView view, FetchSpec spec) {
     if (spec.lastFetchedEpoch().isEmpty()) {
       return Optional.empty();
     }
@@ -81,11 +144,11 @@ final class ReplicaReads {
     EpochEnd end = log.endOffsetForEpoch(epoch);
     if (end.epoch() < 0 || end.endOffset() < 0) {
       throw new OffsetOutOfRangeException(
-          "%s knows no end of the epoch %s".formatted(log.id().topicPartition(), epoch));
+          "%s has no end offset for leader epoch %s".formatted(log.id().topicPartition(), epoch));
     }
     if (spec.fetchOffset() < view.logStartOffset()) {
       throw new OffsetOutOfRangeException(
-          "Offset %s is below the start %s of %s"
+          "Offset %s is below the log start offset %s of %s"
               .formatted(spec.fetchOffset(), view.logStartOffset(), log.id().topicPartition()));
     }
     return end.epoch() < epoch || end.endOffset() < spec.fetchOffset()
@@ -94,8 +157,7 @@ final class ReplicaReads {
   }
 
   /** As {@link Replica#listOffset}, below an offset. */
-  static OffsetAndTimestamp listOffset(
-      PartitionLog log, long timestampMs, long upTo, int leaderEpoch) throws IOException {
+  OffsetAndTimestamp offsetBelow(long timestampMs, long upTo, int leaderEpoch) throws IOException {
     OffsetAndTimestamp none = new OffsetAndTimestamp(-1, -1, Optional.empty());
     if (timestampMs == ListOffsetsRequest.LATEST_TIMESTAMP) {
       return at(upTo, leaderEpoch);

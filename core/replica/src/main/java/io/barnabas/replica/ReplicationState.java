@@ -11,6 +11,7 @@ import io.barnabas.replica.link.IsrProposals.IsrProposal;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -27,10 +28,15 @@ import org.slf4j.LoggerFactory;
 public final class ReplicationState {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationState.class);
 
+  /** For this long after a leadership, clients may write here, not having heard of its end. */
+  private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final PartitionLog log;
   private final ReplicaContext context;
   private final ReplicaListeners listeners = new ReplicaListeners();
-  private final LastLed lastLed;
+
+  /** When this node last led the partition, or was expected in vain to lead it. */
+  private volatile long lastLedNanos;
 
   /** The leader epoch in which an earlier proposal may still take effect; -1 if there is none. */
   private volatile int epochInDoubt;
@@ -72,7 +78,7 @@ public final class ReplicationState {
     this.context = context;
     this.epochInDoubt = epochInDoubt;
     highWatermark = log.recoveredHighWatermark();
-    lastLed = new LastLed(context.clock());
+    lastLedNanos = context.clock().nanoTime() - LATELY_NANOS;
   }
 
   public Role role() {
@@ -91,12 +97,12 @@ public final class ReplicationState {
     return role instanceof Role.Follower follower
         && follower.inSync()
         && !closed
-        && lastLed.isLongAgo();
+        && context.clock().nanoTime() - lastLedNanos >= LATELY_NANOS;
   }
 
   /** As {@link Replica#doesNotLeadSoon}. */
   void doesNotLeadSoon() {
-    lastLed.note();
+    lastLedNanos = context.clock().nanoTime();
   }
 
   public int minInsyncReplicas() {
@@ -154,7 +160,7 @@ public final class ReplicationState {
     lock.lock();
     try {
       if (epoch < ledSince || epoch > role.leaderEpoch() || !(role instanceof Role.Leader leader)) {
-        // Another node may have led in between, and this node may then have cut off the append.
+        // Another node may have led in between, and this node may then have truncated the append.
         outcome = Errors.NOT_LEADER_OR_FOLLOWER;
       } else if (reached.getAsLong() >= offset) {
         outcome = Errors.NONE;
@@ -291,7 +297,7 @@ public final class ReplicationState {
    * Takes a follower's statement about its durable records, made in a leader epoch.
    *
    * @param answered whether the follower gets records now
-   * @return whether it repeats a request whose answer had records
+   * @return whether it repeats a request whose response had records
    */
   boolean fetched(FollowerFetch follower, LogBounds bounds, int epoch, boolean answered) {
     Callbacks callbacks = new Callbacks(log.id());
@@ -345,10 +351,10 @@ public final class ReplicationState {
   }
 
   private void propose(Optional<IsrProposal> wanted, Callbacks callbacks) {
-    wanted.ifPresent(each -> callbacks.collect(() -> context.isrChanges().submit(this, each)));
+    wanted.ifPresent(each -> callbacks.collect(() -> context.isrProposer().submit(this, each)));
   }
 
-  /** Takes the answer to a proposal; null if the outcome is unknown. */
+  /** Takes the response to a proposal; null if the outcome is unknown. */
   void answered(IsrProposal proposal, @Nullable IsrAnswer answer) {
     change(
         callbacks -> {
@@ -428,7 +434,7 @@ public final class ReplicationState {
           // The log comes first, so that no append of the old role can follow the change.
           log.beginToFollow(follower.leaderEpoch());
           if (leads != null) {
-            lastLed.note();
+            lastLedNanos = context.clock().nanoTime();
           }
           leading = null;
           leaderWatermark = -1;
@@ -446,9 +452,9 @@ public final class ReplicationState {
         .addArgument(changed::inWords)
         .log("{} {}");
     if (leading != null && leading.hasFollowers()) {
-      context.isrChanges().watch(this);
+      context.isrProposer().watch(this);
     } else {
-      context.isrChanges().unwatch(this);
+      context.isrProposer().unwatch(this);
     }
   }
 
@@ -465,14 +471,18 @@ public final class ReplicationState {
         });
   }
 
-  /** Lowers the high watermark after a follower's log was cut. */
-  public void cutBack() {
+  /** Lowers the high watermark after a follower's log was truncated. */
+  public void truncated() {
     change(
         callbacks -> {
           LogView view = log.view();
           long end = view.logEndOffset();
           if (end < highWatermark) {
-            LOG.warn("{} was cut to {}, below its high watermark {}", log.id(), end, highWatermark);
+            LOG.warn(
+                "Truncated {} to offset {}, below its high watermark {}",
+                log.id(),
+                end,
+                highWatermark);
           }
           highWatermark = Math.clamp(highWatermark, view.logStartOffset(), end);
           leaderWatermark = -1;
@@ -494,7 +504,7 @@ public final class ReplicationState {
           }
           role = Role.Follower.ofNobody(role.leaderEpoch(), role.partitionEpoch());
           leading = null;
-          context.isrChanges().unwatch(this);
+          context.isrProposer().unwatch(this);
           advance(callbacks);
         });
   }

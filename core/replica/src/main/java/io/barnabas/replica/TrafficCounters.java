@@ -27,7 +27,7 @@ public final class TrafficCounters {
     READS,
     /** The writes that were refused although the client had the right node and topic. */
     FAILED_WRITES,
-    /** The reads that failed because of the disk or damaged data. */
+    /** The reads that failed because of the disk or corrupt data. */
     FAILED_READS;
 
     /** The place of this kind in an array of a topic's numbers. */

@@ -13,7 +13,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** A platform thread that runs tasks one after the other, such as those that force files. */
+/** A platform thread that runs tasks one after the other, such as those that fsync files. */
 public final class Worker {
   /** A queue that its users never fill: each submits again only when its last task has begun. */
   private static final int MAX_WAITING = 32;
@@ -71,7 +71,7 @@ public final class Worker {
       if (stopped) {
         task.refuse(stopping());
       } else if (tasks.size() >= mostWaiting) {
-        task.refuse(new TimeoutException("The node has too much to do on its disk"));
+        task.refuse(new TimeoutException("Too many tasks wait for the node's disk"));
       } else {
         tasks.add(task);
         monitor.signal();

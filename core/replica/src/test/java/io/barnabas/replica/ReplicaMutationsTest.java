@@ -84,7 +84,11 @@ class ReplicaMutationsTest {
             "to contain exactly",
             // The end of the leader's epoch is the first argument of two.
             Mutation.call(
-                REPLICA + "fetcher.FollowedPartition", "cutTo", MATH, "min", CodeBuilder::pop2)),
+                REPLICA + "fetcher.FollowedPartition",
+                "truncateDivergent",
+                MATH,
+                "min",
+                CodeBuilder::pop2)),
         SafetyRule.ofTest(
             "A restarted node does not lead on in its old leader epoch",
             EarlierEpochTest.class,

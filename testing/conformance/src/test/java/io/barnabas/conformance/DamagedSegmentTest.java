@@ -50,7 +50,7 @@ class DamagedSegmentTest {
     assertThat(subject.read(topic, 0)).isEqualTo(values);
     assertThat(subject.cluster().node(VICTIM).dataDirectory().resolveSibling("output.log"))
         .content()
-        .contains(topic.name() + "-0 is damaged and out of service here");
+        .contains(topic.name() + "-0 is corrupt and offline on this node");
   }
 
   private static Path log(ClusterSubject subject, int node, Topic topic) {

@@ -95,7 +95,7 @@ public final class BatchCursor {
 
   /**
    * Whether the batch matches its checksum; false if the file ends first. Reads small parts,
-   * because a damaged header can claim any size.
+   * because a corrupt header can claim any size.
    */
   public boolean crcHolds() throws IOException {
     int size = size();

@@ -28,9 +28,6 @@ public final class BatchFormat {
   public static final int TRANSACTIONAL = 0x10;
   public static final int CONTROL = 0x20;
 
-  /** The base timestamp is the time until which tombstones stay. */
-  public static final int DELETE_HORIZON = 0x40;
-
   private BatchFormat() {}
 
   public static int size(ByteBuffer buffer, int at) {

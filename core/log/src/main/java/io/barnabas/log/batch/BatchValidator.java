@@ -44,11 +44,11 @@ public final class BatchValidator {
     }
     while (at < end) {
       if (end - at < BatchFormat.HEADER_BYTES) {
-        throw new CorruptRecordException("A batch for " + partition + " is cut short");
+        throw new CorruptRecordException("A batch for " + partition + " is truncated");
       }
       if (batches.get(at + BatchFormat.MAGIC) != 2) {
         throw new UnsupportedForMessageFormatException(
-            "Only record batches of version 2 are taken, for " + partition);
+            "Only record batches of version 2 are accepted, for " + partition);
       }
       int size = BatchFormat.size(batches, at);
       if (size < BatchFormat.HEADER_BYTES || size > end - at) {
@@ -126,7 +126,7 @@ public final class BatchValidator {
       // Decompressors throw exceptions of any type on bad input. The checksum is right, so sending
       // the batch again cannot help.
       throw new InvalidRecordException(
-          "A compressed batch for " + partition + " does not unpack: " + e.getMessage());
+          "A compressed batch for " + partition + " cannot be decompressed: " + e.getMessage());
     }
   }
 

@@ -46,7 +46,7 @@ public final class Decompression {
     while (data.remaining() >= Integer.BYTES) {
       int length = data.getInt();
       if (length < 0 || length > data.remaining()) {
-        throw new IllegalArgumentException("a part of %s bytes is cut short".formatted(length));
+        throw new IllegalArgumentException("a block of %s bytes is truncated".formatted(length));
       }
       checkAnnounced(data.slice(data.position(), length));
       data.position(data.position() + length);
@@ -64,7 +64,7 @@ public final class Decompression {
     }
     if (length > (long) MAX_RATIO * part.remaining()) {
       throw new IllegalArgumentException(
-          "%s bytes cannot unpack to %s".formatted(part.remaining(), length));
+          "%s bytes cannot decompress to %s".formatted(part.remaining(), length));
     }
   }
 }

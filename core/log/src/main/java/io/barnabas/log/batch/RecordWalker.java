@@ -54,7 +54,7 @@ abstract class RecordWalker {
       skipField(true, end);
     }
     if (consumed != end) {
-      throw malformed("it has not the length that it gives");
+      throw malformed("its length field is wrong");
     }
   }
 
@@ -162,7 +162,7 @@ abstract class RecordWalker {
       total += limit;
       if (total > maxBytes) {
         throw new RecordTooLargeException(
-            "A batch unpacks to more than " + maxBytes + " bytes, which is the limit");
+            "A batch decompresses to more than " + maxBytes + " bytes, which is the limit");
       }
       return limit > 0;
     }

@@ -131,7 +131,7 @@ public final class Cleaner {
     }
   }
 
-  /** Whether a log that failed is still left out. A changed buffer may have room for its keys. */
+  /** Whether a log that failed is still left out. A changed buffer may have space for its keys. */
   private boolean isAside(LogParts log) {
     @Nullable CleanerOptions before = aside.get(log);
     return before != null && before.hasRoomOf(options);
@@ -141,7 +141,7 @@ public final class Cleaner {
     CleanerOptions now = options;
     try {
       if (CleaningPass.run(log, now, pace)) {
-        // More may be left if not all keys had room.
+        // More may be left if not all keys had space.
         tried.remove(log);
         // A busy log may never let the cleaner pause. The others must get their turn anyway.
         if (world.clock().nanoTime() - roundBeganNanos >= pauseNanos()) {
@@ -155,7 +155,7 @@ public final class Cleaner {
     } catch (UncleanableException e) {
       setAside(log, now, e);
     } catch (CorruptLogException e) {
-      LOG.error("{} is not compacted, as it is damaged: {}", log.context().id, e.getMessage());
+      LOG.error("{} is not compacted, as it is corrupt: {}", log.context().id, e.getMessage());
     } catch (KafkaStorageException e) {
       LOG.warn("{} is not compacted: {}", log.context().id, e.getMessage());
     } catch (IOException e) {
@@ -171,7 +171,8 @@ public final class Cleaner {
 
   private void setAside(LogParts log, CleanerOptions now, Throwable reason) {
     LOG.error(
-        "{} is not compacted until it is opened anew or log.cleaner.dedupe.buffer.size is changed",
+        "{} is not compacted until it is reopened or log.cleaner.dedupe.buffer.size is"
+            + " changed",
         log.context().id,
         reason);
     aside.put(log, now);

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts a log once. First reads the dirty records and notes the newest one of each key, as far
- * as there is room for keys. Then rewrites all segments up to there without the records that have
+ * as there is space for keys. Then rewrites all segments up to there without the records that have
  * newer ones.
  */
 public final class CleaningPass {
@@ -113,7 +113,7 @@ public final class CleaningPass {
     return map;
   }
 
-  /** Adds a batch's keys to the map; whether they had room. */
+  /** Adds a batch's keys to the map; whether they had space. */
   private boolean takeKeys(
       Segment segment, ByteBuffer batch, long from, OffsetMap map, CleanedTransactions seen)
       throws UncleanableException {

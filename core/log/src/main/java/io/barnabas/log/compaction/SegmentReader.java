@@ -75,7 +75,7 @@ final class SegmentReader {
           pay(batch.size());
           ByteBuffer whole = batch.whole();
           if (whole == null || !BatchFormat.crcHolds(whole, batch.at())) {
-            throw damaged(segment, batch.baseOffset());
+            throw corrupt(segment, batch.baseOffset());
           }
           boolean last = batch.position() + batch.size() == size;
           return batches.take(whole.slice(batch.at(), batch.size()), last);
@@ -91,7 +91,7 @@ final class SegmentReader {
       boolean more = true;
       while (more && at < size) {
         if (!advance(segment, cursor, next) || !cursor.isPlausible(next)) {
-          throw damaged(segment, next);
+          throw corrupt(segment, next);
         }
         at += cursor.size();
         next = cursor.lastOffset() + 1;
@@ -134,9 +134,9 @@ final class SegmentReader {
   /**
    * Has the log verify a batch that this reader could not read.
    *
-   * @throws CorruptLogException if the log is damaged
+   * @throws CorruptLogException if the log is corrupt
    */
-  private UncleanableException damaged(Segment segment, long offset)
+  private UncleanableException corrupt(Segment segment, long offset)
       throws CorruptLogException, CleaningAbortedException {
     verify(segment, offset, 1);
     return new UncleanableException(
@@ -147,7 +147,7 @@ final class SegmentReader {
       throws CorruptLogException, CleaningAbortedException {
     if (!log.lifecycle().isUsable()
         || log.segments().state().segments().stream().noneMatch(s -> s == segment)) {
-      throw new CleaningAbortedException("a segment was cut or removed");
+      throw new CleaningAbortedException("a segment was truncated or removed");
     }
     var _ = log.verification().verify(offset, mostBytes);
   }

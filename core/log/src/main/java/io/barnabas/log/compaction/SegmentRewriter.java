@@ -45,10 +45,10 @@ final class SegmentRewriter {
   }
 
   /**
-   * Writes and forces the new segment. The caller must replace the old ones by it or discard it.
+   * Writes and fsyncs the new segment. The caller must replace the old ones by it or discard it.
    *
    * @param group the old segments, without a gap
-   * @throws NotWrittenException if the disk has no room for the new segment, which is removed
+   * @throws NotWrittenException if the disk has no space for the new segment, which is removed
    */
   static Segment rewrite(
       LogParts log, SegmentReader reader, CleanedBatches batches, List<Segment> group)

@@ -79,7 +79,7 @@ public final class BrokerEpochs {
     }
     Matcher matcher = EPOCH.matcher(String.join("\n", AtomicFiles.readLines(disk, file)));
     if (!matcher.find()) {
-      LOG.warn("{} names no epoch of a broker", file);
+      LOG.warn("{} has no valid broker epoch", file);
       return OptionalLong.of(NONE);
     }
     return OptionalLong.of(Long.parseLong(matcher.group(1)));

@@ -10,7 +10,7 @@ public interface CheckpointedLog {
   /** Where the log starts. */
   long startOffset();
 
-  /** The offset from which on a start after a crash checks the log. */
+  /** The offset from which on recovery checks the log. */
   long recoveryPoint();
 
   /** Empty while nothing gives the log its high watermark. */

@@ -32,7 +32,7 @@ public final class CleanerCheckpoint {
   // Under the lock.
   private Map<TopicPartition, Long> written = Map.of();
 
-  /** Reads a directory's file. A damaged one counts as empty. */
+  /** Reads a directory's file. A corrupt one counts as empty. */
   public CleanerCheckpoint(Disk disk, Path directory) throws IOException {
     this.disk = disk;
     file = directory.resolve(FILE);
@@ -70,7 +70,7 @@ public final class CleanerCheckpoint {
    *
    * @throws NotWrittenException if the disk is full; the file keeps a value that is too high
    */
-  public void cut(TopicPartition partition, long end) throws IOException {
+  public void truncate(TopicPartition partition, long end) throws IOException {
     lock.lock();
     try {
       if (Math.max(known.getOrDefault(partition, 0L), written.getOrDefault(partition, 0L)) > end) {

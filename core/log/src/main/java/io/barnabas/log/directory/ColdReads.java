@@ -49,7 +49,7 @@ public final class ColdReads {
   }
 
   /**
-   * Finds batches, and reads them into the system's memory if they are not there.
+   * Finds batches, and reads them into the page cache if they are not there.
    *
    * @param inMemory whether they seem to be there; the search then runs on the caller's thread
    * @throws KafkaStorageException if the JVM is out of memory outside the heap
@@ -59,7 +59,7 @@ public final class ColdReads {
       return inMemory ? search.run() : readElsewhere(search);
     } catch (OutOfMemoryError e) {
       // A full heap ends the process, so this is memory outside the heap, which may be free again
-      // soon. An IOException would make the caller look for damage, which needs memory, too.
+      // soon. An IOException would make the caller look for corruption, which needs memory, too.
       throw new KafkaStorageException("There is no memory to read the records", e);
     }
   }

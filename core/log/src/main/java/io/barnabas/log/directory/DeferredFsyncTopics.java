@@ -151,7 +151,8 @@ public final class DeferredFsyncTopics {
         retain(fewer);
       }
     } catch (NotWrittenException e) {
-      LOG.info("The list of unforced topics stays longer than needed: {}", e.getMessage());
+      LOG.info(
+          "The list of topics with deferred fsync stays longer than needed: {}", e.getMessage());
     } finally {
       lock.unlock();
     }

@@ -49,7 +49,7 @@ public final class DirectoryFailure {
   /** Notes a failure. The caller throws the result. */
   public KafkaStorageException fail(IOException cause) {
     if (failure.compareAndSet(Optional.empty(), Optional.of(cause))) {
-      LOG.error("The data directory {} has failed and takes nothing more", path, cause);
+      LOG.error("The data directory {} has failed and accepts no more writes", path, cause);
       failed.complete(cause);
       // The caller may hold locks, and the housekeeper may wait for the disk.
       thread.set(Optional.of(world.threads().startPlatform("barnabas-log-failed", afterFailure)));

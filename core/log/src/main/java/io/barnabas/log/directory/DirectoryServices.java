@@ -37,7 +37,7 @@ public final class DirectoryServices {
   private final Housekeeper housekeeper;
   private final DiskSpaceGuard room;
   private volatile LogDirectoryOptions options;
-  private volatile Optional<CorruptionListener> damageListener = Optional.empty();
+  private volatile Optional<CorruptionListener> corruptionListener = Optional.empty();
 
   /**
    * Starts the threads.
@@ -118,7 +118,7 @@ public final class DirectoryServices {
     return flusher;
   }
 
-  /** Forces logs whose records are safe in the journal. */
+  /** Fsyncs logs whose records are safe in the journal. */
   public Flusher backgroundFlusher() {
     return backgroundFlusher;
   }
@@ -150,14 +150,14 @@ public final class DirectoryServices {
     return failure.fail(cause);
   }
 
-  /** Has one listener hear of damage that is found from now on. */
-  public void onDamage(CorruptionListener listener) {
-    damageListener = Optional.of(listener);
+  /** Has one listener hear of corruption that is found from now on. */
+  public void onCorruption(CorruptionListener listener) {
+    corruptionListener = Optional.of(listener);
   }
 
-  /** A log was found damaged. */
-  public void foundDamage(TopicIdPartition id, CorruptLogException damage) {
-    damageListener.ifPresent(listener -> listener.damaged(id, damage));
+  /** A log was found corrupt. */
+  public void foundCorruption(TopicIdPartition id, CorruptLogException corruption) {
+    corruptionListener.ifPresent(listener -> listener.corrupt(id, corruption));
   }
 
   /** Whether a partition's log in a folder is a copy that has not taken the partition's place. */
@@ -168,8 +168,8 @@ public final class DirectoryServices {
   /**
    * Before a log takes these settings.
    *
-   * @throws KafkaStorageException if the log must not take them, because a start after a crash
-   *     would not know of them
+   * @throws KafkaStorageException if the log must not take them, because recovery would not know of
+   *     them
    */
   public void noteSettings(TopicIdPartition id, LogConfig config) {
     try {
@@ -181,7 +181,7 @@ public final class DirectoryServices {
     }
   }
 
-  /** Writes a file for which room is kept when the disk is full. */
+  /** Writes a file for which space is kept when the disk is full. */
   void write(ReservedSpace.Writing writing) throws IOException {
     reserve.write(writing);
   }
@@ -206,7 +206,8 @@ public final class DirectoryServices {
       checkNotFailed();
       reserve.write(() -> files.bounds().writeStarts(raised, open));
     } catch (NotWrittenException e) {
-      throw new KafkaStorageException("The disk is too full to note where logs start", e);
+      throw new KafkaStorageException(
+          "The disk is too full to checkpoint the log start offsets", e);
     } catch (IOException e) {
       throw fail(e);
     }
@@ -218,7 +219,7 @@ public final class DirectoryServices {
     }
   }
 
-  /** Forces the waiting logs, and ends the threads. */
+  /** Fsyncs the waiting logs, and ends the threads. */
   public void stop() {
     housekeeper.stop();
     journal.stop();

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 
 /**
  * A file that exists from a failure of the directory until its next clean stop. After a failed
- * force the bytes are readable in the system's memory, but the system may never write them to disk.
- * A start that finds the file therefore rewrites the end of each log first.
+ * fsync the bytes are readable in the page cache, but the system may never write them to disk. A
+ * recovery that finds the file therefore rewrites the end of each log first.
  *
- * <p>The file is not forced: a power loss that takes it takes the system's memory, too.
+ * <p>The file is not fsynced: a power loss that takes it takes the page cache, too.
  */
 public final class FailureMarker {
   private final Disk disk;

@@ -29,7 +29,7 @@ public final class HighWatermarkCheckpoint {
   private final Map<TopicPartition, Long> known = new HashMap<>();
   private Map<TopicPartition, Long> written = Map.of();
 
-  /** Reads a directory's file. A damaged one counts as empty. */
+  /** Reads a directory's file. A corrupt one counts as empty. */
   public HighWatermarkCheckpoint(Disk disk, Path directory) throws IOException {
     this.disk = disk;
     file = directory.resolve(FILE);
@@ -37,7 +37,7 @@ public final class HighWatermarkCheckpoint {
       known.putAll(AtomicFiles.readOffsets(disk, file));
       written = Map.copyOf(known);
     } catch (MalformedFileException e) {
-      LOG.warn("The checkpoint is not used, and written anew: {}", e.getMessage());
+      LOG.warn("The checkpoint is ignored and rewritten: {}", e.getMessage());
     }
   }
 
@@ -75,7 +75,7 @@ public final class HighWatermarkCheckpoint {
   }
 
   /** Lowers the high watermark of a log to its new end. */
-  public void cut(TopicPartition partition, long end) throws IOException {
+  public void truncate(TopicPartition partition, long end) throws IOException {
     lock.lock();
     try {
       if (Math.max(known.getOrDefault(partition, 0L), written.getOrDefault(partition, 0L)) > end) {

@@ -61,14 +61,14 @@ public final class OffsetCheckpoints {
     try {
       return Optional.of(AtomicFiles.readOffsets(disk, directory.resolve(name)));
     } catch (MalformedFileException e) {
-      LOG.warn("The checkpoint is not used, and written anew: {}", e.getMessage());
+      LOG.warn("The checkpoint is ignored and rewritten: {}", e.getMessage());
       return Optional.empty();
     }
   }
 
   /**
    * Replaces lost recovery points. Each is the begin of the log's last segment, because only that
-   * one can be torn: damage in an earlier segment must not pass for a torn end.
+   * one can be torn: corruption in an earlier segment must not pass for a torn end.
    */
   private void assumeRecoveryPoints(List<StoredPartition> all) throws IOException {
     for (StoredPartition stored : all) {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class PartitionFolders {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFolders.class);
   private static final String METADATA = "partition.metadata";
-  private static final String DAMAGED = "-damaged";
+  private static final String CORRUPT = "-damaged";
   private static final String FUTURE = "-future";
   private static final String STRAY = "-stray";
 
@@ -63,14 +63,14 @@ public final class PartitionFolders {
   }
 
   /**
-   * As {@code StrayFolders.setAside}, with the topics' names as far as a folder's name has room for
-   * them.
+   * As {@code StrayFolders.setAside}, with the topics' names as far as a folder's name has space
+   * for them.
    */
   public List<StoredPartition> setAside() throws IOException {
     return stored(SET_ASIDE);
   }
 
-  /** Copies that name no partition, because they were hardly begun or are damaged. */
+  /** Copies that name no partition, because they were hardly begun or are corrupt. */
   public List<Path> unusableFutures() throws IOException {
     Set<Path> usable = futures().stream().map(StoredPartition::folder).collect(toSet());
     return disk.list(directory).stream()
@@ -105,9 +105,9 @@ public final class PartitionFolders {
     return directory.resolve(id.topic() + "-" + id.partition());
   }
 
-  /** The folder that keeps the damaged files of a partition. */
-  public Path damaged(TopicIdPartition id) {
-    return renamed(of(id), "." + id.topicId() + DAMAGED);
+  /** The folder that keeps the corrupt files of a partition. */
+  public Path corrupt(TopicIdPartition id) {
+    return renamed(of(id), "." + id.topicId() + CORRUPT);
   }
 
   /** The folder of the copy that is to take a partition's place. */
@@ -126,7 +126,7 @@ public final class PartitionFolders {
   }
 
   /**
-   * Whether a folder belongs to a partition. A folder with a damaged file counts as the
+   * Whether a folder belongs to a partition. A folder with a corrupt file counts as the
    * partition's.
    */
   public boolean isOf(Path folder, TopicIdPartition id) throws IOException {

@@ -31,7 +31,7 @@ public final class AtomicFiles {
   /**
    * Replaces a file; when this returns, the new content survives a power loss.
    *
-   * @throws NotWrittenException if there is no room for it, or too many files are open: a power
+   * @throws NotWrittenException if there is no space for it, or too many files are open: a power
    *     loss leaves the old or the new one
    */
   public static void replace(Disk disk, Path target, ByteBuffer content) throws IOException {
@@ -184,7 +184,7 @@ public final class AtomicFiles {
       throw new MalformedFileException(path + " is not a checkpoint of version 0");
     }
     if (!lines.get(1).equals(Integer.toString(lines.size() - 2))) {
-      throw new MalformedFileException(path + " has not as many entries as it says");
+      throw new MalformedFileException(path + " has a wrong entry count");
     }
     List<String[]> entries = new ArrayList<>(lines.size());
     for (String line : lines.subList(2, lines.size())) {

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the disk has room for more records. It refuses them shortly before the disk is
+ * Decides whether the disk has space for more records. It refuses them shortly before the disk is
  * full, so that starts, truncations and deletions can still write their small files. Thread-safe.
  */
 public final class DiskSpaceGuard {
@@ -35,8 +35,8 @@ public final class DiskSpaceGuard {
   private static final long MOST_BYTES = 64L << 20;
 
   /**
-   * How long a full disk must have room before it takes records again. Each deletion gives it room
-   * for a moment.
+   * How long a full disk must have space before it takes records again. Each deletion gives it
+   * space for a moment.
    */
   private static final long DISTRUST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -68,8 +68,8 @@ public final class DiskSpaceGuard {
   }
 
   /**
-   * How many bytes records leave free. A start after a crash may have to write the records that
-   * only the journal has.
+   * How many bytes records leave free. Recovery may have to write the records that only the journal
+   * has.
    */
   private long reserved() throws IOException {
     long least = Math.min(RESERVED_BYTES, disk.totalBytes(directory) / RESERVED_PART);
@@ -81,15 +81,15 @@ public final class DiskSpaceGuard {
     return disk.usableBytes(directory) > 4 * reserved();
   }
 
-  /** Whether the disk had no room for records at the last look. Never waits. */
+  /** Whether the disk had no space for records at the last look. Never waits. */
   public boolean isFull() {
     return full;
   }
 
   /**
    * Looks at the free space. After a refusal clients may send nothing more, and no append would
-   * notice new room. So the housekeeper looks again until the disk has had twice the reserved space
-   * for a while.
+   * notice new space. So the housekeeper looks again until the disk has had twice the reserved
+   * space for a while.
    */
   private void look() {
     looking.set(false);
@@ -125,7 +125,7 @@ public final class DiskSpaceGuard {
    * Before compaction writes a copy of records. A copy gets only space that new records do not need
    * soon.
    *
-   * @throws NotWrittenException if the disk has too little room
+   * @throws NotWrittenException if the disk has too little space
    */
   public void takeForCopy(int bytes) throws IOException {
     if (disk.usableBytes(directory) - bytes <= 2 * reserved()) {
@@ -141,7 +141,7 @@ public final class DiskSpaceGuard {
   /**
    * Before new records are written.
    *
-   * @throws NotWrittenException if the disk has too little room
+   * @throws NotWrittenException if the disk has too little space
    */
   public void take(int bytes) throws NotWrittenException {
     long now = clock.nanoTime();

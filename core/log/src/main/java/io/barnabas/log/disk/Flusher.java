@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forces logs: all that comes to a log while it is forced shares the next force. Several logs are
- * forced at the same time, by a few platform threads, because a file system makes forces that come
+ * Fsyncs logs: all that comes to a log while it is fsynced shares the next fsync. Several logs are
+ * fsynced at the same time, by a few platform threads, because a file system makes fsyncs that come
  * together durable together.
  */
 public final class Flusher {
   private static final int MAX_THREADS = 8;
 
-  /** One background thread forces up to this many waiting logs in turn. */
+  /** One background thread fsyncs up to this many waiting logs in turn. */
   private static final int FEW_LOGS = 8;
 
   /** A log's state in the flusher. */
@@ -27,18 +27,18 @@ public final class Flusher {
     NONE,
     /** The log waits for a thread. */
     WAITS,
-    /** A thread forces it. */
-    FORCED,
-    /** A thread forces it, and it has to be forced again after that. */
-    FORCED_AND_WAITS
+    /** A thread fsyncs it. */
+    FLUSHING,
+    /** A thread fsyncs it, and it has to be fsynced again after that. */
+    FLUSHING_AND_WAITS
   }
 
-  /** A log that the flusher forces. */
-  public interface Forced {
+  /** A log that the flusher fsyncs. */
+  public interface Flushable {
     /** Belongs to the flusher; NONE at first. */
     AtomicReference<Turn> turn();
 
-    /** Forces all that came before. */
+    /** Fsyncs all that came before. */
     void flush();
   }
 
@@ -46,7 +46,7 @@ public final class Flusher {
   private final String name;
   private final int mostInTurn;
   private final Monitor monitor;
-  private final Deque<Forced> queue = new ArrayDeque<>();
+  private final Deque<Flushable> queue = new ArrayDeque<>();
   private final List<WorldThread> threads = new ArrayList<>();
   private int idle;
   private int forcing;
@@ -59,37 +59,37 @@ public final class Flusher {
     monitor = world.threads().newMonitor();
   }
 
-  /** For forces that producers wait for. Each begins as soon as a thread is free. */
+  /** For fsyncs that producers wait for. Each begins as soon as a thread is free. */
   public static Flusher awaited(World world) {
     return new Flusher(world, "barnabas-flusher", 0);
   }
 
   /**
-   * For forces that no producer waits for. A write to the journal waits for all bytes that the disk
-   * was given before. So a few logs are forced in turn, and the journal writes between them.
+   * For fsyncs that no producer waits for. A write to the journal waits for all bytes that the disk
+   * was given before. So a few logs are fsynced in turn, and the journal writes between them.
    */
   public static Flusher inBackground(World world) {
     return new Flusher(world, "barnabas-background-flusher", FEW_LOGS);
   }
 
-  /** Has all appended bytes of a log forced soon. */
-  public void add(Forced log) {
+  /** Has all appended bytes of a log fsynced soon. */
+  public void add(Flushable log) {
     while (true) {
       Turn turn = log.turn().get();
-      if (turn == Turn.WAITS || turn == Turn.FORCED_AND_WAITS) {
+      if (turn == Turn.WAITS || turn == Turn.FLUSHING_AND_WAITS) {
         return;
       }
       if (turn == Turn.NONE && log.turn().compareAndSet(turn, Turn.WAITS)) {
         enqueue(log);
         return;
       }
-      if (turn == Turn.FORCED && log.turn().compareAndSet(turn, Turn.FORCED_AND_WAITS)) {
+      if (turn == Turn.FLUSHING && log.turn().compareAndSet(turn, Turn.FLUSHING_AND_WAITS)) {
         return;
       }
     }
   }
 
-  private void enqueue(Forced log) {
+  private void enqueue(Flushable log) {
     monitor.lock();
     try {
       queue.add(log);
@@ -111,11 +111,11 @@ public final class Flusher {
   }
 
   private void run() {
-    for (Forced log = take(0); log != null; log = take(1)) {
-      // Set before the flush, so that an append from here on is forced again.
-      log.turn().set(Turn.FORCED);
+    for (Flushable log = take(0); log != null; log = take(1)) {
+      // Set before the flush, so that an append from here on is fsynced again.
+      log.turn().set(Turn.FLUSHING);
       log.flush();
-      if (!log.turn().compareAndSet(Turn.FORCED, Turn.NONE)) {
+      if (!log.turn().compareAndSet(Turn.FLUSHING, Turn.NONE)) {
         log.turn().set(Turn.WAITS);
         enqueue(log);
       }
@@ -123,11 +123,11 @@ public final class Flusher {
   }
 
   /**
-   * The next to be forced; null once it was stopped and nothing is left for this thread.
+   * The next to be fsynced; null once it was stopped and nothing is left for this thread.
    *
-   * @param ended how many forces this thread has just ended
+   * @param ended how many fsyncs this thread has just ended
    */
-  private @Nullable Forced take(int ended) {
+  private @Nullable Flushable take(int ended) {
     monitor.lock();
     try {
       forcing -= ended;
@@ -146,7 +146,7 @@ public final class Flusher {
     }
   }
 
-  /** Takes no more logs, forces the waiting logs, and ends. */
+  /** Takes no more logs, fsyncs the waiting logs, and ends. */
   public void stop() {
     List<WorldThread> all;
     monitor.lock();

@@ -89,7 +89,7 @@ public final class Housekeeper {
       try {
         task.run();
       } catch (NotWrittenException e) {
-        LOG.warn("A write to the data directory is put off: {}", e.getMessage());
+        LOG.warn("A write to the data directory is postponed: {}", e.getMessage());
       } catch (TooManyFilesException e) {
         LOG.warn("A task of the data directory is tried again soon: {}", e.getMessage());
         later(RETRY_MS, task);

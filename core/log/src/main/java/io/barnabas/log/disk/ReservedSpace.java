@@ -39,7 +39,7 @@ public final class ReservedSpace {
     return Math.min(BYTES, disk.totalBytes(directory) / PART);
   }
 
-  /** When a node starts: frees the space if the disk has less room than that. */
+  /** When a node starts: frees the space if the disk has less space than that. */
   public void open() throws IOException {
     if (disk.usableBytes(directory) < bytes()) {
       var _ = giveBack();
@@ -79,7 +79,7 @@ public final class ReservedSpace {
         return false;
       }
       disk.delete(file);
-      LOG.warn("The disk of {} is full: the node gives up its reserved space", directory);
+      LOG.warn("The disk of {} is full: the node releases its reserved space", directory);
       return true;
     } finally {
       lock.unlock();
@@ -87,9 +87,9 @@ public final class ReservedSpace {
   }
 
   /**
-   * Reserves the space again if it was freed. Call this only while the disk has ample room.
+   * Reserves the space again if it was freed. Call this only while the disk has ample space.
    *
-   * @throws NotWrittenException if the disk has too little room
+   * @throws NotWrittenException if the disk has too little space
    */
   public void replenish() throws IOException {
     lock.lock();

@@ -111,7 +111,7 @@ final class AbortCheck implements Closeable {
     return aborts[0];
   }
 
-  /** Takes damage in place of a batch, which may have been any marker. */
+  /** Takes corruption in place of a batch, which may have been any marker. */
   void gap() throws IOException {
     open.clear();
     close();

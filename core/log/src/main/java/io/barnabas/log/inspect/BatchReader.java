@@ -17,8 +17,8 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a segment's file from its beginning, batch by batch, and reports damage. Behind damage it
- * searches for the next good batch. For one thread.
+ * Reads a segment's file from its beginning, batch by batch, and reports corruption. Behind
+ * corruption it searches for the next good batch. For one thread.
  */
 public final class BatchReader implements Closeable {
   private static final int CHUNK_BYTES = 256 * 1024;
@@ -64,7 +64,7 @@ public final class BatchReader implements Closeable {
     return end;
   }
 
-  /** The next batch or damage in the file; empty at its end. */
+  /** The next batch or corruption in the file; empty at its end. */
   public Optional<SegmentRegion> next() throws IOException {
     if (next >= end) {
       return Optional.empty();
@@ -96,7 +96,7 @@ public final class BatchReader implements Closeable {
     boolean possible = header != null && header.isPossible(segmentBase, end - next);
     BatchHeader later = null;
     if (header != null && possible) {
-      // First behind the damaged batch, whose length may be right: its records may look like
+      // First behind the corrupt batch, whose length may be right: its records may look like
       // batches.
       later = goodAt(position + header.sizeBytes());
       next = position + header.sizeBytes();
@@ -197,7 +197,7 @@ public final class BatchReader implements Closeable {
   /**
    * Reads the records of a good batch in turn, unpacked piece by piece.
    *
-   * @throws CorruptFileException if a record is damaged; the taker had the records before it
+   * @throws CorruptFileException if a record is corrupt; the taker had the records before it
    */
   public void records(BatchHeader header, RecordTaker taker) throws IOException {
     ByteBuffer batch = ByteBuffer.allocate(header.sizeBytes());

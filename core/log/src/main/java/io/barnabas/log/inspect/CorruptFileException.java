@@ -2,7 +2,7 @@ package io.barnabas.log.inspect;
 
 import java.io.IOException;
 
-/** Damage that ends the reading of a file. */
+/** Corruption that ends the reading of a file. */
 public final class CorruptFileException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -13,7 +13,7 @@ public final class CorruptFileException extends IOException {
     this.damage = damage;
   }
 
-  /** The damage and its place. */
+  /** The corruption and its place. */
   public Corruption damage() {
     return damage;
   }

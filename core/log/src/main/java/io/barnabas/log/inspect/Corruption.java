@@ -3,19 +3,19 @@ package io.barnabas.log.inspect;
 import java.nio.file.Path;
 
 /**
- * Damage in a file.
+ * Corruption in a file.
  *
- * @param position the first damaged byte, as far as that is known
- * @param bytes the number of damaged bytes; -1 if unknown
- * @param firstOffset the first offset that may be damaged; -1 if there is none
- * @param lastOffset the last offset that may be damaged; -1 if unknown
+ * @param position the first corrupt byte, as far as that is known
+ * @param bytes the number of corrupt bytes; -1 if unknown
+ * @param firstOffset the first offset that may be corrupt; -1 if there is none
+ * @param lastOffset the last offset that may be corrupt; -1 if unknown
  * @param what the problem, such as {@code does not match its checksum}
  */
 public record Corruption(
     Path file, long position, long bytes, long firstOffset, long lastOffset, String what)
     implements SegmentRegion {
 
-  /** Damage that has no offsets. */
+  /** Corruption that has no offsets. */
   static Corruption of(Path file, long position, String what) {
     return new Corruption(file, position, -1, -1, -1, what);
   }

@@ -32,7 +32,7 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
   /** Takes the next good batch. */
   abstract void batch(BatchHeader batch) throws IOException;
 
-  /** Takes damage in place of a batch. */
+  /** Takes corruption in place of a batch. */
   abstract void gap(Corruption gap) throws IOException;
 
   /** The error of an entry behind the last batch; null if it may be right. */

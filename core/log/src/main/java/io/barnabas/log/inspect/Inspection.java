@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * Reads whole files of logs, compares them with their checksums and with each other, and reports
- * damage at once. For one thread.
+ * corruption at once. For one thread.
  */
 public final class Inspection {
   private static final String EPOCHS = "leader-epoch-checkpoint";
@@ -28,7 +28,7 @@ public final class Inspection {
   /** The offset behind the last good batch of the last segment. */
   private long endOffset;
 
-  /** Inspects files on a disk, and reports damage to the listener. */
+  /** Inspects files on a disk, and reports corruption to the listener. */
   public Inspection(Disk disk, Consumer<Corruption> listener) {
     this.disk = disk;
     this.listener = listener;
@@ -173,7 +173,7 @@ public final class Inspection {
         case OFFSETS -> SmallFiles.offsets(disk, file);
         case PROPERTIES -> properties(file);
         case JOURNAL -> {
-          // Only a start can tell a round that is torn from one that was overwritten.
+          // Only recovery can tell a round that is torn from one that was overwritten.
         }
         default -> throw new IllegalArgumentException(file + " is of a segment");
       }
@@ -280,7 +280,7 @@ public final class Inspection {
   }
 
   /**
-   * The epochs of a file; empty if it is damaged, which is reported when that file is inspected.
+   * The epochs of a file; empty if it is corrupt, which is reported when that file is inspected.
    */
   private List<SmallFiles.EpochStart> epochs(Path file) throws IOException {
     try {

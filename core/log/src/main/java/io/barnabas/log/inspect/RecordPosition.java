@@ -18,7 +18,7 @@ public record RecordPosition(Path file, BatchHeader batch, long offset, long tim
   /**
    * The first record of a segment at or above an offset; empty if there is none.
    *
-   * @param passed gets the damage before that record, which may have had an earlier one
+   * @param passed gets the corruption before that record, which may have had an earlier one
    */
   public static Optional<RecordPosition> ofOffset(
       Disk disk, Path file, long offset, Consumer<Corruption> passed) throws IOException {

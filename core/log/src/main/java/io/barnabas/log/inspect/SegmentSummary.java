@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * @param lastOffset of the last good batch; -1 if there is none
  * @param firstTimestampMs of the first good batch; -1 if there is none
  * @param maxTimestampMs the greatest of any good batch; -1 if there is none
- * @param damaged the number of damaged places
+ * @param damaged the number of corrupt places
  */
 public record SegmentSummary(
     Path file,
@@ -33,7 +33,7 @@ public record SegmentSummary(
         now =
             switch (piece.get()) {
               case BatchHeader batch -> now.with(batch);
-              case Corruption damage -> now.withDamage();
+              case Corruption damage -> now.withCorruption();
             };
       }
       return now;
@@ -53,7 +53,7 @@ public record SegmentSummary(
         damaged);
   }
 
-  private SegmentSummary withDamage() {
+  private SegmentSummary withCorruption() {
     return new SegmentSummary(
         file,
         sizeBytes,

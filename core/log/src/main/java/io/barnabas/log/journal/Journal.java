@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * The journal of one data directory. Logs add the bytes that they have just appended to their own
  * files. One write brings all that waits to the disk, and then each log hears how far it is there.
  *
- * <p>A log whose bytes the journal does not take has its file forced instead: while there is no
+ * <p>A log whose bytes the journal does not take has its file fsynced instead: while there is no
  * journal yet, for very large batches, and when the journal is full. So no append waits for the
- * journal with a lock that a force needs. Thread-safe.
+ * journal with a lock that an fsync needs. Thread-safe.
  */
 public final class Journal {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -308,17 +308,17 @@ public final class Journal {
   /**
    * The log's own files have all up to an entry on the disk, or they are not wanted any more.
    *
-   * @param entry from {@link JournalledLog#newestEntry} before the files were forced
+   * @param entry from {@link JournalledLog#newestEntry} before the files were fsynced
    */
   public void forced(JournalledLog log, long entry) {
     log.forced(entry);
-    keeper.hasForced();
+    keeper.hasFsynced();
   }
 
   /**
    * Keeps a replay from writing a log's entries for segments and positions before these. Call it
    * before anything but an append changes the log's files. When it returns, a crash does not change
-   * that. The caller must hold no lock that forcing needs, unless {@link #forced} was told of all
+   * that. The caller must hold no lock that fsyncing needs, unless {@link #forced} was told of all
    * entries of this log.
    *
    * @throws IOException if the journal has failed
@@ -340,12 +340,12 @@ public final class Journal {
 
   /**
    * Like {@link #forget}, for all entries of a closed log that is to be loaded again: the load may
-   * cut it. Its files are forced first.
+   * truncate it. Its files are fsynced first.
    */
   public void settle(JournalledLog closed) throws IOException {
-    if (!closed.isForced()) {
+    if (!closed.isFsynced()) {
       files.force(closed);
-      keeper.hasForced();
+      keeper.hasFsynced();
     }
     forget(closed, Long.MAX_VALUE, 0);
   }
@@ -402,7 +402,7 @@ public final class Journal {
     return ring.usedBytes();
   }
 
-  /** Takes and writes nothing more: no log is forced any more, so there would be no room. */
+  /** Takes and writes nothing more: no log is fsynced any more, so there would be no space. */
   public void end() {
     monitor.lock();
     try {
@@ -443,7 +443,7 @@ public final class Journal {
    * start replays it.
    */
   public void remove() throws IOException {
-    if (knownLogs().stream().allMatch(JournalledLog::isForced)) {
+    if (knownLogs().stream().allMatch(JournalledLog::isFsynced)) {
       keeper.removeFiles();
     }
   }

@@ -28,7 +28,7 @@ public final class JournalContent {
 
   private JournalContent() {}
 
-  /** What a start would find missing in a directory's journal; empty if nothing. */
+  /** What recovery would find missing in a directory's journal; empty if nothing. */
   public static Optional<String> corruption(Disk disk, Path directory) throws IOException {
     try {
       Optional<String> found = scan(disk, directory);

@@ -20,8 +20,8 @@ record JournalEntry(Uuid topicId, String folder, long baseOffset, int position, 
   static final int PLACE_BYTES = 16;
 
   /**
-   * An entry without bytes is in so many rounds. If damage took the only one, a replay would write
-   * old records over the newer ones that have their place.
+   * An entry without bytes is in so many rounds. If corruption took the only one, a replay would
+   * write old records over the newer ones that have their place.
    */
   static final int FORGETTING_COPIES = 2;
 

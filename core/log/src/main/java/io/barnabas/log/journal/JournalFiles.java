@@ -25,7 +25,7 @@ final class JournalFiles {
   /** While it exists, the journal's files are not replayed but removed. */
   private static final String SPENT = "journal.spent";
 
-  /** There is another file only where there is room for so many. */
+  /** There is another file only where there is space for so many. */
   private static final int ROOM_IN_FILES = 64;
 
   private final WatchedDisk disk;
@@ -48,7 +48,7 @@ final class JournalFiles {
   /**
    * Makes another file.
    *
-   * @throws IOException if it cannot be made, or takes room that records need
+   * @throws IOException if it cannot be made, or takes space that records need
    */
   RingFile make() throws IOException {
     if (disk.usableBytes(directory) < (long) ROOM_IN_FILES * options.fileBytes()) {
@@ -88,7 +88,7 @@ final class JournalFiles {
       disk.rename(file, file.resolveSibling(file.getFileName() + GIVEN_UP));
     }
     disk.forceDirectory(directory);
-    // Also those of a start that was cut short.
+    // Also those of a start that was interrupted.
     for (Path name : givenUp(disk, directory)) {
       try (DiskFile opened = disk.openForAppend(directory.resolve(name))) {
         opened.truncate(0);
@@ -153,13 +153,13 @@ final class JournalFiles {
     removeAll(disk, directory);
   }
 
-  /** Forces the files of a log that is closed. */
+  /** Fsyncs the files of a log that is closed. */
   void force(JournalledLog log) throws IOException {
     force(log, disk);
   }
 
   /** The same when nothing waits for it, so that a slow disk does not count as hung. */
-  void forceInBackground(JournalledLog log) throws IOException {
+  void fsyncInBackground(JournalledLog log) throws IOException {
     force(log, disk.unwatched());
   }
 

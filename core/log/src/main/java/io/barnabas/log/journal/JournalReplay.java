@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * After a crash, writes the journal's records into the logs' own files, forces these, and removes
- * the journal. If that is interrupted, the next start does it again.
+ * After a crash, writes the journal's records into the logs' own files, fsyncs these, and removes
+ * the journal. If that is interrupted, the next restart does it again.
  *
  * <p>Segments that retention removed may come back, too. They are below the log's start, and go
  * when the log is opened.
@@ -31,7 +31,7 @@ public final class JournalReplay {
   /**
    * What a replay has found and done.
    *
-   * @param isWhole false if the journal is damaged, so that any log may lack acknowledged records
+   * @param isWhole false if the journal is corrupt, so that any log may lack acknowledged records
    * @param forced by folder, the segments' files that are on the disk with all their bytes, and
    *     with their names
    */
@@ -86,7 +86,7 @@ public final class JournalReplay {
     }
   }
 
-  /** Removes the journal after its replay, once it is noted whether it was damaged. */
+  /** Removes the journal after its replay, once it is noted whether it was corrupt. */
   public static void remove(Disk disk, Path directory) throws IOException {
     JournalFiles.removeAll(disk, directory);
   }
@@ -99,7 +99,7 @@ public final class JournalReplay {
       return true;
     }
     var _ = reserve.giveBack();
-    // Else they may be all that shows the corruption to the next start.
+    // Else they may be all that shows the corruption to the next restart.
     if (journal.corruption().isEmpty()) {
       JournalFiles.giveUp(disk, directory, journal.spareFiles());
     }

@@ -20,7 +20,7 @@ final class JournalRing {
   /** Where a round goes. */
   record Place(WriteThroughFile file, int position, long oldestRound) {}
 
-  /** A force of each of more logs than this would be so small that a longer ring is cheaper. */
+  /** An fsync of each of more logs than this would be so small that a longer ring is cheaper. */
   private static final int MANY_LOGS = 32;
 
   private final JournalOptions options;
@@ -44,7 +44,7 @@ final class JournalRing {
   private long oldestOnDisk = Long.MAX_VALUE;
 
   /**
-   * The same, as the round before names it. A replay begins there if the newest round is damaged,
+   * The same, as the round before names it. A replay begins there if the newest round is corrupt,
    * because that looks like a torn write.
    */
   private long oldestReplayed = Long.MAX_VALUE;
@@ -74,7 +74,7 @@ final class JournalRing {
     locked(() -> free.add(file));
   }
 
-  /** Finds room for a round; empty if there is none now. */
+  /** Finds space for a round; empty if there is none now. */
   Optional<Place> place(int bytes, long round) {
     return locked(
         () -> {
@@ -93,7 +93,7 @@ final class JournalRing {
   }
 
   /**
-   * Finds room for a round without entries, whose only use is to call files free; empty if that is
+   * Finds space for a round without entries, whose only use is to call files free; empty if that is
    * no use now.
    */
   Optional<Place> placeForAnnouncement() {
@@ -120,13 +120,13 @@ final class JournalRing {
 
   /** The file that is written to stays, as the newest round is in it. */
   private void reclaim() {
-    while (used.size() > 1 && used.getFirst().isForced()) {
+    while (used.size() > 1 && used.getFirst().isFsynced()) {
       unannounced.add(used.removeFirst());
     }
   }
 
   /**
-   * A round is on the disk. The files that it announced are free, and its logs have to be forced
+   * A round is on the disk. The files that it announced are free, and its logs have to be fsynced
    * some time.
    */
   void written(JournalRound round, long sequence) {
@@ -160,16 +160,16 @@ final class JournalRing {
     return locked(() -> used.size() + unannounced.size() + announced.size() + free.size());
   }
 
-  /** Whether there should be another file, because none is free or that spares many forces. */
+  /** Whether there should be another file, because none is free or that spares many fsyncs. */
   boolean wantsMore() {
     return locked(
         () -> {
           reclaim();
-          return size() < options.mostFiles() && (used.size() == size() || wouldForceMany());
+          return size() < options.mostFiles() && (used.size() == size() || wouldFsyncMany());
         });
   }
 
-  private boolean wouldForceMany() {
+  private boolean wouldFsyncMany() {
     return used.size() > mostUsed() && used.getFirst().unforced().size() > MANY_LOGS;
   }
 
@@ -177,8 +177,8 @@ final class JournalRing {
     return Math.max(1, size() / 2);
   }
 
-  /** The logs to force so that half of the journal's room is free; none if it is. */
-  List<JournalledLog> toForce() {
+  /** The logs to fsync so that half of the journal's space is free; none if it is. */
+  List<JournalledLog> toFsync() {
     return locked(
         () -> {
           reclaim();

@@ -19,16 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that a journal has room: makes its files, and has logs forced whose entries take room.
- * One thread does so, from when the first log needs the journal. Thread-safe.
+ * Sees to it that a journal has space: makes its files, and has logs fsynced whose entries take
+ * space. One thread does so, from when the first log needs the journal. Thread-safe.
  */
 final class JournalSpaceManager {
   private static final Logger LOG = LoggerFactory.getLogger(JournalSpaceManager.class);
 
-  /** After this time without a new entry a log's files are forced, so that they can be closed. */
+  /** After this time without a new entry a log's files are fsynced, so that they can be closed. */
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** After this time it is tried again to make a file for which the disk had no room. */
+  /** After this time it is tried again to make a file for which the disk had no space. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final World world;
@@ -113,7 +113,7 @@ final class JournalSpaceManager {
         idleNanos = world.clock().nanoTime() + IDLE_NANOS;
       }
       grow();
-      ring.toForce().forEach(this::force);
+      ring.toFsync().forEach(this::force);
     }
   }
 
@@ -132,15 +132,15 @@ final class JournalSpaceManager {
     }
     JournalledLog.Owner owner = log.owner();
     if (owner != null) {
-      owner.forceSoon();
+      owner.fsyncSoon();
       return;
     }
     try {
-      files.forceInBackground(log);
+      files.fsyncInBackground(log);
       room.wake();
     } catch (NoSuchFileException | TooManyFilesException e) {
       // The log's folder may be renamed meanwhile. The journal keeps the log's entries.
-      LOG.info("{} is forced later: {}", log.folder, e.getMessage());
+      LOG.info("The fsync of {} is postponed: {}", log.folder, e.getMessage());
     } catch (IOException e) {
       // A second fsync would succeed without writing, and free the log's entries.
       onFailure.accept(e);
@@ -175,8 +175,8 @@ final class JournalSpaceManager {
     } catch (IOException e) {
       if (complaints.isDue("")) {
         LOG.warn(
-            "The journal cannot have another file ({}). Until it can, more is forced in the"
-                + " partitions' own files, which is slower",
+            "The journal cannot create another file ({}). Until it can, segments are fsynced more"
+                + " often, which is slower",
             e.getMessage());
       }
       return false;
@@ -188,15 +188,17 @@ final class JournalSpaceManager {
     work.wake();
   }
 
-  /** Waits until there may be room again; false if the journal has ended. */
+  /** Waits until there may be space again; false if the journal has ended. */
   boolean awaitRoom() {
     work.wake();
     room.pause(IDLE_NANOS);
     return !room.isClosed();
   }
 
-  /** A log was forced, so there may be room. That counts for a wait that is about to begin, too. */
-  void hasForced() {
+  /**
+   * A log was fsynced, so there may be space. That counts for a wait that is about to begin, too.
+   */
+  void hasFsynced() {
     room.wake();
   }
 

@@ -12,17 +12,17 @@ public final class JournalledLog {
    * Where a log ended when the journal took bytes of it.
    *
    * @param bytes how many had ever been appended
-   * @param cuts how often something had been cut away
+   * @param truncations how often something had been truncated
    */
-  public record End(long offset, long bytes, long cuts) {}
+  public record End(long offset, long bytes, long truncations) {}
 
   /** The open log. */
   public interface Owner {
-    /** All records up to this end are on the disk, unless the log was cut since. */
+    /** All records up to this end are on the disk, unless the log was truncated since. */
     void journalled(End end);
 
-    /** Has the log's files forced soon, because the journal needs the room. */
-    void forceSoon();
+    /** Has the log's files fsynced soon, because the journal needs the space. */
+    void fsyncSoon();
   }
 
   final Uuid topicId;
@@ -35,7 +35,7 @@ public final class JournalledLog {
   private volatile long newestEntry;
 
   /** The entries up to this one are not needed: the log's own files have them on the disk. */
-  private volatile long forcedEntry;
+  private volatile long fsyncedEntry;
 
   /** The newest round on the disk with an entry of it. Written by the thread that writes. */
   private volatile long newestRound;
@@ -68,20 +68,20 @@ public final class JournalledLog {
     return owner;
   }
 
-  /** The newest entry: if the log's files are forced after this call, they have all up to it. */
+  /** The newest entry: if the log's files are fsynced after this call, they have all up to it. */
   public long newestEntry() {
     return newestEntry;
   }
 
   /** The log's own files have this entry and all before on the disk, or they are not wanted. */
   void forced(long entry) {
-    if (entry > forcedEntry) {
-      forcedEntry = entry;
+    if (entry > fsyncedEntry) {
+      fsyncedEntry = entry;
     }
   }
 
-  boolean isForced(long entry) {
-    return forcedEntry >= entry;
+  boolean isFsynced(long entry) {
+    return fsyncedEntry >= entry;
   }
 
   /** Under the monitor: an entry was added to a round. */
@@ -104,8 +104,8 @@ public final class JournalledLog {
   }
 
   /** Whether the log's own files have all of it, or it is not wanted. */
-  boolean isForced() {
-    return isForced(newestEntry);
+  boolean isFsynced() {
+    return isFsynced(newestEntry);
   }
 
   /** Whether a replay would find entries of it that begins with this round. */
@@ -113,10 +113,10 @@ public final class JournalledLog {
     return newestEntry > writtenEntry || newestRound >= oldestRound;
   }
 
-  /** Whether the log has entries to be forced, and got none since the last call. */
+  /** Whether the log has entries to be fsynced, and got none since the last call. */
   boolean isIdle() {
     long newest = newestEntry;
-    boolean isIdle = newest == seenEntry && !isForced(newest);
+    boolean isIdle = newest == seenEntry && !isFsynced(newest);
     seenEntry = newest;
     return isIdle;
   }

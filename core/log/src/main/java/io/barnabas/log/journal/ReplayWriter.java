@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Copies the bytes of logs from a journal to where they were, and forces them. Entries that follow
+ * Copies the bytes of logs from a journal to where they were, and fsyncs them. Entries that follow
  * each other in a segment take one write. For one thread.
  */
 final class ReplayWriter {
@@ -98,8 +98,8 @@ final class ReplayWriter {
   /**
    * Writes the bytes of one segment.
    *
-   * @param isFollowed whether a later segment may begin where this one was cut. Doubtful bytes must
-   *     not make it longer then
+   * @param isFollowed whether a later segment may begin where this one was truncated. Doubtful
+   *     bytes must not make it longer then
    */
   private void write(ReplayedBytes bytes, DiskFile file, boolean isFollowed) throws IOException {
     bufferPosition = 0;
@@ -129,7 +129,7 @@ final class ReplayWriter {
       hasChanged = true;
       return false;
     }
-    // A gap before an entry was never forced, so no record behind it was acknowledged.
+    // A gap before an entry was never fsynced, so no record behind it was acknowledged.
     return piece.position() <= file.size();
   }
 
@@ -147,7 +147,7 @@ final class ReplayWriter {
     return false;
   }
 
-  /** Reads as much of the rest of a piece as there is room for; returns how much. */
+  /** Reads as much of the rest of a piece as there is space for; returns how much. */
   private int read(ReplayedBytes.Piece piece, int done, ByteBuffer target) throws IOException {
     int length = Math.min(piece.length() - done, target.remaining());
     ByteBuffer part = target.slice(target.position(), length);

@@ -15,7 +15,7 @@ final class ReplayedBytes {
    * @param file the number of the journal's file among those that are replayed
    * @param from where the bytes are in that file
    * @param position where they belong in the segment
-   * @param isDoubtful whether the log may have been cut or compacted since, unnoticed
+   * @param isDoubtful whether the log may have been truncated or compacted since, unnoticed
    */
   record Piece(int file, int from, int position, int length, boolean isDoubtful) {}
 

@@ -25,7 +25,7 @@ import org.apache.kafka.common.Uuid;
  * several logs at a time. Folders are not made: without one, the partition is gone.
  */
 final class ReplayedLogs {
-  /** A disk takes little longer for so many forces at once than for one. */
+  /** A disk takes little longer for so many fsyncs at once than for one. */
   private static final int MOST_THREADS = 64;
 
   /** A log's segments, by their base offsets. */

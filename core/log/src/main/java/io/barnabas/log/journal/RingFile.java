@@ -43,14 +43,14 @@ final class RingFile {
     return position + roundBytes <= bytes - WriteThroughFile.BLOCK_BYTES;
   }
 
-  /** Takes room for a round; the result is where. */
+  /** Takes space for a round; the result is where. */
   int take(int roundBytes) {
     int at = position;
     position += roundBytes;
     return at;
   }
 
-  /** Takes the room that is kept. */
+  /** Takes the space that is kept. */
   int takeLast() {
     position = bytes;
     return bytes - WriteThroughFile.BLOCK_BYTES;
@@ -61,11 +61,11 @@ final class RingFile {
   }
 
   /** Whether the logs' own files have all that is here. */
-  boolean isForced() {
+  boolean isFsynced() {
     Iterator<Map.Entry<JournalledLog, Long>> each = needed.entrySet().iterator();
     while (each.hasNext()) {
       Map.Entry<JournalledLog, Long> need = each.next();
-      if (!need.getKey().isForced(need.getValue())) {
+      if (!need.getKey().isFsynced(need.getValue())) {
         return false;
       }
       each.remove();
@@ -73,10 +73,10 @@ final class RingFile {
     return true;
   }
 
-  /** The logs that are to be forced. */
+  /** The logs that are to be fsynced. */
   List<JournalledLog> unforced() {
     return needed.entrySet().stream()
-        .filter(need -> !need.getKey().isForced(need.getValue()))
+        .filter(need -> !need.getKey().isFsynced(need.getValue()))
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param origin the source of the batches
  * @param transactionVersion Kafka's transaction.version by which transactions were ended whose
  *     markers are among them
- * @param forced whether another thread is to force them soon, if the topic asks for that
+ * @param forced whether another thread is to fsync them soon, if the topic asks for that
  * @param guard for a batch that begins a transaction here: from before its coordinator confirmed
  *     it. For a marker: if the transaction must have been silent since
  */
@@ -21,12 +21,12 @@ public record AppendContext(
     int transactionVersion,
     boolean forced,
     Optional<VerificationGuard> guard) {
-  /** For batches without markers that are forced soon. */
+  /** For batches without markers that are fsynced soon. */
   public AppendContext(int leaderEpoch, Origin origin) {
     this(leaderEpoch, origin, 0);
   }
 
-  /** For batches that are forced soon. */
+  /** For batches that are fsynced soon. */
   public AppendContext(int leaderEpoch, Origin origin, int transactionVersion) {
     this(leaderEpoch, origin, transactionVersion, true, Optional.empty());
   }
@@ -36,7 +36,7 @@ public record AppendContext(
     this(leaderEpoch, origin, 0, true, guard);
   }
 
-  /** For a caller that forces the log itself, with {@code PartitionLog.flush} for example. */
+  /** For a caller that fsyncs the log itself, with {@code PartitionLog.flush} for example. */
   public static AppendContext unforced(int leaderEpoch, Origin origin) {
     return unforced(leaderEpoch, origin, Optional.empty());
   }

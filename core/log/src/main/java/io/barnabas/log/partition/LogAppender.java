@@ -104,7 +104,7 @@ public final class LogAppender {
     if (appended.duplicate()) {
       return settings.logAppendTime() ? withFirstTime(appended) : appended;
     }
-    if (way != LogFlushes.Way.FORCE || context.forced()) {
+    if (way != LogFlushes.Way.FSYNC || context.forced()) {
       flushes.appended(way);
     }
     return appended;
@@ -128,7 +128,7 @@ public final class LogAppender {
       }
       return repeated;
     } catch (OffsetOutOfRangeException | IOException e) {
-      // The first batch was deleted meanwhile, or cannot be read. It was stored, so the answer
+      // The first batch was deleted meanwhile, or cannot be read. It was stored, so the response
       // holds.
       return repeated;
     }
@@ -193,7 +193,7 @@ public final class LogAppender {
     for (int at = batches.position(); at < end; at += BatchFormat.size(batches, at)) {
       if (BatchFormat.baseOffset(batches, at) < next) {
         throw new OffsetOutOfRangeException(
-            "Offset %s of a fetched batch is below the log end %s of %s"
+            "Offset %s of a fetched batch is below the log end offset %s of %s"
                 .formatted(BatchFormat.baseOffset(batches, at), next, log.id));
       }
       int epoch = batches.getInt(at + BatchFormat.LEADER_EPOCH);

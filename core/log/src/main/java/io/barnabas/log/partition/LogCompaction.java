@@ -132,7 +132,7 @@ public final class LogCompaction {
   }
 
   /**
-   * Forces the log and writes the files that a start needs. After compaction a start could no
+   * Fsyncs the log and writes the files that recovery needs. After compaction recovery could no
    * longer learn their contents from the batches.
    *
    * @return the offset below which all of that is on disk
@@ -183,7 +183,7 @@ public final class LogCompaction {
     cleaned.retire();
     log.maintenance.lock();
     try {
-      // The folder of a closed log may belong to another by now. A start removes the file.
+      // The folder of a closed log may belong to another by now. Recovery removes the file.
       if (lifecycle.isUsable()) {
         log.disk.delete(cleaned.path(SegmentSwap.CLEANED));
         log.disk.delete(cleaned.path(SegmentSwap.CLEANED_TRANSACTIONS));
@@ -226,7 +226,7 @@ public final class LogCompaction {
     }
   }
 
-  /** Renames the files. If that fails half way, only a start can complete it. */
+  /** Renames the files. If that fails half way, only recovery can complete it. */
   private void swap(List<Segment> old, Segment cleaned) throws IOException {
     try {
       SegmentSwap.run(log.disk, log.folder, cleaned, old);
@@ -261,7 +261,7 @@ public final class LogCompaction {
           || flushes.truncations() != truncationsBefore
           || segments.state().indexOfFull(old) < 0) {
         throw new CleaningAbortedException(
-            "the log was cut or closed, or the old segments are gone");
+            "the log was truncated or closed, or the old segments are gone");
       }
       if (isMoving()) {
         throw new CleaningAbortedException("the log is copied to another directory");
@@ -278,7 +278,7 @@ public final class LogCompaction {
   }
 
   /**
-   * Removes the old files and writes the new segment's indexes. A start completes that after a
+   * Removes the old files and writes the new segment's indexes. Recovery completes that after a
    * crash.
    */
   private void tidyUp(List<Segment> old, Segment cleaned) throws IOException {
@@ -305,7 +305,7 @@ public final class LogCompaction {
     try {
       // Records that were written after a truncation are not compacted.
       if (!lifecycle.isUsable() || truncations() != truncationsBefore) {
-        throw new CleaningAbortedException("the log was cut or closed");
+        throw new CleaningAbortedException("the log was truncated or closed");
       }
       log.directory.files().cleaned().set(log.id.topicPartition(), offset);
     } catch (NotWrittenException e) {

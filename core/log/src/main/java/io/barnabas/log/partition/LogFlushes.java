@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * through the directory's journal or by an fsync of their segment. The acknowledged end follows
  * either; the durable end and the recovery point follow only the fsync.
  */
-public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
+public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
   /** A log that was only opened saves its epochs so much later, when the start is over. */
   private static final long OPENED_EPOCHS_MS = 15_000;
 
@@ -52,12 +52,13 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   private long journalledEnd;
 
   /**
-   * Some records below this offset are not in the journal. They are safe only once they are forced.
+   * Some records below this offset are not in the journal. They are safe only once they are
+   * fsynced.
    */
   private long unjournalledEnd;
 
-  /** Whether the caller of an append has to have the files forced. */
-  private volatile boolean isForceDue;
+  /** Whether the caller of an append has to have the files fsynced. */
+  private volatile boolean isFsyncDue;
 
   private volatile long acknowledgedEnd;
   private volatile long recoveryPoint;
@@ -106,7 +107,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   }
 
   /**
-   * The files beside the data are on disk up to this offset. A start has to read the batches above
+   * The files beside the data are on disk up to this offset. Recovery has to read the batches above
    * it.
    */
   @Override
@@ -158,7 +159,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     /** No acknowledgement waits for the disk. */
     SOME_TIME,
     JOURNAL,
-    FORCE
+    FSYNC
   }
 
   /**
@@ -181,14 +182,14 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
       return Way.JOURNAL;
     }
     if (!soon) {
-      isForceDue = true;
+      isFsyncDue = true;
     }
-    return Way.FORCE;
+    return Way.FSYNC;
   }
 
   /** The second step of an append, without the lock. */
   void appended(Way way) {
-    if (way == Way.FORCE) {
+    if (way == Way.FSYNC) {
       log.directory.flusher().add(this);
     }
     if (way != Way.SOME_TIME) {
@@ -206,7 +207,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     flushSoon();
   }
 
-  /** Has a flusher's thread force all that was appended before. */
+  /** Has a flusher's thread fsync all that was appended before. */
   public void flushSoon() {
     log.directory.flusher().add(this);
   }
@@ -218,12 +219,12 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     }
   }
 
-  /** Forces all earlier appends, and then runs the callbacks that waited for them. */
+  /** Fsyncs all earlier appends, and then runs the callbacks that waited for them. */
   @Override
   public void flush() {
-    // One force at a time: a second would find nothing dirty while the first still runs.
-    if (mustForce() || holdsUpLaterRecords()) {
-      // Counts as a call of the disk: the running force may have begun when no producer waited for
+    // One fsync at a time: a second would find nothing dirty while the first still runs.
+    if (needsFsync() || holdsUpLaterRecords()) {
+      // Counts as a call of the disk: the running fsync may have begun when no producer waited for
       // it.
       log.disk.await(
           () -> {
@@ -245,7 +246,9 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     return turn.get() != Flusher.Turn.NONE && log.config().flushMessages() == 1;
   }
 
-  /** Like {@link #flush}, unless another thread forces or cuts the log. The journal asks again. */
+  /**
+   * Like {@link #flush}, unless another thread fsyncs or truncates the log. The journal asks again.
+   */
   void flushUnlessBusy() {
     if (!log.flushing.hasQueuedThreads() && log.flushing.tryLock()) {
       try {
@@ -264,8 +267,8 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     }
   }
 
-  /** Under all locks, when the log closes: forces the rest; whether all is on disk. */
-  boolean forceAlone() {
+  /** Under all locks, when the log closes: fsyncs the rest; whether all is on disk. */
+  boolean fsyncAlone() {
     Taken taken = take();
     if (taken == null || !force(taken)) {
       return false;
@@ -277,10 +280,10 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   }
 
   /**
-   * The work of one force.
+   * The work of one fsync.
    *
    * @param journalled the journal's newest entry for these records
-   * @param bytes as {@link LogJournal#forceBegins}
+   * @param bytes as {@link LogJournal#fsyncBegins}
    * @param isAwaited whether records count only once that is done
    */
   private record Taken(
@@ -292,7 +295,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
       long bytes,
       boolean isAwaited) {}
 
-  /** Takes all that is to be forced now; null if nothing can be. */
+  /** Takes all that is to be fsynced now; null if nothing can be. */
   private @Nullable Taken take() {
     try {
       return takeAll();
@@ -300,7 +303,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
       return null;
     } catch (IOException e) {
       lifecycle.fail(e);
-      // This log can no longer be forced, so the journal need not wait for it.
+      // This log can no longer be fsynced, so the journal need not wait for it.
       journal.forced(journal.newestEntry());
       return null;
     }
@@ -320,7 +323,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
           segments.state().endOffset(),
           truncations,
           journal.newestEntry(),
-          journal.forceBegins(),
+          journal.fsyncBegins(),
           durableEnd < unjournalledEnd);
     } catch (IOException e) {
       putOff(dirty, false);
@@ -331,7 +334,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     }
   }
 
-  /** Marks the segments and the folder as dirty again, so that they are forced later. */
+  /** Marks the segments and the folder as dirty again, so that they are fsynced later. */
   private void putOff(List<Segment> dirty, boolean folder) {
     log.lock.lock();
     try {
@@ -349,7 +352,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     flushSoon();
   }
 
-  /** Whether the force succeeded. If not, the directory has failed, or the force is tried again. */
+  /** Whether the fsync succeeded. If not, the directory has failed, or the fsync is tried again. */
   private boolean force(Taken taken) {
     try {
       for (Segment segment : taken.dirty) {
@@ -359,7 +362,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
         (taken.isAwaited ? log.disk : log.disk.unwatched()).forceDirectory(log.folder);
       }
     } catch (TooManyFilesException e) {
-      // Only the folder had to be opened. To force a forced file again costs nothing.
+      // Only the folder had to be opened. To fsync a fsynced file again costs nothing.
       putOff(taken.dirty, taken.folder);
       return false;
     } catch (IOException e) {
@@ -451,7 +454,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     List<Runnable> ready;
     log.lock.lock();
     try {
-      if (truncations != end.cuts() || end.offset() <= journalledEnd) {
+      if (truncations != end.truncations() || end.offset() <= journalledEnd) {
         return;
       }
       journalledEnd = end.offset();
@@ -471,8 +474,8 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     ready.forEach(Runnable::run);
   }
 
-  /** Whether some of the log can only be made safe by forcing its files. */
-  public boolean mustForce() {
+  /** Whether some of the log can only be made safe by fsyncing its files. */
+  public boolean needsFsync() {
     log.lock.lock();
     try {
       return durableEnd < unjournalledEnd;
@@ -483,7 +486,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
 
   /** Brings records to the disk on this thread, as far as their acknowledgement needs that. */
   public void makeSafe() {
-    if (mustForce()) {
+    if (needsFsync()) {
       flush();
     } else {
       journal.write();
@@ -495,9 +498,9 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     if (acknowledgedEnd >= segments.state().endOffset()) {
       return;
     }
-    if (isForceDue) {
-      // An append after this sets it again; the force takes all appends before.
-      isForceDue = false;
+    if (isFsyncDue) {
+      // An append after this sets it again; the fsync takes all appends before.
+      isFsyncDue = false;
       flushSoon();
     }
     journal.writeSoon();
@@ -507,7 +510,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   public void whenFlushed(long offsetExclusive, Runnable action) {
     log.lock.lock();
     try {
-      // An offset above the log's end was cut away just before.
+      // An offset above the log's end was truncated just before.
       boolean isToCome =
           acknowledgedEnd < offsetExclusive && offsetExclusive <= segments.state().endOffset();
       if (isToCome && lifecycle.isUsable()) {
@@ -534,7 +537,8 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   }
 
   /**
-   * Under the lock: takes the callbacks that wait for records above an offset, which were cut away.
+   * Under the lock: takes the callbacks that wait for records above an offset, which were
+   * truncated.
    */
   List<Runnable> takeAbove(long offset) {
     return waiters.takeAbove(offset);
@@ -554,7 +558,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
   record OnDisk(long durableEnd, long recoveryPoint) {}
 
   /**
-   * Under the lock, before a cut: lowers the ends on disk to this offset.
+   * Under the lock, before a truncation: lowers the ends on disk to this offset.
    *
    * @return the previous ends
    */
@@ -567,7 +571,7 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     return before;
   }
 
-  /** Under all locks: nothing was cut away after all. */
+  /** Under all locks: nothing was truncated after all. */
   void restore(OnDisk before) {
     durableEnd = before.durableEnd;
     recoveryPoint = before.recoveryPoint;
@@ -578,7 +582,8 @@ public final class LogFlushes implements Flusher.Forced, CheckpointedLog {
     durableEnd = endOffset;
     unjournalledEnd = endOffset;
     acknowledgedEnd = endOffset;
-    // If the file cannot be written for lack of room, the recovery point stays where it is. A start
+    // If the file cannot be written for lack of space, the recovery point stays where it is.
+    // Recovery
     // believes the file only below that point.
     saveEpochs();
   }

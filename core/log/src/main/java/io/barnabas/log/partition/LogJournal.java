@@ -16,25 +16,25 @@ final class LogJournal {
   private static final long ALL = Long.MAX_VALUE;
 
   /**
-   * If more bytes than this wait for the disk, it takes less time to force the file than to write
-   * them twice. Measured: forcing another file costs the disk as much as about so many bytes.
+   * If more bytes than this wait for the disk, it takes less time to fsync the file than to write
+   * them twice. Measured: fsyncing another file costs the disk as much as about so many bytes.
    */
   private static final int MOST_WAITING_BYTES = 96 << 10;
 
   /**
-   * The log's file is forced in the background after so many journalled bytes. A write to the
-   * journal waits behind such a force, so each must be short.
+   * The log's file is fsynced in the background after so many journalled bytes. A write to the
+   * journal waits behind such an fsync, so each must be short.
    */
-  private static final int USUAL_UNFORCED_BYTES = 1 << 20;
+  private static final int USUAL_UNSYNCED_BYTES = 1 << 20;
 
-  /** A log that gets those bytes faster than in this time is forced in larger parts. */
+  /** A log that gets those bytes faster than in this time is fsynced in larger parts. */
   private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /** Measured: with such parts a disk takes an eighth more records, with larger ones no more. */
-  private static final int MOST_UNFORCED_BYTES = 4 << 20;
+  private static final int MOST_UNSYNCED_BYTES = 4 << 20;
 
-  /** Each has an open file until it is forced, and a producer can make every batch begin one. */
-  private static final int MOST_UNFORCED_SEGMENTS = 16;
+  /** Each has an open file until it is fsynced, and a producer can make every batch begin one. */
+  private static final int MOST_UNSYNCED_SEGMENTS = 16;
 
   private final LogContext log;
   private final LogSegments segments;
@@ -47,15 +47,17 @@ final class LogJournal {
   // Under the lock.
   private long appendedBytes;
   private long safeBytes;
-  private long unforcedBytes;
-  private long unforcedSinceNanos;
-  private int unforcedSegments;
+  private long unsyncedBytes;
+  private long unsyncedSinceNanos;
+  private int unsyncedSegments;
 
-  /** Once so many appended bytes are safe, the last cut of the log's files is on the disk. */
+  /**
+   * Once so many appended bytes are safe, the last truncation of the log's files is on the disk.
+   */
   private long truncationBytes;
 
   /**
-   * Whether too many bytes waited for the last force. The next one is likely to have as many, and
+   * Whether too many bytes waited for the last fsync. The next one is likely to have as many, and
    * would write again what the journal took until they have gathered.
    */
   private boolean isCrowded;
@@ -70,7 +72,7 @@ final class LogJournal {
   }
 
   /** The journal's callbacks to the log. */
-  private final class Owner implements JournalledLog.Owner, Flusher.Forced {
+  private final class Owner implements JournalledLog.Owner, Flusher.Flushable {
     private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
 
     @Override
@@ -79,7 +81,7 @@ final class LogJournal {
     }
 
     @Override
-    public void forceSoon() {
+    public void fsyncSoon() {
       // Not the flusher that producers wait for: the journal may ask for thousands of logs at once.
       log.directory.backgroundFlusher().add(this);
     }
@@ -101,12 +103,12 @@ final class LogJournal {
    *
    * @param position where the batches begin in the segment's file
    * @param soon whether the journal's own thread does; else the caller does with {@link #write}
-   * @return false if the file has to be forced instead
+   * @return false if the file has to be fsynced instead
    */
   boolean add(ByteBuffer batches, int position, long endOffset, boolean soon) {
     appendedBytes += batches.remaining();
-    if (position == 0 && ++unforcedSegments >= MOST_UNFORCED_SEGMENTS) {
-      owner.forceSoon();
+    if (position == 0 && ++unsyncedSegments >= MOST_UNSYNCED_SEGMENTS) {
+      owner.fsyncSoon();
     }
     if (segments.takeUnsyncedTruncation()) {
       truncationBytes = appendedBytes;
@@ -114,21 +116,21 @@ final class LogJournal {
     if (!offer(batches, position, endOffset, soon)) {
       return false;
     }
-    if (unforcedBytes == 0) {
-      unforcedSinceNanos = nanoTime();
+    if (unsyncedBytes == 0) {
+      unsyncedSinceNanos = nanoTime();
     }
-    unforcedBytes += batches.remaining();
-    if (isForceDue()) {
-      unforcedBytes = 0;
-      owner.forceSoon();
+    unsyncedBytes += batches.remaining();
+    if (isFsyncDue()) {
+      unsyncedBytes = 0;
+      owner.fsyncSoon();
     }
     return true;
   }
 
-  private boolean isForceDue() {
-    return unforcedBytes >= MOST_UNFORCED_BYTES
-        || (unforcedBytes >= USUAL_UNFORCED_BYTES
-            && nanoTime() - unforcedSinceNanos >= LEAST_PAUSE_NANOS);
+  private boolean isFsyncDue() {
+    return unsyncedBytes >= MOST_UNSYNCED_BYTES
+        || (unsyncedBytes >= USUAL_UNSYNCED_BYTES
+            && nanoTime() - unsyncedSinceNanos >= LEAST_PAUSE_NANOS);
   }
 
   private long nanoTime() {
@@ -151,13 +153,13 @@ final class LogJournal {
   }
 
   /**
-   * Notes that a force of the log's files begins; under the lock.
+   * Notes that an fsync of the log's files begins; under the lock.
    *
    * @return how many bytes were ever appended
    */
-  long forceBegins() {
-    unforcedBytes = 0;
-    unforcedSegments = 0;
+  long fsyncBegins() {
+    unsyncedBytes = 0;
+    unsyncedSegments = 0;
     isCrowded = appendedBytes - safeBytes > MOST_WAITING_BYTES;
     return appendedBytes;
   }
@@ -177,7 +179,7 @@ final class LogJournal {
     journal.writeSoon();
   }
 
-  /** The log's newest entry in the journal. A force after this call covers it. Under the lock. */
+  /** The log's newest entry in the journal. An fsync after this call covers it. Under the lock. */
   long newestEntry() {
     return entries.newestEntry();
   }
@@ -189,7 +191,7 @@ final class LogJournal {
 
   /**
    * All segments before this one are about to be removed or replaced: a crash from now on does not
-   * bring back their entries from the journal. Their files are forced.
+   * bring back their entries from the journal. Their files are fsynced.
    */
   void forgetBefore(long baseOffset) throws IOException {
     journal.forget(entries, baseOffset, 0);

@@ -98,7 +98,7 @@ public final class LogLifecycle {
       // The partition itself is intact.
       LOG.error("The copy that {} is to move to is corrupt: {}", log.id, found.getMessage());
     } else {
-      log.directory.foundDamage(log.id, found);
+      log.directory.foundCorruption(log.id, found);
     }
     return true;
   }

@@ -32,16 +32,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings a partition's folder into a state that may be appended to. Below the recovery point all
- * data was forced. Missing or unreadable data there is damage, and stops the load before anything
- * is changed. Above it a crash may have torn the data: the log ends where the first bad batch
- * begins.
+ * data was fsynced. Missing or unreadable data there is corruption, and stops the load before
+ * anything is changed. Above it a crash may have torn the data: the log ends where the first bad
+ * batch begins.
  *
- * <p>But a bad batch with good ones behind it is no torn end. Either it was forced and
+ * <p>But a bad batch with good ones behind it is no torn end. Either it was fsynced and
  * acknowledged, like nearly all data above the recovery point. Or the power failed before the
- * force, and the disk had taken the pages behind it first. Nothing here tells which. So where other
+ * fsync, and the disk had taken the pages behind it first. Nothing here tells which. So where other
  * replicas have all acknowledged records, the log is not opened before they were asked: if this
  * replica led without these records, the others would lose them, too. Without such replicas the log
- * is cut there all the same. Otherwise a node that is alone could not start after a power loss.
+ * is truncated there all the same. Otherwise a node that is alone could not start after a power
+ * loss.
  */
 public final class LogLoader {
   private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -53,7 +54,7 @@ public final class LogLoader {
   private final long logStartOffset;
   private final long recoveryPoint;
   private final boolean readAll;
-  private final boolean gapIsDamage;
+  private final boolean gapIsCorruption;
   private final boolean endIsDoubtful;
   private final boolean rebuildEpochs;
   private final List<Path> forced;
@@ -86,20 +87,20 @@ public final class LogLoader {
    * The knowledge about a log before it is loaded, and the options for the load.
    *
    * @param startOffset records below it are not wanted any more
-   * @param recoveryPoint all below this offset was forced
+   * @param recoveryPoint all below this offset was fsynced
    * @param readAll whether the whole log is read and checked, and not only the part without index
    *     entries
-   * @param gapIsDamage whether it is damage, too, if a bad batch above the recovery point has good
-   *     ones behind it
+   * @param gapIsCorruption whether it is corruption, too, if a bad batch above the recovery point
+   *     has good ones behind it
    * @param endIsDoubtful whether the data above the recovery point may be in memory only and has to
    *     be written anew: see {@link FailureMarker}
-   * @param forced segments' files that were forced since their last change, with their names
+   * @param forced segments' files that were fsynced since their last change, with their names
    */
   public record Known(
       long startOffset,
       long recoveryPoint,
       boolean readAll,
-      boolean gapIsDamage,
+      boolean gapIsCorruption,
       boolean endIsDoubtful,
       List<Path> forced) {}
 
@@ -134,7 +135,7 @@ public final class LogLoader {
     this.nowMs = nowMs;
     logStartOffset = known.startOffset();
     readAll = known.readAll();
-    gapIsDamage = known.gapIsDamage();
+    gapIsCorruption = known.gapIsCorruption();
     endIsDoubtful = known.endIsDoubtful();
     forced = known.forced();
     // Segments below the start may be gone. A recovery point there says nothing about later
@@ -144,7 +145,7 @@ public final class LogLoader {
     rebuildEpochs = stored.isEmpty();
     epochs = stored.orElseGet(EpochCache::new);
     // Above the recovery point the batches give the epochs. The file may still name epochs that
-    // were cut away.
+    // were truncated.
     epochs.truncateFromEnd(recoveryPoint);
     notedEpochs = epochs.byStart();
     found = FolderListing.tidied(disk, folder, nowMs);
@@ -164,7 +165,7 @@ public final class LogLoader {
    *
    * @throws CorruptLogException if the data below the recovery point has changed, or bad data above
    *     it is no torn end
-   * @throws NotWrittenException if the disk has no room for the file of a new log
+   * @throws NotWrittenException if the disk has no space for the file of a new log
    */
   Loaded load() throws IOException {
     try {
@@ -222,7 +223,7 @@ public final class LogLoader {
     }
     if (logEndOffset < recoveryPoint) {
       Segment last = segments.isEmpty() ? null : segments.getLast();
-      throw damaged(last, last == null ? 0 : last.size(), recoveryPoint - 1, "ends too early");
+      throw corrupt(last, last == null ? 0 : last.size(), recoveryPoint - 1, "ends too early");
     }
     repair();
     if (logStartOffset > logEndOffset) {
@@ -260,7 +261,7 @@ public final class LogLoader {
   private void repair() throws IOException {
     for (Map.Entry<Segment, Integer> entry : excess.entrySet()) {
       Segment segment = entry.getKey();
-      LOG.warn("{} has bytes behind its last batch, which are cut off", segment.path(".log"));
+      LOG.warn("{} has bytes after its last batch, which are truncated", segment.path(".log"));
       segment.truncateTo(entry.getValue());
       // Here, as the flusher only goes back to the first segment that is not dirty.
       segment.fsync();
@@ -279,7 +280,7 @@ public final class LogLoader {
     }
   }
 
-  /** Writes the part of a segment anew that the flusher is to force. */
+  /** Writes the part of a segment anew that the flusher is to fsync. */
   private void rewriteEnd(Segment segment) throws IOException {
     long from = Math.max(recoveryPoint, segment.baseOffset);
     BatchCursor first = segment.isDirty() ? segment.find(from, segment.size()) : null;
@@ -297,30 +298,30 @@ public final class LogLoader {
       return false;
     }
     if (base > recoveryPoint) {
-      throw damaged(last, last.size(), recoveryPoint - 1, "ends too early");
+      throw corrupt(last, last.size(), recoveryPoint - 1, "ends too early");
     }
     if (base < logEndOffset) {
-      throw damaged(last, last.size(), recoveryPoint - 1, "overlaps the next one");
+      throw corrupt(last, last.size(), recoveryPoint - 1, "overlaps the next one");
     }
     // Compaction leaves no offsets missing between two files.
-    if (gapIsDamage) {
-      throw damaged(last, last.size(), base - 1, "is not followed by the next offsets");
+    if (gapIsCorruption) {
+      throw corrupt(last, last.size(), base - 1, "is not followed by the next offsets");
     }
     LOG.error("{} has no offsets {} to {}: a file is gone", folder, logEndOffset, base - 1);
     logEndOffset = base;
     return true;
   }
 
-  private CorruptLogException damaged(
+  private CorruptLogException corrupt(
       @Nullable Segment segment, long position, long lastOffset, String what) {
     Path file = segment == null ? folder : segment.path(".log");
     return new CorruptLogException(file, position, logEndOffset, lastOffset, what);
   }
 
-  /** Like {@link #damaged}, for damage that a power loss can explain. */
+  /** Like {@link #corrupt}, for corruption that a power loss can explain. */
   private CorruptLogException doubtful(
       Segment segment, long position, long lastOffset, String what) {
-    return damaged(segment, position, lastOffset, what)
+    return corrupt(segment, position, lastOffset, what)
         .orTornBehind(new EpochEnd(epochs.epochOf(logEndOffset - 1), logEndOffset));
   }
 
@@ -370,7 +371,7 @@ public final class LogLoader {
     int unread = segment.offsetIndex().lastPosition();
     int good = indexed ? walk(segment, unread, next) : 0;
     if (good < segment.size() && (good == 0 || logEndOffset < knownBelow)) {
-      // The index that led to this place may be damaged, and not the data.
+      // The index that led to this place may be corrupt, and not the data.
       logEndOffset = before;
       segment.forgetIndexes();
       good = walk(segment, 0, next);
@@ -385,10 +386,10 @@ public final class LogLoader {
       return agrees;
     }
     if (logEndOffset < knownBelow) {
-      throw damaged(segment, good, lastOffsetAt(segment, good, knownBelow), "is damaged");
+      throw corrupt(segment, good, lastOffsetAt(segment, good, knownBelow), "is corrupt");
     }
     if (next <= recoveryPoint || logEndOffset == next) {
-      // All records of this segment are there. The next segment was forced, too, or may have been
+      // All records of this segment are there. The next segment was fsynced, too, or may have been
       // acknowledged through the journal. It must stay.
       excess.put(segment, good);
       return agrees;
@@ -399,11 +400,11 @@ public final class LogLoader {
 
   /**
    * Checks for good batches in later segments behind unreadable data. As within one file, they may
-   * be unforced. But they may also be forced, because a segment is forced only after the segments
+   * be unsynced. But they may also be fsynced, because a segment is fsynced only after the segments
    * before it.
    */
   private void checkGap(Segment at, int position, Set<Long> later) throws IOException {
-    if (!gapIsDamage) {
+    if (!gapIsCorruption) {
       return;
     }
     for (long base : later) {
@@ -412,7 +413,7 @@ public final class LogLoader {
         OptionalLong first = ValidBatchSearch.first(segment, logEndOffset);
         if (first.isPresent()) {
           throw doubtful(
-              at, position, first.getAsLong() - 1, "is followed by good batches in a later file");
+              at, position, first.getAsLong() - 1, "is followed by valid batches in a later file");
         }
       } finally {
         segment.retire();
@@ -423,20 +424,24 @@ public final class LogLoader {
   private void truncateTorn(Segment segment, int good, Set<Long> laterSegments) throws IOException {
     checkGap(segment, good, laterSegments);
     OptionalLong later = ValidBatchSearch.first(segment, good, logEndOffset);
-    if (later.isPresent() && gapIsDamage) {
-      throw doubtful(segment, good, later.getAsLong() - 1, "has good batches behind bad ones");
+    if (later.isPresent() && gapIsCorruption) {
+      throw doubtful(segment, good, later.getAsLong() - 1, "has valid batches after corrupt ones");
     }
     if (later.isPresent()) {
       LOG.error(
-          "{} is cut from {} to {} bytes: the offsets {} to {} are not readable, and those behind"
-              + " them are given up, too, as they may not have been forced",
+          "Truncating {} from {} to {} bytes: the offsets {} to {} are not readable. The valid"
+              + " batches after them are dropped too, as they may not have been fsynced",
           segment.path(".log"),
           segment.size(),
           good,
           logEndOffset,
           later.getAsLong() - 1);
     } else {
-      LOG.warn("{} is cut from {} to {} bytes", segment.path(".log"), segment.size(), good);
+      LOG.warn(
+          "Truncating {} from {} to {} bytes: it ends in a torn write or a corrupt batch",
+          segment.path(".log"),
+          segment.size(),
+          good);
     }
     segment.truncateTo(good);
     truncated = true;
@@ -468,8 +473,8 @@ public final class LogLoader {
 
   /**
    * A batch's checksum leaves out its leader epoch, so the epoch is compared with the known epochs.
-   * Above the recovery point, epochs must not go down. A file that was cut away and came back after
-   * a power loss can fit the newer records by its offsets, but not by its epochs.
+   * Above the recovery point, epochs must not go down. A file that was truncated and came back
+   * after a power loss can fit the newer records by its offsets, but not by its epochs.
    */
   private boolean isOfItsEpoch(BatchCursor batch) {
     return batch.baseOffset() >= recoveryPoint

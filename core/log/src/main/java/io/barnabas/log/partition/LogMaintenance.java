@@ -20,13 +20,13 @@ public final class LogMaintenance {
   private static final int RECOVERY_BYTES = 1 << 20;
 
   /**
-   * A log that grows by so many bytes does not wait for the directory's next checkpoint. Else a
-   * start after a crash would read a minute of the full load. The few forces cost little beside
-   * those of so many records.
+   * A log that grows by so many bytes does not wait for the directory's next checkpoint. Else
+   * recovery would read a minute of the full load. The few fsyncs cost little beside those of so
+   * many records.
    */
   private static final int CHECKPOINT_BYTES = 64 << 20;
 
-  /** The next start reads so few bytes faster than this one writes the files that spare it. */
+  /** Recovery reads so few bytes faster than a close writes the files that spare it. */
   private static final int REREAD_BYTES = 64 * 1024;
 
   private final LogContext log;
@@ -111,7 +111,9 @@ public final class LogMaintenance {
       } finally {
         log.lock.unlock();
       }
-      LOG.warn("The files beside a full segment are written later: {}", e.getMessage());
+      LOG.warn(
+          "The indexes and the producer snapshot of a full segment are written later: {}",
+          e.getMessage());
     }
   }
 
@@ -122,7 +124,7 @@ public final class LogMaintenance {
     if (snapshot != null) {
       files.put(snapshotFile(offset), snapshot);
     }
-    // A start searches only the batches behind the snapshot for aborted transactions.
+    // Recovery searches only the batches behind the snapshot for aborted transactions.
     transactions.saveWith(files);
     if (snapshot != null) {
       producers.saveTimes();
@@ -133,15 +135,12 @@ public final class LogMaintenance {
     return log.folder.resolve(Segment.name(offset, ".snapshot"));
   }
 
-  /**
-   * Writes the files that spare a start after a crash to read the active segment, if that has
-   * grown.
-   */
+  /** Writes the files that spare a recovery from reading the active segment, if that has grown. */
   public void makeRecoverable() throws IOException {
     log.maintenance.lock();
     try {
       if (log.locked(segments::hasDirtyFullSegment)) {
-        // An unforced file stays open.
+        // An unsynced file stays open.
         flushes.flush();
       }
       if (!lifecycle.isUsable()
@@ -191,7 +190,7 @@ public final class LogMaintenance {
   }
 
   /**
-   * Closes the files. A clean close first forces the log and writes the files that spare the next
+   * Closes the files. A clean close first fsyncs the log and writes the files that spare the next
    * start a scan. An I/O error fails the directory.
    */
   public void close(boolean clean) {
@@ -221,8 +220,8 @@ public final class LogMaintenance {
       if (lifecycle.isClosed()) {
         return;
       }
-      // Forces the batches that were appended since the flush.
-      boolean durable = clean && flushes.forceAlone();
+      // Fsyncs the batches that were appended since the flush.
+      boolean durable = clean && flushes.fsyncAlone();
       boolean write = durable && unrecoverableBytes() >= REREAD_BYTES;
       lifecycle.markClosed();
       segments.releaseHeap();
@@ -236,7 +235,7 @@ public final class LogMaintenance {
         producers.saveTimes();
       }
     } catch (NotWrittenException e) {
-      LOG.warn("The next start has more to read: {}", e.getMessage());
+      LOG.warn("The next recovery has more to read: {}", e.getMessage());
     } catch (IOException e) {
       log.directory.fail(e);
     } finally {

@@ -161,7 +161,7 @@ public final class LogProducers {
         continue;
       }
       if ((BatchFormat.attributes(batches, at) & BatchFormat.CONTROL) != 0) {
-        context.guard().ifPresent(guard -> states.checkSilent(guard, epochs.leaderEpoch()));
+        context.guard().ifPresent(guard -> states.checkIdle(guard, epochs.leaderEpoch()));
         if (states.checkMarker(batches, at, context.transactionVersion())) {
           // The coordinator did not hear that the marker was written. It waits for its replication.
           long last = segments.state().endOffset() - 1;

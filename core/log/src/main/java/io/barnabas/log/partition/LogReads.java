@@ -193,7 +193,7 @@ public final class LogReads {
     }
   }
 
-  /** Goes on to the next segment only if all of the previous one had room. */
+  /** Goes on to the next segment only if all of the previous one had space. */
   private LogSlice collect(LogState now, long from, long upTo, int maxBytes, boolean atLeastOne)
       throws IOException {
     List<FileRegion> regions = new ArrayList<>(1);
@@ -236,7 +236,7 @@ public final class LogReads {
     return known >= 0 ? last.baseOffset + known : now.endOffsetOf(now.indexOf(last.baseOffset));
   }
 
-  /** The batches found in a segment, perhaps none; cut if more batches had no room. */
+  /** The batches found in a segment, perhaps none; cut if more batches had no space. */
   private record Found(FileRegion region, boolean cut) {}
 
   private Found find(

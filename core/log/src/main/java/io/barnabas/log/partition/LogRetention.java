@@ -60,7 +60,7 @@ public final class LogRetention {
     log.maintenance.lock();
     try {
       if (lifecycle.isUsable() && retainedFrom(log.nowMs()) > flushes.durableEnd()) {
-        // Only records that are forced in the log's own files can be removed.
+        // Only records that are fsynced in the log's own files can be removed.
         flushes.flush();
       }
       if (lifecycle.isUsable()) {
@@ -133,7 +133,7 @@ public final class LogRetention {
       if (!lifecycle.isUsable()) {
         return List.of();
       }
-      // A segment with no forced record may have no name on disk yet. A replay makes it again only
+      // A segment with no fsynced record may have no name on disk yet. A replay makes it again only
       // if it finds an earlier one.
       long durable = flushes.durableEnd();
       long below = Math.min(now.startOffset(), now.endOffset() > durable ? durable - 1 : durable);

@@ -48,7 +48,7 @@ public final class LogTransactions {
    * Saves the indexes, and then their checkpoint with some other files of the folder. Under the
    * maintenance lock.
    *
-   * @throws NotWrittenException if the disk has no room
+   * @throws NotWrittenException if the disk has no space
    */
   void saveWith(Map<Path, ByteBuffer> others) throws IOException {
     LogState now = segments.state();

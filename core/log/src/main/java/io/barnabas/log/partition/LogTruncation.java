@@ -85,7 +85,7 @@ public final class LogTruncation {
       waitInVain = flushes.takeAbove(segments.state().endOffset());
     } catch (NotWrittenException e) {
       throw new KafkaStorageException(
-          log.id + " cannot be cut, because the disk is full: " + e.getMessage(), e);
+          log.id + " cannot be truncated, because the disk is full: " + e.getMessage(), e);
     } catch (IOException e) {
       throw lifecycle.fail(e);
     } finally {
@@ -105,16 +105,16 @@ public final class LogTruncation {
     leaveJournal(old, keep);
     SegmentFiles.deleteIndexes(log.disk, log.folder, old.segments().get(keep).baseOffset);
     dropFrom(old, keep + 1);
-    forceBefore(old, keep);
+    fsyncBefore(old, keep);
     rebuildActive(old, keep, offset);
   }
 
   /**
-   * Forces the records that stay in the log's own files. Keeps a replay of the journal from
+   * Fsyncs the records that stay in the log's own files. Keeps a replay of the journal from
    * bringing back the others.
    */
   private void leaveJournal(LogState old, int keep) throws IOException {
-    forceBefore(old, keep + 1);
+    fsyncBefore(old, keep + 1);
     if (segments.isFolderDirty()) {
       log.disk.forceDirectory(log.folder);
     }
@@ -130,8 +130,8 @@ public final class LogTruncation {
   private void announce(long recoveryPoint, long end) throws IOException {
     LogFlushes.OnDisk before = flushes.lower(recoveryPoint);
     try {
-      log.directory.files().watermarks().cut(log.id.topicPartition(), end);
-      log.directory.files().cleaned().cut(log.id.topicPartition(), end);
+      log.directory.files().watermarks().truncate(log.id.topicPartition(), end);
+      log.directory.files().cleaned().truncate(log.id.topicPartition(), end);
       log.directory.checkpoint();
     } catch (NotWrittenException e) {
       flushes.restore(before);
@@ -152,10 +152,10 @@ public final class LogTruncation {
   }
 
   /**
-   * Forces the segments that stay as they are, if no flush has done so. Begins with the oldest,
+   * Fsyncs the segments that stay as they are, if no flush has done so. Begins with the oldest,
    * because no segment may be on disk before an older one.
    */
-  private static void forceBefore(LogState old, int index) throws IOException {
+  private static void fsyncBefore(LogState old, int index) throws IOException {
     for (Segment segment : old.segments().subList(0, index)) {
       if (segment.isDirty()) {
         segment.fsync();

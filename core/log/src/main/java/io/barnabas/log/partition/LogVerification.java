@@ -96,7 +96,9 @@ public final class LogVerification {
     return walked.at == end ? segmentEnd : walked.next;
   }
 
-  /** Whether the segment's file can be opened. Too many open files, for example, are no damage. */
+  /**
+   * Whether the segment's file can be opened. Too many open files, for example, are not corruption.
+   */
   private static boolean hold(Segment segment, long segmentEnd) throws CorruptLogException {
     try {
       return segment.hold();
@@ -116,7 +118,7 @@ public final class LogVerification {
    * @param fromOffset the offset that the reader asked for
    * @param stop the position up to which the reader has searched or gets batches
    * @param end the position behind the segment's last batch
-   * @throws CorruptLogException if the log is damaged
+   * @throws CorruptLogException if the log is corrupt
    */
   void beforeReading(Segment segment, long fromOffset, int stop, int end)
       throws CorruptLogException {
@@ -153,7 +155,8 @@ public final class LogVerification {
             return new Walked(next, at, "does not match its checksum", last);
           }
           if (!EpochCache.isNoted(noted, cursor)) {
-            return new Walked(next, at, "has another leader epoch than was noted", last);
+            return new Walked(
+                next, at, "has a leader epoch that differs from the checkpoint", last);
           }
           checkedFrom = checkedFrom < 0 ? at : checkedFrom;
         }

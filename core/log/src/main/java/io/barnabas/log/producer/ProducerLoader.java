@@ -74,9 +74,9 @@ public final class ProducerLoader {
    * The outcome of loading.
    *
    * @param snapshot the offset of the snapshot that was used; the log's start if there is none
-   * @param removed whether files were removed, so that the folder must be forced later
+   * @param removed whether files were removed, so that the folder must be fsynced later
    * @param misleading whether a removed file described records that are gone. The folder must be
-   *     forced before the next append: a power loss could bring the file back beside other records
+   *     fsynced before the next append: a power loss could bring the file back beside other records
    */
   public record Producers(long snapshot, boolean removed, boolean misleading) {}
 
@@ -121,7 +121,7 @@ public final class ProducerLoader {
         break;
       }
       producers.clear();
-      LOG.warn("{} is of no use and is removed", snapshot);
+      LOG.warn("The producer snapshot {} cannot be used, and is removed", snapshot);
       disk.delete(snapshot);
       removed = true;
       misleading |= offset > notAbove;

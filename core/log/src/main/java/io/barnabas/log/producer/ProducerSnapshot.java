@@ -55,7 +55,7 @@ final class ProducerSnapshot {
   /** The first offsets of the open transactions by their producers, the oldest first. */
   static Optional<SequencedMap<Long, Long>> openTransactions(ByteBuffer file) {
     List<Producer> open = new ArrayList<>();
-    boolean isSound =
+    boolean isIntact =
         read(
             file,
             0,
@@ -67,7 +67,7 @@ final class ProducerSnapshot {
     open.sort(Comparator.comparingLong(Producer::transactionStart));
     SequencedMap<Long, Long> starts = new LinkedHashMap<>();
     open.forEach(p -> starts.put(p.id, p.transactionStart()));
-    return isSound ? Optional.of(starts) : Optional.empty();
+    return isIntact ? Optional.of(starts) : Optional.empty();
   }
 
   /** Hands the producers to a reader one by one; false if the snapshot is corrupt. */

@@ -350,14 +350,14 @@ public final class ProducerStates {
    *
    * @throws InvalidTxnStateException if it has
    */
-  public void checkSilent(VerificationGuard guard, int leaderEpoch) {
+  public void checkIdle(VerificationGuard guard, int leaderEpoch) {
     Producer producer = producers.get(guard.start.producerId());
     if (producer == null
         || !producer.isInTransaction(guard.start.producerEpoch())
         || !guard.isOfEpoch(this, leaderEpoch)
         || !guard.isAfter(producer.lastOffset())) {
       throw new InvalidTxnStateException(
-          "The transaction of producer %s is silent no longer".formatted(guard.start.producerId()));
+          "The transaction of producer %s is no longer idle".formatted(guard.start.producerId()));
     }
   }
 
@@ -378,10 +378,10 @@ public final class ProducerStates {
     return ProducerSnapshot.write(producers.all());
   }
 
-  /** Loads a snapshot; false if it is damaged. */
+  /** Loads a snapshot; false if it is corrupt. */
   boolean load(ByteBuffer file, long nowMs) {
     clear();
-    boolean isSound =
+    boolean isIntact =
         ProducerSnapshot.read(
             file,
             nowMs,
@@ -393,6 +393,6 @@ public final class ProducerStates {
         .filter(Producer::hasOpenTransaction)
         .sorted(Comparator.comparingLong(Producer::transactionStart))
         .forEachOrdered(p -> open.begin(p, p.transactionStart()));
-    return isSound;
+    return isIntact;
   }
 }

@@ -2,7 +2,8 @@ package io.barnabas.log.producer;
 
 /**
  * A log's state when a transactional batch came. The append of the batch brings the guard. A marker
- * or a new leader epoch since then voids the answer of the log or of the transaction's coordinator.
+ * or a new leader epoch since then voids the response of the log or of the transaction's
+ * coordinator.
  */
 public final class VerificationGuard {
   final TransactionStart start;

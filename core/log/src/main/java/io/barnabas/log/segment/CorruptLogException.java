@@ -44,7 +44,7 @@ public final class CorruptLogException extends IOException {
     this.tornEnd = tornEnd;
   }
 
-  /** The same damage, marked as one that a power loss before the force can explain, too. */
+  /** The same corruption, marked as one that a power loss before the fsync can explain, too. */
   public CorruptLogException orTornBehind(EpochEnd end) {
     return new CorruptLogException(
         String.valueOf(getMessage()), file, position, firstOffset, lastOffset, Optional.of(end));

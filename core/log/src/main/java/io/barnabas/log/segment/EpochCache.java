@@ -30,7 +30,7 @@ public final class EpochCache {
   /**
    * Reads a file; empty if there is none.
    *
-   * @throws MalformedFileException if it is damaged
+   * @throws MalformedFileException if it is corrupt
    */
   public static Optional<EpochCache> load(Disk disk, Path file) throws IOException {
     if (!disk.exists(file)) {

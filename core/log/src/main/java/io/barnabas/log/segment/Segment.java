@@ -63,7 +63,7 @@ public final class Segment {
   private long firstTimestamp = -1;
   private final long createdMs;
 
-  /** Whether bytes were added since the last force began; under the log's lock. */
+  /** Whether bytes were added since the last fsync began; under the log's lock. */
   private boolean dirty;
 
   public Segment(WatchedDisk disk, Path folder, long baseOffset, long nowMs) throws IOException {
@@ -85,7 +85,7 @@ public final class Segment {
   /**
    * Makes an empty segment.
    *
-   * @throws NotWrittenException if the disk has no room for its file: nothing changed
+   * @throws NotWrittenException if the disk has no space for its file: nothing changed
    */
   public static Segment create(WatchedDisk disk, Path folder, long baseOffset, long nowMs)
       throws NotWrittenException {
@@ -310,7 +310,7 @@ public final class Segment {
     if (!checksumsHold(disk, offsets, times)
         || !offsetIndex.load(offsets, size, relative)
         || !timeIndex.load(times, relative)) {
-      LOG.warn("The indexes of {} are not as they were written, and built anew", path(".log"));
+      LOG.warn("The indexes of {} do not match it, and are rebuilt", path(".log"));
       forgetIndexes();
       return false;
     }
@@ -361,7 +361,7 @@ public final class Segment {
     firstTimestamp = -1;
   }
 
-  /** Reads the first batch's timestamp from the file, if a start read only the end of it. */
+  /** Reads the first batch's timestamp from the file, if recovery read only the end of it. */
   public void loadFirstTimestamp() throws IOException {
     BatchCursor first = cursor(0, size);
     if (first.advance()) {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A segment's batches on disk. The file is open while it is used and a while longer, so that an
- * idle partition has no open file. A file with unforced bytes stays open, because the system
+ * idle partition has no open file. A file with unsynced bytes stays open, because the system
  * reports a failed write only through a handle that was open then. Threads as in {@link DiskFile}.
  */
 public final class SegmentFile implements DiskFile {
@@ -191,7 +191,7 @@ public final class SegmentFile implements DiskFile {
     return isWatched ? file : file.unwatched();
   }
 
-  /** After a write, because a force may have begun and ended during it. */
+  /** After a write, because an fsync may have begun and ended during it. */
   private void changed(DiskFile held) throws IOException {
     unforced = true;
     bytes = held.size();

@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>the transaction index of the first old segment gets the entries of the new one, which are
  *       right for the old segments, too;
- *   <li>the new file's name ends in {@code .cleaned}, and a start removes it;
- *   <li>its name ends in {@code .swap}, and a start completes the replacement;
+ *   <li>the new file's name ends in {@code .cleaned}, and recovery removes it;
+ *   <li>its name ends in {@code .swap}, and recovery completes the replacement;
  *   <li>the old files' names end in {@code .deleted};
  *   <li>the new file has the name of the first old one.
  * </ol>
  *
- * <p>The new file ends with the last offset of the last old one. That tells a start which files it
+ * <p>The new file ends with the last offset of the last old one. That tells recovery which files it
  * replaces. It also leaves no gap of offsets between two files, however much was compacted away, so
  * that a lost file is noticed.
  */
@@ -40,7 +40,7 @@ public final class SegmentSwap {
 
   private SegmentSwap() {}
 
-  /** Replaces segments by a new one, whose file is forced; under the maintenance lock. */
+  /** Replaces segments by a new one, whose file is fsynced; under the maintenance lock. */
   public static void run(WatchedDisk disk, Path folder, Segment cleaned, List<Segment> old)
       throws IOException {
     TransactionIndex replaced = old.getFirst().transactions();
@@ -78,7 +78,7 @@ public final class SegmentSwap {
   /**
    * Removes or completes an interrupted replacement, when a log is opened.
    *
-   * @throws CorruptLogException if a new file is damaged, so that its end does not tell which files
+   * @throws CorruptLogException if a new file is corrupt, so that its end does not tell which files
    *     it replaces
    */
   public static void complete(WatchedDisk disk, Path folder, long nowMs) throws IOException {
@@ -97,7 +97,7 @@ public final class SegmentSwap {
     for (Map.Entry<Long, Path> swap : swaps.entrySet()) {
       long base = swap.getKey();
       long end = endOf(disk, folder, base, nowMs);
-      LOG.info("{} is put in its place", swap.getValue());
+      LOG.info("Completing the interrupted compaction swap of {}", swap.getValue());
       for (long replaced : logs.subMap(base, false, end, false).keySet()) {
         SegmentFiles.delete(disk, folder, replaced);
       }
@@ -126,7 +126,7 @@ public final class SegmentSwap {
       }
       if (good < segment.size() || good == 0) {
         throw new CorruptLogException(
-            segment.path(SWAP), good, end, Long.MAX_VALUE, "was compacted, and is damaged");
+            segment.path(SWAP), good, end, Long.MAX_VALUE, "was compacted, and is corrupt");
       }
       return end;
     } finally {

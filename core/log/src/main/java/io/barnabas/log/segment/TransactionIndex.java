@@ -303,7 +303,7 @@ public final class TransactionIndex {
   /**
    * Makes all entries durable, and returns their checksum. One thread at a time may call this.
    *
-   * @throws NotWrittenException if the disk has no room, or too many files are open
+   * @throws NotWrittenException if the disk has no space, or too many files are open
    */
   public Checksum save() throws IOException {
     Checksum written;
@@ -376,9 +376,9 @@ public final class TransactionIndex {
   }
 
   /**
-   * Writes all entries, so that a {@link #save} after it needs no more room.
+   * Writes all entries, so that a {@link #save} after it needs no more space.
    *
-   * @throws NotWrittenException if the disk has no room
+   * @throws NotWrittenException if the disk has no space
    */
   public void prepareSave() throws NotWrittenException {
     writing.lock();

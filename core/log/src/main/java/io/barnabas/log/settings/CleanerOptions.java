@@ -18,7 +18,7 @@ public record CleanerOptions(
     double loadFactor,
     double ioMaxBytesPerSecond,
     long backoffMs) {
-  /** Whether a pass has room for as many keys as with other options. */
+  /** Whether a pass has space for as many keys as with other options. */
   public boolean hasRoomOf(CleanerOptions other) {
     return dedupeBufferBytes == other.dedupeBufferBytes
         && Double.compare(loadFactor, other.loadFactor) == 0;

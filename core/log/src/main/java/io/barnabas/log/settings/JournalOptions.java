@@ -3,16 +3,16 @@ package io.barnabas.log.settings;
 import io.barnabas.world.WriteThroughFile;
 
 /**
- * How much room a journal has.
+ * How much space a journal has.
  *
  * @param fileBytes the length of each of its files, in whole blocks
  * @param mostFiles how many there are at most, no fewer than two; 0 if there is no journal
- * @param mostRoundBytes the limit for one write. A larger append is forced in its log's own file
+ * @param mostRoundBytes the limit for one write. A larger append is fsynced in its log's own file
  * @param delayMs how long after the first record its files are made: a start has more urgent things
  *     to write
  */
 public record JournalOptions(int fileBytes, int mostFiles, int mostRoundBytes, int delayMs) {
-  /** No journal: all that is acknowledged is forced in the logs' own files. */
+  /** No journal: all that is acknowledged is fsynced in the logs' own files. */
   public static final JournalOptions NONE = new JournalOptions(0, 0, 0, 0);
 
   /** So many bytes are replayed in about a second. */

@@ -17,7 +17,7 @@ class FlusherTest {
   private int mostForcing;
   private int forced;
 
-  private final class SlowLog implements Flusher.Forced {
+  private final class SlowLog implements Flusher.Flushable {
     private final AtomicReference<Flusher.Turn> turn = new AtomicReference<>(Flusher.Turn.NONE);
 
     @Override

@@ -129,6 +129,6 @@ class JournalMemoryTest {
     }
 
     @Override
-    public void forceSoon() {}
+    public void fsyncSoon() {}
   }
 }

@@ -88,7 +88,7 @@ class JournalRingTest {
     assertThat(write()).isTrue();
     assertThat(write()).isTrue();
     log.forced(2);
-    assertThat(ring.toForce()).isEmpty();
+    assertThat(ring.toFsync()).isEmpty();
     assertThat(ring.oldestRound()).isEqualTo(1);
     assertThat(log.isInJournalSince(ring.oldestRound())).isTrue();
     assertThat(write()).isTrue();

@@ -24,7 +24,7 @@ class JournalSpaceManagerTest {
           JournalSpaceManager keeper =
               new JournalSpaceManager(
                   world, 0, files, JournalMarker.NONE, new JournalRing(options), List::of, _ -> {});
-          keeper.hasForced();
+          keeper.hasFsynced();
           long begunNanos = world.clock().nanoTime();
           assertThat(keeper.awaitRoom()).isTrue();
           assertThat(world.clock().nanoTime() - begunNanos).isLessThan(TimeUnit.SECONDS.toNanos(1));

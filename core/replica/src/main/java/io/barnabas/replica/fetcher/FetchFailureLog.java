@@ -51,6 +51,6 @@ final class FetchFailureLog {
                 all.size() == 1 ? "One partition" : all.size() + " partitions",
                 leader,
                 first.id().topicPartition(),
-                first.trouble()));
+                first.failure()));
   }
 }

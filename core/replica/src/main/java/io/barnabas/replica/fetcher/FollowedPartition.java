@@ -2,6 +2,7 @@ package io.barnabas.replica.fetcher;
 
 import io.barnabas.log.LogView;
 import io.barnabas.log.PartitionLog;
+import io.barnabas.log.batch.BatchFormat;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.segment.EpochEnd;
@@ -25,8 +26,6 @@ final class FollowedPartition {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedPartition.class);
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int MOST_DOUBLINGS = 6;
-  private static final int LAST_OFFSET_DELTA = 23;
-  private static final int HEADER_BYTES = 61;
 
   private final Replica replica;
   private final PartitionLog log;
@@ -38,7 +37,7 @@ final class FollowedPartition {
   private long notBeforeNanos;
 
   // The failure of the last fetches, if they failed.
-  private String trouble = "";
+  private String failure = "";
   private long badSinceNanos;
   private boolean told;
 
@@ -85,8 +84,8 @@ final class FollowedPartition {
   }
 
   /** The reason of the last failure. */
-  String trouble() {
-    return trouble;
+  String failure() {
+    return failure;
   }
 
   /** The time since the first of the present failures. */
@@ -106,7 +105,7 @@ final class FollowedPartition {
 
   /** The next request for this partition. All records in the log are on disk then. */
   Wanted wanted() {
-    // The thread that forced the log may not have informed the replica yet.
+    // The thread that fsynced the log may not have informed the replica yet.
     replica.replication().advance();
     LogView view = log.view();
     return new Wanted(
@@ -151,7 +150,7 @@ final class FollowedPartition {
     return lagRecords;
   }
 
-  /** Takes the leader's answer. */
+  /** Takes the leader's response. */
   void take(Fetched fetched, long nowNanos) {
     try {
       switch (fetched.error()) {
@@ -171,7 +170,7 @@ final class FollowedPartition {
   }
 
   private void pause(Exception reason, long nowNanos) {
-    trouble = String.valueOf(reason.getMessage());
+    failure = String.valueOf(reason.getMessage());
     if (failures == 0) {
       badSinceNanos = nowNanos;
     }
@@ -182,19 +181,20 @@ final class FollowedPartition {
     long leadersStart = fetched.logStartOffset();
     if (fetched.divergingEpoch().isPresent()) {
       leaderStart = Math.max(leaderStart, leadersStart);
-      cutTo(fetched.divergingEpoch().get(), leadersStart);
+      truncateDivergent(fetched.divergingEpoch().get(), leadersStart);
       return;
     }
     replica.fetching().record(fetched.records().remaining());
     ByteBuffer batches = wholeBatches(fetched.records());
-    if (replica.catchUp().mustBeginAgain(log, batches, fetched.highWatermark())) {
+    if (replica.missedMarkerCheck().mustBeginAgain(log, batches, fetched.highWatermark())) {
       LOG.info(
-          "{} has an open transaction, and its leader has compacted the following records."
-              + " That may have removed the marker, so the log is copied anew from offset {}",
+          "{} has an open transaction, and its leader has compacted the following records. That"
+              + " may have removed the marker, so the log is truncated fully and fetched again"
+              + " from offset {}",
           id(),
           leadersStart);
       restartAt(leadersStart);
-      replica.catchUp().begunAgain();
+      replica.missedMarkerCheck().begunAgain();
       return;
     }
     append(batches, leadersStart);
@@ -203,7 +203,7 @@ final class FollowedPartition {
       lagRecords = Math.max(0, fetched.highWatermark() - log.view().logEndOffset());
       caughtUp = lagRecords == 0;
       if (caughtUp) {
-        replica.catchUp().done();
+        replica.missedMarkerCheck().done();
       }
       replica.replication().followed(leaderEpoch, fetched.highWatermark());
     }
@@ -211,18 +211,19 @@ final class FollowedPartition {
   }
 
   /**
-   * Cuts the log where it parts from the leader's: at the end of the last epoch that both have. The
-   * leader only knows epochs from its log start on. If the result is that start, the logs may part
-   * anywhere before it.
+   * Truncates the log where it diverges from the leader's: at the end of the last epoch that both
+   * have. The leader only knows epochs from its log start on. If the result is that start, the logs
+   * may diverge anywhere before it.
    */
-  private void cutTo(EpochEnd leaders, long leadersStart) throws IOException {
+  private void truncateDivergent(EpochEnd leaders, long leadersStart) throws IOException {
     long before = log.view().logEndOffset();
     EpochEnd own = log.endOffsetForEpoch(leaders.epoch());
     long end = own.endOffset() < 0 ? before : own.endOffset();
     long common = Math.min(leaders.endOffset(), end);
     if (common <= leadersStart) {
       LOG.info(
-          "{} has no records in common with its leader, and begins again at offset {}",
+          "{} has no records in common with its leader. It is truncated fully and starts at"
+              + " offset {}",
           id(),
           leadersStart);
       restartAt(leadersStart);
@@ -230,32 +231,37 @@ final class FollowedPartition {
     }
     long replicated = replica.highWatermark();
     log.truncateTo(common, leaderEpoch);
-    replica.replication().cutBack();
+    replica.replication().truncated();
     long after = log.view().logEndOffset();
-    tellOfRemoved(before, after, replicated);
     if (after >= before) {
       throw new KafkaStorageException(
-          "The logs of %s part at %s, and nothing can be cut of one that ends at %s in epoch %s"
+          "The log of %s diverges at %s, but nothing can be truncated: it ends at %s in epoch %s"
               .formatted(id(), leaders, before, log.latestEpoch().value()));
     }
+    logTruncation(before, after, replicated);
   }
 
-  /** Acknowledged records are only removed after an unclean election or a restore. */
-  private void tellOfRemoved(long before, long after, long replicated) {
+  /**
+   * Acknowledged records are only removed after an unclean election or a restore. A follower's high
+   * watermark lags behind the leader's, so records above it may have been acknowledged, too.
+   */
+  private void logTruncation(long before, long after, long replicated) {
     long count = before - after;
+    String records = count == 1 ? "1 record" : count + " records";
     if (after >= replicated) {
       LOG.info(
-          "{} removed {} from offset {} on, never replicated to its leader",
-          id(),
-          count == 1 ? "1 record" : count + " records",
-          after);
+          "Truncated {} to offset {}: {} that the leader does not have. None was below this"
+              + " replica's high watermark",
+          id().topicPartition(),
+          after,
+          records);
     } else {
       LOG.warn(
-          "{} removed the records from offset {} to {}: its leader does not have them, although"
-              + " those below {} were acknowledged",
-          id(),
+          "Truncated {} to offset {}: {} that the leader does not have. Those below offset {}"
+              + " were acknowledged, and are lost",
+          id().topicPartition(),
           after,
-          before - 1,
+          records,
           replicated);
     }
   }
@@ -270,8 +276,8 @@ final class FollowedPartition {
               .formatted(id(), view.logEndOffset(), start));
     }
     LOG.info(
-        "{} ends at offset {}, but its leader has deleted the following records. It begins again at"
-            + " offset {}",
+        "{} ends at offset {}, but its leader has deleted the following records. It is"
+            + " truncated fully and starts at offset {}",
         id(),
         view.logEndOffset(),
         start);
@@ -280,18 +286,18 @@ final class FollowedPartition {
 
   private void restartAt(long offset) throws IOException {
     log.truncateFullyAndStartAt(offset, leaderEpoch);
-    replica.replication().cutBack();
+    replica.replication().truncated();
   }
 
   private static ByteBuffer wholeBatches(ByteBuffer records) {
     int at = records.position();
-    while (records.limit() - at >= HEADER_BYTES) {
+    while (records.limit() - at >= BatchFormat.HEADER_BYTES) {
       long size = (long) records.getInt(at + Records.SIZE_OFFSET) + Records.LOG_OVERHEAD;
       if (size > records.limit() - at) {
         break;
       }
       // A size below that of a header is invalid, and the log refuses such a batch.
-      at += (int) Math.max(size, HEADER_BYTES);
+      at += (int) Math.max(size, BatchFormat.HEADER_BYTES);
     }
     return records.slice(records.position(), Math.min(at, records.limit()) - records.position());
   }
@@ -301,8 +307,8 @@ final class FollowedPartition {
       return;
     }
     LogView view = log.view();
-    long first = batches.getLong(0);
-    long last = first + batches.getInt(LAST_OFFSET_DELTA);
+    long first = BatchFormat.baseOffset(batches, 0);
+    long last = BatchFormat.lastOffset(batches, 0);
     if (first < view.logEndOffset()
         && last >= view.logEndOffset()
         && view.logEndOffset() <= Math.max(view.logStartOffset(), leadersStart)) {

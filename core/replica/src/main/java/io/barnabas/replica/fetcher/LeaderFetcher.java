@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows one leader in all its partitions, on a platform thread. Each round fetches records,
- * appends them and forces them, so the next fetch tells the leader what is on disk. The thread does
+ * appends them and fsyncs them, so the next fetch tells the leader what is on disk. The thread does
  * as much as possible itself, because waking another one costs more than most steps.
  */
 final class LeaderFetcher {
@@ -68,7 +68,7 @@ final class LeaderFetcher {
   private long lastResetNanos;
 
   // Only the thread uses these.
-  private final FetchFailureLog troubles;
+  private final FetchFailureLog failureLog;
 
   /** The logs from {@link FetchPlan#takeRaised} for the next round. */
   private List<PartitionLog> raised = List.of();
@@ -90,7 +90,7 @@ final class LeaderFetcher {
     fetchedBytes = world.counters().count(TrafficCounters.REPLICATION_IN);
     plan = new FetchPlan(links.fetchWaitMaxMs(), now());
     answeredFetches = new RecentValues(now());
-    troubles = new FetchFailureLog(leader);
+    failureLog = new FetchFailureLog(leader);
     line = links.leaders().line(leader);
     monitor = world.threads().newMonitor();
     notBeforeNanos = now();
@@ -170,7 +170,7 @@ final class LeaderFetcher {
     }
   }
 
-  /** Stops following a partition. The answer to a present fetch is ignored for it. */
+  /** Stops following a partition. The response to a present fetch is ignored for it. */
   void forget(TopicIdPartition id) {
     monitor.lock();
     try {
@@ -222,7 +222,7 @@ final class LeaderFetcher {
       List<PartitionLog> changed = new ArrayList<>(answer.size());
       answer.forEach(fetched -> take(fetched, changed));
       PartitionLog.makeSafe(changed);
-      troubles.lasting(this::isFollowed, now()).ifPresent(LOG::warn);
+      failureLog.lasting(this::isFollowed, now()).ifPresent(LOG::warn);
     }
   }
 
@@ -238,7 +238,7 @@ final class LeaderFetcher {
     keepOpenNanos = now() + KEEP_OPEN_NANOS;
   }
 
-  /** The answer to a fetch; null if it failed. */
+  /** The response to a fetch; null if it failed. */
   private @Nullable List<Fetched> fetch(FetchOrder order) {
     try {
       List<Fetched> answer = line.fetch(order);
@@ -283,15 +283,15 @@ final class LeaderFetcher {
   }
 
   /**
-   * Takes the answer for one partition.
+   * Takes the response for one partition.
    *
-   * @param changed receives the partition's log if it has records to force
+   * @param changed receives the partition's log if it has records to fsync
    */
   private void take(Fetched fetched, List<PartitionLog> changed) {
     FollowedPartition partition;
     monitor.lock();
     try {
-      // An answer from an earlier leader epoch of the partition is ignored.
+      // A response from an earlier leader epoch of the partition is ignored.
       partition = plan.answered(fetched.id());
       if (partition == null) {
         return;
@@ -303,7 +303,7 @@ final class LeaderFetcher {
     try {
       fetchedBytes.add(fetched.records().remaining());
       partition.take(fetched, now());
-      troubles.note(partition);
+      failureLog.note(partition);
     } finally {
       LogView view = partition.log().view();
       if (view.acknowledgedEnd() < view.logEndOffset()) {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 final class FollowerProgress {
   private static final long UNKNOWN = -1;
 
-  /** A follower that accepts nothing for this long has not merely lost an answer. */
+  /** A follower that accepts nothing for this long has not merely lost a response. */
   private static final long REFUSES_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
@@ -27,7 +27,7 @@ final class FollowerProgress {
   /** Whether the follower has all of the leader's records, as far as the leader knows. */
   private boolean atEnd;
 
-  /** Whether the answer to its last request had records. */
+  /** Whether the response to its last request had records. */
   private boolean sent;
 
   /** Whether it has repeated a request since then, without accepting the records. */
@@ -64,7 +64,7 @@ final class FollowerProgress {
   }
 
   /**
-   * Whether the follower repeats a request whose answer had records. Must be called before {@link
+   * Whether the follower repeats a request whose response had records. Must be called before {@link
    * #fetched}.
    *
    * @param answered whether it gets records now

@@ -30,7 +30,7 @@ public sealed interface Role {
       implements Role {
     @Override
     public String inWords() {
-      return "is led here in epoch %s, partition epoch %s: in sync %s of %s"
+      return "is led here in epoch %s, partition epoch %s: ISR %s of %s"
           .formatted(leaderEpoch, partitionEpoch, isr, replicas);
     }
 

@@ -4,12 +4,12 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Reports the data directories of a broker's replicas, and damage in them, to the cluster. The
+ * Reports the data directories of a broker's replicas, and corruption in them, to the cluster. The
  * newest report about a replica counts. It is sent unless the cluster metadata already agrees.
  * Thread-safe; must not block.
  */
 public interface DirectoryReporter {
-  /** Reports a damaged replica, on which the cluster must not rely. */
+  /** Reports a corrupt replica, on which the cluster must not rely. */
   void damaged(TopicIdPartition id);
 
   /** Reports that a replica is intact in this directory. It may still be empty. */

@@ -12,7 +12,7 @@ public interface IsrProposals {
    * Proposes changes for many partitions. Must not block.
    *
    * @param brokerEpoch the epoch of this node's registration
-   * @return one answer for each proposal, in order; fails if the outcome is unknown
+   * @return one response for each proposal, in order; fails if the outcome is unknown
    */
   CompletableFuture<List<IsrAnswer>> propose(long brokerEpoch, List<IsrProposal> proposals);
 

@@ -18,10 +18,10 @@ public interface LeaderConnector {
   interface Line extends AutoCloseable {
     /**
      * Fetches records of all partitions that were ordered over this connection and not cancelled
-     * since. Waits for the answer. Partitions without news are not in it.
+     * since. Waits for the response. Partitions without news are not in it.
      *
      * @return valid until the next fetch
-     * @throws IOException if there is no answer
+     * @throws IOException if there is no response
      */
     List<Fetched> fetch(FetchOrder order) throws IOException;
 
@@ -72,15 +72,15 @@ public interface LeaderConnector {
       long compactedEnd) {}
 
   /**
-   * The leader's answer for one partition.
+   * The leader's response for one partition.
    *
    * @param error NONE, or the reason why the other fields are without meaning; OFFSET_OUT_OF_RANGE
    *     still comes with the leader's log start
    * @param records batches, of which the last may be incomplete
    * @param highWatermark the leader's; -1 if missing
    * @param logStartOffset the leader's; -1 if missing
-   * @param divergingEpoch set if the follower must cut its log: the newest epoch that both logs may
-   *     have, with its end in the leader's log
+   * @param divergingEpoch set if the follower must truncate its log: the newest epoch that both
+   *     logs may have, with its end in the leader's log
    * @param compactedByOthers the leader's {@link CompactedEnds#ofOthers}; -1 if missing
    */
   record Fetched(

@@ -53,7 +53,7 @@ public interface LogEnds {
     };
   }
 
-  /** A broker's answer. */
+  /** A broker's response. */
   sealed interface Answer {}
 
   /** The broker serves the partition, so it has all records that it ever had. */

@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param incarnation the registration of this start of the node. Until the image has it, the node
  *     neither leads nor follows. Empty if any registration will do
- * @param directoryReporter receives the directories of replicas, and reports of damage
+ * @param directoryReporter receives the directories of replicas, and reports of corruption
  * @param logEnds asks other brokers for the ends of their logs
  * @param lagTimeMaxMs a follower that has not caught up for this long is out of sync
  *     (replica.lag.time.max.ms)

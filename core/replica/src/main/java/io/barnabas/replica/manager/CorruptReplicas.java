@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles replicas on this node whose data was found damaged. Thread-safe, except for two calls
+ * Handles replicas on this node whose data was found corrupt. Thread-safe, except for two calls
  * about one replica at a time.
  *
  * <ol>
- *   <li>The replica is out of service at once, and this node reports the damage. From then on the
- *       image has the replica as {@linkplain PartitionImage#LOST lost}: out of sync and without
+ *   <li>The replica is out of service at once, and this node reports the corruption. From then on
+ *       the image has the replica as {@linkplain PartitionImage#LOST lost}: out of sync and without
  *       leadership.
- *   <li>As soon as another replica leads, the damaged files are set aside. The replica begins again
+ *   <li>As soon as another replica leads, the corrupt files are set aside. The replica begins again
  *       without files, reports that, and copies all records from the leader. If only its end may be
  *       torn, it keeps the records before that.
  *   <li>If the replica was the only one in sync, the operator must decide: put back good files and
@@ -38,31 +38,31 @@ import org.slf4j.LoggerFactory;
  *       lead.
  * </ol>
  *
- * <p>Before all that, {@link TornTails} separates damage from records that a power loss took from
- * all replicas.
+ * <p>Before all that, {@link TornTails} separates corruption from records that a power loss took
+ * from all replicas.
  */
 final class CorruptReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptReplicas.class);
 
   private static final String STUCK =
-      "its data is damaged, and no other replica is known to have all of it";
+      "its data is corrupt, and no other replica is known to have all of it";
 
-  /** The state of a damaged replica since this start of the node. */
+  /** The state of a corrupt replica since this start of the node. */
   private enum State {
-    /** The replica waits until the cluster metadata has the damage and another leader. */
+    /** The replica waits until the cluster metadata has the corruption and another leader. */
     WAITS,
-    /** No other replica can lead, and its own files are damaged. Only the operator can help. */
+    /** No other replica can lead, and its own files are corrupt. Only the operator can help. */
     STUCK,
     /**
      * The replica has begun again, or its files are good again, and this node has reported that.
      */
-    SOUND
+    INTACT
   }
 
   private final int nodeId;
   private final LogDirectories directories;
   private final DirectoryReporter directoryReporter;
-  private final TornTails tornEnds;
+  private final TornTails tornTails;
   private final Map<TopicIdPartition, State> states = new ConcurrentHashMap<>();
 
   /**
@@ -76,32 +76,33 @@ final class CorruptReplicas {
     this.nodeId = nodeId;
     this.directories = directories;
     this.directoryReporter = directoryReporter;
-    tornEnds = new TornTails(others);
+    tornTails = new TornTails(others);
   }
 
   /** Forgets a replica that has left this node. */
   void left(TopicIdPartition id) {
     states.remove(id);
     goodUntilTorn.remove(id);
-    tornEnds.settled(id);
+    tornTails.settled(id);
   }
 
-  /** The readable end of a log that may be torn or damaged. For any thread. */
+  /** The readable end of a log that may be torn or corrupt. For any thread. */
   Optional<EpochEnd> tornEnd(TopicIdPartition id) {
-    return tornEnds.endOf(id);
+    return tornTails.endOf(id);
   }
 
   /**
-   * Handles newly found damage.
+   * Handles newly found corruption.
    *
    * @param known the partition in the cluster metadata
    * @return the reason why the replica is offline
    */
-  String found(TopicIdPartition id, CorruptLogException damage, Optional<PartitionImage> known) {
+  String found(
+      TopicIdPartition id, CorruptLogException corruption, Optional<PartitionImage> known) {
     LOG.error(
-        "{} is damaged and out of service here: {}", id.topicPartition(), damage.getMessage());
-    tornEnds.settled(id);
-    if (damage.tornEnd().isPresent()) {
+        "{} is corrupt and offline on this node: {}", id.topicPartition(), corruption.getMessage());
+    tornTails.settled(id);
+    if (corruption.tornEnd().isPresent()) {
       goodUntilTorn.add(id);
     } else {
       goodUntilTorn.remove(id);
@@ -110,12 +111,12 @@ final class CorruptReplicas {
     directoryReporter.damaged(id);
     return known.filter(this::isAlone).isPresent()
         ? stuck(id)
-        : waits(id, String.valueOf(damage.getMessage()));
+        : waits(id, String.valueOf(corruption.getMessage()));
   }
 
   private String waits(TopicIdPartition id, String why) {
     states.put(id, State.WAITS);
-    return "its data is damaged, and will be copied from the leader: " + why;
+    return "its data is corrupt, and will be copied from the leader: " + why;
   }
 
   private boolean isAlone(PartitionImage known) {
@@ -132,23 +133,23 @@ final class CorruptReplicas {
   private String stuck(TopicIdPartition id) {
     states.put(id, State.STUCK);
     LOG.error(
-        "{} stays offline: no other replica is known to have all of its records. Put its files back"
-            + " from a copy and start the node again; or start it as it is, which gives up what"
-            + " follows the damage if that was not noted as forced; or give up what follows it in"
-            + " any case: stop the node, remove the partition's line from"
-            + " recovery-point-offset-checkpoint and the last one (and count down by two), and"
-            + " start it again; or have another replica lead by an unclean election, which loses"
-            + " what that one lacks",
+        "{} stays offline: no other replica is known to have all of its records. Restore its"
+            + " files from a backup and restart the node; or restart it as it is, which"
+            + " truncates the log at the corrupt batch if that is above the recovery point;"
+            + " or truncate there in any case: stop the node, remove the partition's line and"
+            + " the last line from recovery-point-offset-checkpoint, lower its entry count by"
+            + " two, and start the node; or run an unclean election, which loses the records"
+            + " that the new leader lacks",
         id.topicPartition());
     return STUCK;
   }
 
   /**
-   * Whether an open replica must be opened again, because the metadata has it as damaged and this
+   * Whether an open replica must be opened again, because the metadata has it as corrupt and this
    * node has not repaired it.
    */
   boolean mustReopen(TopicIdPartition id, PartitionImage known) {
-    return known.isLost(nodeId) && states.get(id) != State.SOUND;
+    return known.isLost(nodeId) && states.get(id) != State.INTACT;
   }
 
   /**
@@ -187,21 +188,21 @@ final class CorruptReplicas {
       throws IOException {
     State state = states.get(id);
     try {
-      if (known.isLost(nodeId) && state != State.SOUND) {
+      if (known.isLost(nodeId) && state != State.INTACT) {
         return openLost(directory, id, known, config);
       }
       if (state == State.WAITS || state == State.STUCK) {
-        // The metadata lacks the damage: not yet there, or gone with a move away and back.
+        // The metadata lacks the corruption: not yet there, or gone with a move away and back.
         directoryReporter.damaged(id);
-        return Opened.not("its data is damaged");
+        return Opened.not("its data is corrupt");
       }
-      Optional<CorruptLogException> doubt = tornEnds.damageOf(id);
+      Optional<CorruptLogException> doubt = tornTails.corruptionOf(id);
       return doubt.isPresent()
           ? settle(directory, id, known, config, doubt.get())
           : opened(id, directory.openOrCreate(id, config, !copies(known).isEmpty()));
     } catch (CorruptLogException e) {
       if (e.tornEnd().isPresent() && ReplicaLocations.isReliedOn(known, nodeId)) {
-        tornEnds.found(id, e, e.tornEnd().get());
+        tornTails.found(id, e, e.tornEnd().get());
         return open(directory, id, known, config);
       }
       return Opened.not(found(id, e, Optional.of(known)));
@@ -209,7 +210,7 @@ final class CorruptReplicas {
   }
 
   private Opened opened(TopicIdPartition id, PartitionLog log) {
-    tornEnds.settled(id);
+    tornTails.settled(id);
     directoryReporter.isIn(id, directories.idOf(directories.of(log)));
     return Opened.of(log);
   }
@@ -223,15 +224,15 @@ final class CorruptReplicas {
       CorruptLogException doubt)
       throws IOException {
     List<Integer> copies = copies(known);
-    return switch (tornEnds.judge(id, copies)) {
+    return switch (tornTails.judge(id, copies)) {
       case OPEN ->
           new Opened(
               Optional.empty(),
-              "its end may be torn, and not all of the nodes %s have reported how much they have"
+              "its end may be torn, and not all of the nodes %s have reported their log end offsets"
                   .formatted(copies),
               true);
       case TORN -> opened(id, directory.openOrCreate(id, config, false));
-      case DAMAGED -> Opened.not(found(id, doubt, Optional.of(known)));
+      case CORRUPT -> Opened.not(found(id, doubt, Optional.of(known)));
     };
   }
 
@@ -255,22 +256,22 @@ final class CorruptReplicas {
         return sound(id, log);
       } catch (CorruptLogException e) {
         LOG.error(
-            "{} is damaged before its torn end, too: {}", id.topicPartition(), e.getMessage());
+            "{} is corrupt before its torn end, too: {}", id.topicPartition(), e.getMessage());
       }
     }
-    Optional<Path> aside = directory.setDamagedAside(id);
+    Optional<Path> aside = directory.setCorruptAside(id);
     PartitionLog log = directory.openOrCreate(id, config);
     LOG.info(
-        "{} is copied anew from node {}; {}",
+        "{} is copied again from node {}; {}",
         id.topicPartition(),
         known.leader(),
         aside
-            .map(path -> "the damaged files are in " + path)
+            .map(path -> "the corrupt files are in " + path)
             .orElse("this directory has no old files of it"));
     return sound(id, log);
   }
 
-  /** Opens the only in-sync replica after damage: the operator may have repaired its files. */
+  /** Opens the only in-sync replica after corruption: the operator may have repaired its files. */
   private Opened reopen(LogDirectory directory, TopicIdPartition id, LogConfig config)
       throws IOException {
     State state = states.get(id);
@@ -278,20 +279,20 @@ final class CorruptReplicas {
       return Opened.not(state == State.STUCK ? STUCK : stuck(id));
     }
     try {
-      PartitionLog log = directory.reopenIfSound(id, config);
+      PartitionLog log = directory.reopenIfIntact(id, config);
       LOG.warn(
-          "{} was damaged and can be read again. If records had to be cut off, an earlier line says"
-              + " so",
+          "{} was corrupt and can be read again. If it had to be truncated, an earlier line"
+              + " says so",
           id.topicPartition());
       return sound(id, log);
     } catch (CorruptLogException e) {
-      LOG.error("{} is still damaged: {}", id.topicPartition(), e.getMessage());
+      LOG.error("{} is still corrupt: {}", id.topicPartition(), e.getMessage());
       return Opened.not(stuck(id));
     }
   }
 
   private Opened sound(TopicIdPartition id, PartitionLog log) {
-    states.put(id, State.SOUND);
+    states.put(id, State.INTACT);
     return opened(id, log);
   }
 }

@@ -53,15 +53,15 @@ final class DirectoryReconciler {
   private final OpenReplicas roles;
   private final Consumer<Uuid> lookAgainEverywhere;
   private final Worker worker;
-  private final ReplicaOpener openings;
+  private final ReplicaOpener opener;
   private final ImageApplier passes;
   private final ImageDiff diff;
 
   /** The offline replicas of this directory and those without a directory, with the reasons. */
   private final Map<TopicIdPartition, String> offline = new ConcurrentHashMap<>();
 
-  /** Damage that was found in open logs. */
-  private final Map<TopicIdPartition, CorruptLogException> damages = new ConcurrentHashMap<>();
+  /** Corruption that was found in open logs. */
+  private final Map<TopicIdPartition, CorruptLogException> corruptions = new ConcurrentHashMap<>();
 
   /** Replicas that have moved to or from this directory, failed to, or were not deleted. */
   private final Queue<TopicIdPartition> moved = new ConcurrentLinkedQueue<>();
@@ -77,12 +77,12 @@ final class DirectoryReconciler {
   DirectoryReconciler(
       LogDirectory directory,
       Worker worker,
-      ReplicaOpener openings,
+      ReplicaOpener opener,
       ReconcilerContext node,
       Consumer<Uuid> lookAgainEverywhere) {
     this.directory = directory;
     this.worker = worker;
-    this.openings = openings;
+    this.opener = opener;
     this.node = node;
     this.lookAgainEverywhere = lookAgainEverywhere;
     roles = node.roles();
@@ -93,9 +93,9 @@ final class DirectoryReconciler {
             "Partitions in %s cannot be opened, changed or deleted".formatted(directory.path()),
             RETRY_NANOS,
             this::carryOut);
-    directory.onDamage(
+    directory.onCorruption(
         (id, cause) -> {
-          damages.put(id, cause);
+          corruptions.put(id, cause);
           passes.repeat();
         });
     directory.onFailure(cause -> passes.repeat());
@@ -108,7 +108,7 @@ final class DirectoryReconciler {
 
   /** Opens a partition before others, because a client waits for it. */
   void ask(TopicPartition partition) {
-    openings.ask(partition);
+    opener.ask(partition);
   }
 
   /** A live view of the offline replicas, with the reasons. */
@@ -163,7 +163,7 @@ final class DirectoryReconciler {
   /** As {@link ImageApplier.Pass#run}. */
   private boolean carryOut(ClusterImage wanted, boolean wasCutShort) {
     node.strays().setAside(wanted, node.self().isMember(wanted));
-    takeOutDamaged(wanted);
+    takeOutCorrupt(wanted);
     takeOutFailed();
     removeUnwanted(wanted);
     begun = wanted;
@@ -171,7 +171,7 @@ final class DirectoryReconciler {
     for (ImageDiff.Changed topic : diff.begin(wanted, wasCutShort)) {
       change(topic.now(), topic.before(), wanted, toOpen);
     }
-    openings.run(toOpen);
+    opener.run(toOpen);
     node.gone().warn();
     resumeMoves();
     diff.end(wanted);
@@ -193,22 +193,24 @@ final class DirectoryReconciler {
     }
   }
 
-  /** Closes damaged replicas. {@link #open} then decides about their repair. */
-  private void takeOutDamaged(ClusterImage wanted) {
-    for (TopicIdPartition id : Set.copyOf(damages.keySet())) {
+  /** Closes corrupt replicas. {@link #open} then decides about their repair. */
+  private void takeOutCorrupt(ClusterImage wanted) {
+    for (TopicIdPartition id : Set.copyOf(corruptions.keySet())) {
       if (node.moves().isEnding(id)) {
         continue;
       }
-      CorruptLogException cause = Objects.requireNonNull(damages.remove(id), "only taken here");
-      if (node.homes().isIn(id, directory)) {
+      CorruptLogException cause = Objects.requireNonNull(corruptions.remove(id), "only taken here");
+      if (node.locations().isIn(id, directory)) {
         own(id).ifPresent(roles::takeOut);
         if (isHere(wanted, id)) {
           setOffline(
-              id, node.repairs().found(id, cause, wanted.partition(id.topicId(), id.partition())));
+              id,
+              node.corruptReplicas()
+                  .found(id, cause, wanted.partition(id.topicId(), id.partition())));
           diff.lookAgainAt(id.topicId());
         } else {
           // Its files stay if a newer image brings it back before they are deleted.
-          damages.put(id, cause);
+          corruptions.put(id, cause);
         }
       }
     }
@@ -267,8 +269,8 @@ final class DirectoryReconciler {
       return;
     }
     offline.remove(id);
-    damages.remove(id);
-    boolean isHome = node.homes().isIn(id, directory);
+    corruptions.remove(id);
+    boolean isHome = node.locations().isIn(id, directory);
     if (isHome) {
       node.moves().cancel(id);
     }
@@ -279,7 +281,7 @@ final class DirectoryReconciler {
     } catch (IOException | RuntimeException e) {
       LOG.error("{} cannot be deleted", id, e);
     }
-    if (isHome || node.homes().isNowhere(id)) {
+    if (isHome || node.locations().isNowhere(id)) {
       node.left(id);
       if (isHere(node.context().image().get(), id)) {
         // A later image has it on this node again, perhaps in another directory.
@@ -324,7 +326,7 @@ final class DirectoryReconciler {
       unusable = "the settings of its topic cannot be used: " + e.getMessage();
     }
     for (int number : TopicChanges.partitions(before, topic)) {
-      openings.checkNotStopping();
+      opener.checkNotStopping();
       PartitionImage partition = topic.partitions().get(number);
       if (partition != null && partition.replicas().contains(node.self().nodeId())) {
         TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
@@ -346,7 +348,8 @@ final class DirectoryReconciler {
   /** Whether a replica belongs to this directory, and can be open now. */
   private boolean belongsHere(TopicIdPartition id, PartitionImage known) {
     try {
-      if (node.homes().of(id, known, diff.isMember()) != directory || node.moves().isEnding(id)) {
+      if (node.locations().of(id, known, diff.isMember()) != directory
+          || node.moves().isEnding(id)) {
         offline.remove(id);
         return false;
       }
@@ -365,7 +368,7 @@ final class DirectoryReconciler {
     if (known.isLost(node.self().nodeId())
         && !ReplicaLocations.isReliedOn(known, node.self().nodeId())) {
       // It begins anew without its files, which another directory can do.
-      node.homes().left(id);
+      node.locations().left(id);
       lookAgainEverywhere.accept(id.topicId());
     }
     return false;
@@ -376,12 +379,12 @@ final class DirectoryReconciler {
    */
   private boolean takeSettings(TopicIdPartition id, PartitionImage known, TopicConfig config) {
     Optional<Replica> replica = roles.replica(id);
-    if (replica.isEmpty() || node.repairs().mustReopen(id, known)) {
+    if (replica.isEmpty() || node.corruptReplicas().mustReopen(id, known)) {
       return false;
     }
     if (replica.get().log().directory() == directory
-        && node.repairs().reportPlace(id, known, directory)) {
-      node.homes().found(id, directory, known.directoryOf(node.self().nodeId()));
+        && node.corruptReplicas().reportPlace(id, known, directory)) {
+      node.locations().found(id, directory, known.directoryOf(node.self().nodeId()));
     }
     try {
       replica.get().takeSettings(config);
@@ -396,7 +399,8 @@ final class DirectoryReconciler {
       TopicIdPartition id, PartitionImage known, TopicConfig config) {
     try {
       own(id).ifPresent(roles::takeOut);
-      CorruptReplicas.Opened result = node.repairs().open(directory, id, known, config.log());
+      CorruptReplicas.Opened result =
+          node.corruptReplicas().open(directory, id, known, config.log());
       if (result.log().isEmpty()) {
         setOffline(id, result.reason());
         if (result.again()) {
@@ -450,10 +454,10 @@ final class DirectoryReconciler {
     }
   }
 
-  /** Serves an opened replica, unless its directory has failed while the log was being forced. */
+  /** Serves an opened replica, unless its directory has failed while the log was being fsynced. */
   private void serve(Replica opened) {
     if (opened.log().isUsable()) {
-      // The thread that forced the log may not have informed the replica yet.
+      // The thread that fsynced the log may not have informed the replica yet.
       opened.replication().advance();
       roles.serve(opened);
       offline.remove(opened.id());

@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicIdPartition;
 
 /**
  * The open replicas, which get their roles and settings from each image. That opens, deletes and
- * forces no log, so new leaders need not wait for other partitions. Thread-safe.
+ * fsyncs no log, so new leaders need not wait for other partitions. Thread-safe.
  */
 final class OpenReplicas {
   private final Fetchers fetchers;

@@ -6,23 +6,23 @@ import org.apache.kafka.common.TopicIdPartition;
 /**
  * What the data directories of a node share about its replicas.
  *
- * @param homes the directory of each replica
+ * @param locations the directory of each replica
  * @param strays compares the directories with the first image
  */
 record ReconcilerContext(
     ReplicaContext context,
     NodeInImage self,
     OpenReplicas roles,
-    ReplicaLocations homes,
+    ReplicaLocations locations,
     StrayReplicas strays,
-    CorruptReplicas repairs,
+    CorruptReplicas corruptReplicas,
     MissingReplicas gone,
     ReplicaMover moves) {
   /** Forgets a replica that has left this node. */
   void left(TopicIdPartition id) {
     roles.left(id);
-    repairs.left(id);
+    corruptReplicas.left(id);
     gone.remove(id);
-    homes.left(id);
+    locations.left(id);
   }
 }

@@ -22,7 +22,7 @@ import org.apache.kafka.common.Uuid;
 final class ReplicaLocations {
   private final int nodeId;
   private final LogDirectories directories;
-  private final Map<TopicIdPartition, LogDirectory> homes = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, LogDirectory> locations = new ConcurrentHashMap<>();
 
   /** Partitions of the first image whose files may be in a directory that cannot be used. */
   private final Set<TopicIdPartition> missing = ConcurrentHashMap.newKeySet();
@@ -40,7 +40,7 @@ final class ReplicaLocations {
   void found(TopicIdPartition id, LogDirectory directory, Uuid known) {
     LogDirectory expected = directories.byId().get(known);
     if (expected == null || expected == directory) {
-      homes.put(id, directory);
+      locations.put(id, directory);
     } else {
       moved(id, directory);
     }
@@ -50,7 +50,7 @@ final class ReplicaLocations {
   void moved(TopicIdPartition id, LogDirectory directory) {
     // Comes first, so that the cluster does not take the replica for one in a failed directory.
     directories.moved(id, directory);
-    homes.put(id, directory);
+    locations.put(id, directory);
   }
 
   /**
@@ -64,7 +64,7 @@ final class ReplicaLocations {
     for (TopicImage topic : first.topics().values()) {
       for (int number : TopicChanges.partitions(null, topic)) {
         TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
-        if (TopicChanges.isOn(nodeId, topic, number) && !homes.containsKey(id)) {
+        if (TopicChanges.isOn(nodeId, topic, number) && !locations.containsKey(id)) {
           search(id, first.partition(topic.id(), number).orElseThrow(), isMember);
         }
       }
@@ -73,7 +73,7 @@ final class ReplicaLocations {
 
   private void search(TopicIdPartition id, PartitionImage known, boolean isMember) {
     try {
-      homes.put(id, directories.home(id, known.directoryOf(nodeId), mayBeNew(known, isMember)));
+      locations.put(id, directories.home(id, known.directoryOf(nodeId), mayBeNew(known, isMember)));
     } catch (OfflineDirectoryException e) {
       if (!(e instanceof MissingDirectoryException)) {
         missing.add(id);
@@ -88,7 +88,7 @@ final class ReplicaLocations {
    * @throws OfflineDirectoryException if the replica may be in a directory that cannot be used
    */
   LogDirectory of(TopicIdPartition id, PartitionImage known, boolean isMember) {
-    return homes.computeIfAbsent(
+    return locations.computeIfAbsent(
         id,
         _ ->
             directories.place(
@@ -97,25 +97,25 @@ final class ReplicaLocations {
 
   /** Whether this is the directory of a replica. */
   boolean isIn(TopicIdPartition id, DataDirectory directory) {
-    return homes.get(id) == directory;
+    return locations.get(id) == directory;
   }
 
   /** Forgets a replica that has left its directory, or has none. */
   void left(TopicIdPartition id) {
-    homes.remove(id);
+    locations.remove(id);
     missing.remove(id);
     directories.left(id);
   }
 
   /** Whether a replica has no directory. */
   boolean isNowhere(TopicIdPartition id) {
-    return !homes.containsKey(id);
+    return !locations.containsKey(id);
   }
 
   /**
    * Whether the replica may begin without files: the partition is new, or no other node relies on
    * this replica. If its directory is gone, the metadata must already have been changed because of
-   * that. Otherwise the next start would mistake the empty log for the lost one.
+   * that. Otherwise the next restart would mistake the empty log for the lost one.
    */
   private boolean mayBeNew(PartitionImage known, boolean isMember) {
     boolean isReliedOn = isReliedOn(known, nodeId);

@@ -165,14 +165,14 @@ final class ReplicaMover {
       move.cancel();
     } catch (IOException | RuntimeException e) {
       LOG.warn(
-          "The unfinished copy of {} in {} cannot be removed before the next start",
+          "The unfinished copy of {} in {} cannot be removed before the next restart",
           move.id(),
           move.target().path(),
           e);
     }
   }
 
-  /** Stops copying. The next start continues the moves. */
+  /** Stops copying. The next restart continues the moves. */
   void stop() {
     List<Way> all;
     lock.lock();
@@ -272,7 +272,7 @@ final class ReplicaMover {
         underWay.remove(move.id(), new Move(move, this));
       } else if (!move.isPossible()) {
         LOG.error(
-            "{} stays in its data directory: the copy was damaged and is removed",
+            "{} stays in its data directory: the copy was corrupt and is removed",
             move.id(),
             cause);
         if (underWay.remove(move.id(), new Move(move, this))) {

@@ -58,14 +58,14 @@ final class ReplicaReconciler {
       OpenReplicas roles) {
     this.directories = directories;
     directoryReporter = links.directoryReporter();
-    ReplicaLocations homes = new ReplicaLocations(self.nodeId(), directories);
+    ReplicaLocations locations = new ReplicaLocations(self.nodeId(), directories);
     node =
         new ReconcilerContext(
             context,
             self,
             roles,
-            homes,
-            new StrayReplicas(self.nodeId(), directories, homes),
+            locations,
+            new StrayReplicas(self.nodeId(), directories, locations),
             new CorruptReplicas(self.nodeId(), directories, directoryReporter, links.logEnds()),
             new MissingReplicas(),
             new ReplicaMover(world, roles, context.throttles().moving(), this::takeOver));
@@ -103,9 +103,9 @@ final class ReplicaReconciler {
         .findFirst();
   }
 
-  /** The readable end of a log that may be torn or damaged. */
+  /** The readable end of a log that may be torn or corrupt. */
   Optional<EpochEnd> tornEnd(TopicIdPartition id) {
-    return node.repairs().tornEnd(id);
+    return node.corruptReplicas().tornEnd(id);
   }
 
   /** The offline partitions, with the reasons. */
@@ -161,13 +161,13 @@ final class ReplicaReconciler {
 
   private void replace(PartitionLog log, LogDirectory source, LogMove move) {
     // The old directory may fail at the end of the move: see failedDirectories.
-    node.homes().moved(move.id(), move.target());
+    node.locations().moved(move.id(), move.target());
     try {
       move.finish(log, source);
       directoryReporter.isIn(move.id(), directories.idOf(move.target()));
       LOG.info("{} was moved to {}", move.id().topicPartition(), move.target().path());
     } catch (IOException | RuntimeException e) {
-      node.homes().moved(move.id(), source);
+      node.locations().moved(move.id(), source);
       LOG.error("{} cannot be moved to {}", move.id(), move.target().path(), e);
       node.moves().remove(move);
     }

@@ -47,7 +47,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class Replicas implements AutoCloseable {
   private final int nodeId;
   private final ReplicaContext context;
-  private final IsrProposer isrChanges;
+  private final IsrProposer isrProposer;
   private final Fetchers fetchers;
   private final OpenReplicas roles;
   private final ReplicaReconciler reconciler;
@@ -84,7 +84,7 @@ public final class Replicas implements AutoCloseable {
     traffic = new TrafficCounters(world.counters());
     others = links.logEnds();
     directories.all().forEach(each -> matching.put(each, CompletableFuture.completedFuture(null)));
-    isrChanges =
+    isrProposer =
         new IsrProposer(
             world,
             links.proposals(),
@@ -101,7 +101,7 @@ public final class Replicas implements AutoCloseable {
             world.clock(),
             () -> image,
             new RecordDeletions(workers),
-            isrChanges,
+            isrProposer,
             new ReplicationQuotas(world.clock(), links.throttles()),
             new HungDiskGuard(roles.replicas()));
     reconciler = new ReplicaReconciler(world, directories, workers, context, self, links, roles);
@@ -328,7 +328,7 @@ public final class Replicas implements AutoCloseable {
     reconciler.stop();
     roles.stop();
     fetchers.stop();
-    isrChanges.stop();
+    isrProposer.stop();
     roles.takeOutAll();
   }
 }

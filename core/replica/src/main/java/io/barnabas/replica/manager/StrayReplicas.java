@@ -34,7 +34,7 @@ final class StrayReplicas {
 
   private final int nodeId;
   private final LogDirectories directories;
-  private final ReplicaLocations homes;
+  private final ReplicaLocations locations;
 
   /** The targets of moves that an earlier start has begun, until the moves are resumed. */
   private final Map<TopicIdPartition, LogDirectory> unfinishedMoves = new ConcurrentHashMap<>();
@@ -44,10 +44,10 @@ final class StrayReplicas {
 
   private volatile boolean done;
 
-  StrayReplicas(int nodeId, LogDirectories directories, ReplicaLocations homes) {
+  StrayReplicas(int nodeId, LogDirectories directories, ReplicaLocations locations) {
     this.nodeId = nodeId;
     this.directories = directories;
-    this.homes = homes;
+    this.locations = locations;
   }
 
   /**
@@ -67,7 +67,7 @@ final class StrayReplicas {
           setAside(directory, first);
           findCopies(directory, first);
         }
-        homes.search(first, isMember);
+        locations.search(first, isMember);
         done = true;
       }
     } finally {
@@ -126,7 +126,7 @@ final class StrayReplicas {
       Uuid known =
           wanted.partition(topic.id(), stored.id().partition()).orElseThrow().directoryOf(nodeId);
       if (isHome(directory, stored.id(), known, wanted)) {
-        homes.found(
+        locations.found(
             new TopicIdPartition(topic.id(), stored.id().partition(), topic.name()),
             directory,
             known);

@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs on this node with readable batches behind an unreadable one, above the recovery point. One
- * such log alone does not show the cause: it may be damaged, or the power failed before those
- * batches were forced.
+ * such log alone does not show the cause: it may be corrupt, or the power failed before those
+ * batches were fsynced.
  *
  * <p>The other in-sync replicas decide, because all of them have all acknowledged records. If one
- * of them has its whole log, it must lead, and this replica counts as damaged. If all are in doubt,
+ * of them has its whole log, it must lead, and this replica counts as corrupt. If all are in doubt,
  * as after a power loss of all nodes, the one with the longest readable log has all acknowledged
- * records, and its log is cut there.
+ * records, and its log is truncated there.
  *
- * <p>A replica that asks after the winner has opened its log is treated as damaged, even if its own
+ * <p>A replica that asks after the winner has opened its log is treated as corrupt, even if its own
  * log is as long. It then only has to follow before it is in sync again. Thread-safe, except for
  * two calls about one replica at a time.
  */
@@ -44,14 +44,14 @@ final class TornTails {
      */
     TORN,
     /** Another replica has more records. */
-    DAMAGED
+    CORRUPT
   }
 
-  /** One start of a broker. Before the next start, the operator may have put files back. */
+  /** One start of a broker. Before the next restart, the operator may have put files back. */
   private record Asked(int broker, long brokerEpoch) {}
 
   private record Doubt(
-      CorruptLogException damage,
+      CorruptLogException corruption,
       EpochEnd end,
       Map<Asked, CompletableFuture<LogEnds.Answer>> answers) {}
 
@@ -63,17 +63,18 @@ final class TornTails {
   }
 
   /** Notes a log with a doubtful end. The log itself is unchanged. */
-  void found(TopicIdPartition id, CorruptLogException damage, EpochEnd end) {
+  void found(TopicIdPartition id, CorruptLogException corruption, EpochEnd end) {
     LOG.warn(
-        "{} is not served until the other in-sync replicas have reported how much they have: {}",
+        "{} is not served until the other in-sync replicas have reported their log end"
+            + " offsets: {}",
         id.topicPartition(),
-        damage.getMessage());
-    doubts.put(id, new Doubt(damage, end, new HashMap<>()));
+        corruption.getMessage());
+    doubts.put(id, new Doubt(corruption, end, new HashMap<>()));
   }
 
-  /** The damage in a log without a decision. */
-  Optional<CorruptLogException> damageOf(TopicIdPartition id) {
-    return Optional.ofNullable(doubts.get(id)).map(Doubt::damage);
+  /** The corruption in a log without a decision. */
+  Optional<CorruptLogException> corruptionOf(TopicIdPartition id) {
+    return Optional.ofNullable(doubts.get(id)).map(Doubt::corruption);
   }
 
   /** The readable end of a log without a decision. */
@@ -82,8 +83,8 @@ final class TornTails {
   }
 
   /**
-   * Decides about a log by the answers of these brokers, which have all acknowledged records. Asks
-   * those that have not answered, repeatedly if necessary.
+   * Decides about a log by the responses of these brokers, which have all acknowledged records.
+   * Asks those that have not answered, repeatedly if necessary.
    */
   Verdict judge(TopicIdPartition id, Collection<Integer> brokers) {
     Doubt doubt = Objects.requireNonNull(doubts.get(id), "a log in doubt");
@@ -101,7 +102,7 @@ final class TornTails {
       if (!answer.isDone() || answer.isCompletedExceptionally()) {
         verdict = Verdict.OPEN;
       } else if (hasMore(answer.join(), doubt.end())) {
-        return Verdict.DAMAGED;
+        return Verdict.CORRUPT;
       }
     }
     return verdict;

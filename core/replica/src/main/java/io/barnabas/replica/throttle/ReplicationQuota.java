@@ -7,7 +7,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Limits the rate at which records are copied. Counts bytes in windows of time, after they were
- * copied. So the rate holds on average, and a single answer may exceed it. Thread-safe.
+ * copied. So the rate holds on average, and a single response may exceed it. Thread-safe.
  */
 public final class ReplicationQuota {
   private final Clock clock;

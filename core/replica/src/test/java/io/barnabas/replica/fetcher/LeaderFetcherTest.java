@@ -398,27 +398,27 @@ public class LeaderFetcherTest {
   void failuresAreToldWhenTheyLastAndAllAtOnce() {
     run(
         (replicas, image) -> {
-          FetchFailureLog troubles = new FetchFailureLog(2);
+          FetchFailureLog failureLog = new FetchFailureLog(2);
           FollowedPartition first = followed(replicas, 1);
           FollowedPartition second = followed(replicas, 2);
           FollowedPartition gone = followed(replicas, 3);
           FollowedPartition recovered = followed(replicas, 4);
           for (FollowedPartition each : List.of(first, second, gone, recovered)) {
             each.take(failure(each.id().partition()), 0);
-            troubles.note(each);
+            failureLog.note(each);
           }
           recovered.take(record(4, 0), SECOND_NANOS);
-          troubles.note(recovered);
-          assertThat(troubles.lasting(each -> true, SECOND_NANOS)).isEmpty();
-          assertThat(troubles.lasting(each -> !each.equals(gone), 6 * SECOND_NANOS))
+          failureLog.note(recovered);
+          assertThat(failureLog.lasting(each -> true, SECOND_NANOS)).isEmpty();
+          assertThat(failureLog.lasting(each -> !each.equals(gone), 6 * SECOND_NANOS))
               .hasValueSatisfying(
                   text ->
                       assertThat(text)
                           .startsWith("2 partitions of node 2 cannot be followed, such as ")
                           .contains("t-1: "));
           first.take(failure(1), 7 * SECOND_NANOS);
-          troubles.note(first);
-          assertThat(troubles.lasting(each -> true, 60 * SECOND_NANOS)).as("once").isEmpty();
+          failureLog.note(first);
+          assertThat(failureLog.lasting(each -> true, 60 * SECOND_NANOS)).as("once").isEmpty();
         });
   }
 

@@ -111,7 +111,7 @@ class MissedMarkerCheckTest {
     FollowedPartition follower = new FollowedPartition(replica, 0, 0);
     follower.take(
         new Fetched(replica.id(), Errors.NONE, batches, highWatermark, 0, Optional.empty(), -1), 0);
-    assertThat(follower.trouble()).isEmpty();
+    assertThat(follower.failure()).isEmpty();
     return replica.view().logEndOffset();
   }
 

@@ -120,13 +120,13 @@ class TornTailsTest {
   @Test
   void itIsDamagedIfSomebodyHasMoreWhateverTheOthersSay() {
     answers.next.put(3, new Torn(new EpochEnd(3, 101)));
-    assertThat(judge()).isEqualTo(Verdict.DAMAGED);
+    assertThat(judge()).isEqualTo(Verdict.CORRUPT);
   }
 
   @Test
   void itIsDamagedIfSomebodyHasLostNothing() {
     answers.next.put(3, new Whole());
-    assertThat(judge()).isEqualTo(Verdict.DAMAGED);
+    assertThat(judge()).isEqualTo(Verdict.CORRUPT);
   }
 
   @Test
@@ -157,7 +157,7 @@ class TornTailsTest {
     assertThat(judge()).isEqualTo(Verdict.OPEN);
     answers.next.put(2, new Whole());
     answers.epochs.put(2, 2L);
-    assertThat(judge()).isEqualTo(Verdict.DAMAGED);
+    assertThat(judge()).isEqualTo(Verdict.CORRUPT);
   }
 
   @Test
