@@ -78,7 +78,7 @@ public final class ActiveController {
    * Sends a request once.
    *
    * @param timeoutMs the time limit for another node's answer
-   * @return the answer; or a {@link NotSentException} if no active controller is known or the
+   * @return the response; or a {@link NotSentException} if no active controller is known or the
    *     request was not sent; or another {@link java.io.IOException} if the outcome is unknown
    */
   public CompletableFuture<? extends ApiMessage> ask(ApiMessage request, int timeoutMs) {

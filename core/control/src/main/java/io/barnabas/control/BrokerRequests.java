@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Requests of brokers for their partitions and producers, decided by this node's controller. The
- * answer is NOT_CONTROLLER while that is not active. Thread-safe; never waits.
+ * response is NOT_CONTROLLER while that is not active. Thread-safe; never waits.
  */
 public final class BrokerRequests {
   private final Controller controller;
@@ -25,13 +25,13 @@ public final class BrokerRequests {
     this.controller = controller;
   }
 
-  /** The answer to any of the requests below. */
+  /** The response to any of the requests below. */
   public CompletableFuture<? extends ApiMessage> answer(ApiMessage request) {
     return switch (request) {
       case AlterPartitionRequestData changes -> alterPartition(changes);
       case AssignReplicasToDirsRequestData assignments -> assignReplicasToDirs(assignments);
       case AllocateProducerIdsRequestData wanted -> allocateProducerIds(wanted);
-      default -> throw new IllegalArgumentException("Not a broker's request: " + request);
+      default -> throw new IllegalArgumentException("Not a broker request: " + request);
     };
   }
 

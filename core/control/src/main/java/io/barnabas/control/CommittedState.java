@@ -63,6 +63,17 @@ final class CommittedState implements CommitListener {
     return failure;
   }
 
+  /** Refuses a metadata log that could not be replayed, or that is of another cluster. */
+  void checkReplayed(String clusterId) throws IOException {
+    if (failure.isPresent()) {
+      throw failure.get();
+    } else if (!image.clusterId().equals(clusterId)) {
+      throw new IOException(
+          "The metadata here is of cluster %s, but this node belongs to cluster %s"
+              .formatted(image.clusterId(), clusterId));
+    }
+  }
+
   /** Makes {@link #fate} report the outcome of this entry, which is about to be proposed. */
   void expect(long index, byte[] entry) {
     fate = Fate.OPEN;

@@ -1,6 +1,8 @@
 package io.barnabas.control;
 
+import io.barnabas.control.PendingBatch.Decided;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.NotAppendedException;
@@ -9,11 +11,13 @@ import io.barnabas.world.HeapShare;
 import io.barnabas.world.Monitor;
 import io.barnabas.world.World;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -30,10 +34,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The work of the controller's thread. While this node leads the quorum, it takes requests from two
  * bounded queues, those of members first. It decides them one after the other on the newest image,
- * and proposes their facts to the quorum as one entry. If there are no facts, the quorum must
- * confirm that the image is the newest. Then the loop tells the listeners and answers the requests.
- * Only one entry is in flight; requests of a refused one are decided again. The first entry of each
- * epoch names the new active controller. Any thread may call the methods except {@link #run}.
+ * and proposes their metadata records to the quorum as one entry. If there are no metadata records,
+ * the quorum must confirm that the image is the newest. Then the loop tells the listeners and
+ * answers the requests. Only one entry is in flight; requests of a refused one are decided again.
+ * The first entry of each epoch names the new active controller. Any thread may call the methods
+ * except {@link #run}.
  */
 final class ControlLoop {
   static final int MAX_ENTRY_BYTES = 4 << 20;
@@ -53,19 +58,23 @@ final class ControlLoop {
   private static final long CONFIRM_NANOS = 1_000 * MILLISECOND_NANOS;
 
   /**
-   * A confirmation is trusted for this long where an outdated answer does no harm: another
+   * A confirmation is trusted for this long where an outdated response does no harm: another
    * controller may have been elected meanwhile.
    */
   private static final long PROVEN_NANOS = 500 * MILLISECOND_NANOS;
 
-  private record Proof(int epoch, long nanos) {}
+  private record Proof(int epoch, long nanos) {
+    static Optional<Proof> of(Decided batch) {
+      return Optional.of(new Proof(batch.epoch(), batch.beganNanos()));
+    }
+  }
 
   private final World world;
   private final Quorum quorum;
   private final Consumer<IOException> onFailure;
   private final Monitor monitor;
   private final CommittedState state;
-  private final ActivationRecords activation;
+  private final Function<ClusterImage, List<MetadataRecord>> firstRecords;
   private final ImageListeners listeners;
 
   /** Requests that are not decided yet. Guarded by the monitor. */
@@ -93,14 +102,14 @@ final class ControlLoop {
       Quorum quorum,
       Monitor monitor,
       CommittedState state,
-      ActivationRecords activation,
+      Function<ClusterImage, List<MetadataRecord>> firstRecords,
       ImageListeners listeners,
       Consumer<IOException> onFailure) {
     this.world = world;
     this.quorum = quorum;
     this.monitor = monitor;
     this.state = state;
-    this.activation = activation;
+    this.firstRecords = firstRecords;
     this.listeners = listeners;
     this.onFailure = onFailure;
     memory = new ImageMemory(world.clock(), HeapShare::bytes, ImageBytes::of);
@@ -109,7 +118,7 @@ final class ControlLoop {
   /** As {@link Controller#leadership}. */
   Leadership leadership() {
     Leadership now = state.leadership();
-    boolean active = now.active() && ActivationRecords.isDone(listeners.image(), now);
+    boolean active = now.active() && isActivated(listeners.image(), now);
     return new Leadership(now.leaderId(), now.epoch(), active);
   }
 
@@ -226,7 +235,7 @@ final class ControlLoop {
     LongStream due = pausing ? LongStream.of(pausedUntilNanos) : LongStream.empty();
     LongStream given =
         switch (pending) {
-          case PendingRead asked -> LongStream.of(asked.beganNanos() + CONFIRM_NANOS);
+          case PendingRead asked -> LongStream.of(asked.decided().beganNanos() + CONFIRM_NANOS);
           case PendingWrite _ ->
               LongStream.concat(lostNanos.stream(), closedNanos.stream())
                   .map(since -> since + LOST_NANOS);
@@ -264,8 +273,8 @@ final class ControlLoop {
 
   private Optional<Runnable> after(PendingWrite proposed, long nowNanos) {
     boolean lost = isLost(proposed);
-    boolean shown = state.image().version() > proposed.base();
-    if (proposed.refusal().isPresent() || (shown && (lost || proposed.isSaid()))) {
+    boolean shown = state.image().version() > proposed.decided().base();
+    if (proposed.refusal().isPresent() || (shown && (lost || proposed.hasResponse()))) {
       return Optional.of(() -> settle(proposed, lost));
     } else if (!lost) {
       return proposed.isUnclear() && !pausing
@@ -282,31 +291,41 @@ final class ControlLoop {
   }
 
   private Optional<Runnable> after(PendingRead asked, long nowNanos) {
-    boolean over = nowNanos - asked.beganNanos() >= CONFIRM_NANOS;
+    boolean over = nowNanos - asked.decided().beganNanos() >= CONFIRM_NANOS;
     return over || asked.isHeard() || isLost(asked)
         ? Optional.of(() -> settle(asked))
         : Optional.empty();
   }
 
   /** Whether the batch's epoch is over. */
-  private boolean isLost(PendingBatch decided) {
+  private boolean isLost(PendingBatch batch) {
     Leadership now = state.leadership();
-    return !now.active() || now.epoch() != decided.epoch();
+    return !now.active() || now.epoch() != batch.decided().epoch();
   }
 
   private Optional<Runnable> begin(ClusterImage image, Leadership now) {
     if (!now.active() || pausing || closedNanos.isPresent()) {
       return Optional.empty();
-    } else if (ActivationRecords.isDue(image, now)) {
+    } else if (image.activeController().epoch() < now.epoch()) {
       return Optional.of(() -> activate(image, now));
     }
-    return ActivationRecords.isDone(image, now) && !waiting.isEmpty()
+    return isActivated(image, now) && !waiting.isEmpty()
         ? Optional.of(() -> decide(image, now.epoch()))
         : Optional.empty();
   }
 
+  /** Whether the image contains the start of this leadership. */
+  private static boolean isActivated(ClusterImage image, Leadership leadership) {
+    return image.activeController().epoch() == leadership.epoch();
+  }
+
+  /** Proposes the first entry of a new active controller. */
   private void activate(ClusterImage image, Leadership now) {
-    propose(image, now.epoch(), activation.facts(image, now), List.of(), () -> {});
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(new MetadataRecord.ControllerActivated(now.leaderId().orElseThrow(), now.epoch()));
+    records.addAll(Features.founding(image));
+    records.addAll(firstRecords.apply(image));
+    propose(image, now.epoch(), records, List.of(), () -> {});
   }
 
   private void decide(ClusterImage base, int epoch) {
@@ -320,23 +339,24 @@ final class ControlLoop {
           waiting.remove(decided);
           return decided;
         });
-    if (batch.facts().isEmpty()) {
+    if (batch.records().isEmpty()) {
       confirm(base.version(), epoch, decided, batch::answer);
     } else {
-      propose(base, epoch, batch.facts(), decided, batch::answer);
+      propose(base, epoch, batch.records(), decided, batch::answer);
     }
   }
 
   private void propose(
       ClusterImage base,
       int epoch,
-      List<MetadataRecord> facts,
+      List<MetadataRecord> records,
       List<ControllerRequest<?>> requests,
-      Runnable answering) {
-    byte[] entry = MetadataEntry.encoded(base, epoch, facts);
+      Runnable respond) {
+    byte[] entry = MetadataEntry.encoded(base, epoch, records);
     state.expect(base.version() + 1, entry);
     long now = world.clock().nanoTime();
-    propose(new PendingWrite(base.version(), entry, requests, answering, epoch, now));
+    propose(
+        new PendingWrite(new Decided(base.version(), epoch, requests, respond, now), entry, false));
   }
 
   private void propose(PendingWrite proposed) {
@@ -344,7 +364,7 @@ final class ControlLoop {
     pauseIf(true);
     CompletableFuture<Boolean> _ =
         quorum
-            .propose(proposed.base(), proposed.entry())
+            .propose(proposed.decided().base(), proposed.entry())
             .whenComplete(
                 (taken, failure) -> {
                   if (taken != null) {
@@ -357,8 +377,9 @@ final class ControlLoop {
   }
 
   private void confirm(
-      long base, int epoch, List<ControllerRequest<?>> requests, Runnable answering) {
-    PendingRead asked = new PendingRead(base, epoch, requests, answering, world.clock().nanoTime());
+      long base, int epoch, List<ControllerRequest<?>> requests, Runnable respond) {
+    long now = world.clock().nanoTime();
+    PendingRead asked = new PendingRead(new Decided(base, epoch, requests, respond, now));
     pendingIs(asked);
     CompletableFuture<Long> _ =
         quorum
@@ -388,10 +409,10 @@ final class ControlLoop {
       fail(proposed, new KafkaStorageException(refusal.getMessage(), refusal));
     } else if (refusal == null && committed) {
       if (!lost) {
-        proof = Optional.of(new Proof(proposed.epoch(), proposed.beganNanos()));
+        proof = Proof.of(proposed.decided());
       }
       tell();
-      proposed.answer();
+      proposed.decided().respond().run();
     } else if (refusal == null && hidden && !proposed.isNotTaken()) {
       fail(proposed, unknownOutcome());
     } else {
@@ -410,8 +431,8 @@ final class ControlLoop {
     pendingIs(null);
     pauseIf(!asked.holds());
     if (asked.holds()) {
-      proof = Optional.of(new Proof(asked.epoch(), asked.beganNanos()));
-      asked.answer();
+      proof = Proof.of(asked.decided());
+      asked.decided().respond().run();
     } else if (asked.isUnknown() && isLost(asked)) {
       fail(asked, notActive());
     } else {
@@ -426,7 +447,7 @@ final class ControlLoop {
   private void endOverdue(long nowNanos) {
     refuse(
         request -> request.isOverdue(nowNanos),
-        new TimeoutException("The controller did not begin with it in time; nothing changed."));
+        new TimeoutException("The request timed out in the controller's queue; nothing changed."));
     decided()
         .filter(request -> request.isOverdue(nowNanos))
         .forEach(request -> request.fail(unknownOutcome()));

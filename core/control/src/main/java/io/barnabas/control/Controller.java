@@ -49,21 +49,21 @@ public final class Controller implements AutoCloseable {
       Quorum quorum,
       Monitor monitor,
       CommittedState state,
-      ActivationRecords activation,
+      Function<ClusterImage, List<MetadataRecord>> first,
       Consumer<IOException> onFailure) {
     this.world = world;
     this.quorum = quorum;
     this.state = state;
     listeners = new ImageListeners(monitor, state.image());
     listeners.onLeadership(new ElectionTimes(world));
-    loop = new ControlLoop(world, quorum, monitor, state, activation, listeners, onFailure);
+    loop = new ControlLoop(world, quorum, monitor, state, first, listeners, onFailure);
     upgrade = new UpgradeClock(world, this);
     thread = world.threads().startPlatform("barnabas-controller", loop::run);
   }
 
   /**
    * Replays the metadata log, then accepts commands. The controller closes the quorum, also if this
-   * method fails. Must run on a platform thread, because the quorum may force files.
+   * method fails. Must run on a platform thread, because the quorum may fsync files.
    *
    * @param onFailure called once if the quorum fails for good or a committed entry cannot be
    *     applied. The control thread calls it, so it must neither wait nor close the controller
@@ -90,20 +90,12 @@ public final class Controller implements AutoCloseable {
     CommittedState state = new CommittedState(monitor, ClusterImage.empty(clusterId));
     try {
       quorum.start(state);
-      if (state.failure().isPresent()) {
-        throw state.failure().get();
-      }
-      String found = state.image().clusterId();
-      if (!found.equals(clusterId)) {
-        throw new IOException(
-            "The metadata here is of cluster %s, but this node belongs to cluster %s"
-                .formatted(found, clusterId));
-      }
+      state.checkReplayed(clusterId);
     } catch (IOException | RuntimeException e) {
       quorum.close();
       throw e;
     }
-    return new Controller(world, quorum, monitor, state, new ActivationRecords(first), onFailure);
+    return new Controller(world, quorum, monitor, state, first, onFailure);
   }
 
   /** The newest committed image. Never waits. */
@@ -139,11 +131,11 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * Decides a command, commits its facts, tells the listeners, and answers. Never waits.
+   * Decides a command, commits its metadata records, tells the listeners, and answers. Never waits.
    *
    * @param timeoutMs the time limit to begin with the command and to learn its outcome; at least a
    *     second
-   * @return the answer; or an {@link ApiException}. Nothing has changed if that is the command's
+   * @return the response; or an {@link ApiException}. Nothing has changed if that is the command's
    *     own refusal, {@link ThrottlingQuotaExceededException} (too many commands wait), {@link
    *     KafkaStorageException} (the disk is full) or {@link NotControllerException} (another node
    *     decides, or this one stops). The outcome is unknown after a {@link TimeoutException}. The
@@ -160,7 +152,7 @@ public final class Controller implements AutoCloseable {
   /**
    * Calls the listener with the present image now, on this thread, then with each newer image on
    * the control thread. The listener may miss all but the last of several quick changes. It may
-   * wait for disks, but delays the answers until it returns. It must not throw.
+   * wait for disks, but delays the responses until it returns. It must not throw.
    */
   public void onImage(Consumer<ClusterImage> listener) {
     listeners.onImage(listener);

@@ -8,7 +8,7 @@ import io.barnabas.metadata.partition.AlterPartition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A command with the future of its answer. */
+/** A command with the future of its response. */
 final class ControllerRequest<A> {
   /** The origin of a command. */
   enum Kind {
@@ -24,7 +24,7 @@ final class ControllerRequest<A> {
   private final CompletableFuture<A> answer = new CompletableFuture<>();
 
   /**
-   * Waits for an answer.
+   * Waits for a response.
    *
    * @param queuedNanos the present time
    * @param deadlineNanos the end of the requester's time limit
@@ -55,7 +55,7 @@ final class ControllerRequest<A> {
     return deadlineNanos;
   }
 
-  /** Whether the time limit has passed without an answer. */
+  /** Whether the time limit has passed without a response. */
   boolean isOverdue(long nowNanos) {
     return !answer.isDone() && nowNanos - deadlineNanos >= 0;
   }
@@ -68,12 +68,12 @@ final class ControllerRequest<A> {
     return answer;
   }
 
-  /** The facts of a decision, and the action that answers once they are committed. */
-  record Decided(List<MetadataRecord> facts, Runnable answering) {}
+  /** The metadata records of a decision, and the action that answers once they are committed. */
+  record Decided(List<MetadataRecord> records, Runnable answering) {}
 
   Decided decide(ClusterImage image, long nowMs) {
     Decision<A> decision = command.decide(image, nowMs);
-    return new Decided(decision.facts(), () -> answer.complete(decision.answer()));
+    return new Decided(decision.records(), () -> answer.complete(decision.answer()));
   }
 
   void fail(Throwable cause) {

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests that are decided together, each on the image that the previous ones lead to. Their facts
- * become one entry of the metadata log.
+ * Requests that are decided together, each on the image that the previous ones lead to. Their
+ * metadata records become one entry of the metadata log.
  */
 final class DecisionBatch {
   private static final Logger LOG = LoggerFactory.getLogger(DecisionBatch.class);
@@ -28,7 +28,7 @@ final class DecisionBatch {
   private final long beganNanos;
   private final World world;
   private final ImageMemory memory;
-  private final List<MetadataRecord> facts = new ArrayList<>();
+  private final List<MetadataRecord> records = new ArrayList<>();
   private final List<Runnable> answers = new ArrayList<>();
   private final List<ControllerRequest<?>> requests = new ArrayList<>();
   private ClusterImage image;
@@ -47,7 +47,7 @@ final class DecisionBatch {
   /**
    * Decides as many requests as fit into an entry, in order, and at least one.
    *
-   * @param maxBytes the limit for all encoded facts
+   * @param maxBytes the limit for all encoded metadata records
    */
   static DecisionBatch decide(
       World world,
@@ -66,13 +66,14 @@ final class DecisionBatch {
   }
 
   /**
-   * Decides a request. Returns false if its facts do not fit; a later batch must decide it again.
+   * Decides a request. Returns false if its metadata records do not fit; a later batch must decide
+   * it again.
    */
   private boolean take(ControllerRequest<?> request) {
     try {
       ControllerRequest.Decided decided = request.decide(image, nowMs);
-      if (!decided.facts().isEmpty()) {
-        int more = encoded(decided.facts());
+      if (!decided.records().isEmpty()) {
+        int more = encoded(decided.records());
         if (more > maxBytes) {
           throw new PolicyViolationException(
               "The request changes too much at once; split it into smaller ones.");
@@ -80,16 +81,16 @@ final class DecisionBatch {
         if (bytes + more > maxBytes) {
           return false;
         }
-        ClusterImage changed = image.apply(decided.facts());
+        ClusterImage changed = image.apply(decided.records());
         if (request.kind() == ControllerRequest.Kind.CLIENT) {
-          memory.take(image, decided.facts(), changed);
+          memory.take(image, decided.records(), changed);
         }
         if (!request.isOfLeader()) {
-          uncleanElections += UncleanElections.among(decided.facts(), image);
+          uncleanElections += UncleanElections.among(decided.records(), image);
         }
         image = changed;
         bytes += more;
-        facts.addAll(decided.facts());
+        records.addAll(decided.records());
       }
       answers.add(decided.answering());
     } catch (ApiException e) {
@@ -99,7 +100,9 @@ final class DecisionBatch {
       LOG.error("A defect: {} could not be decided", request, e);
       world.counters().count("metadata-errors").increment();
       answers.add(
-          () -> request.fail(new UnknownServerException("The controller could not decide this.")));
+          () ->
+              request.fail(
+                  new UnknownServerException("The controller could not decide the request.")));
     }
     return true;
   }
@@ -108,9 +111,9 @@ final class DecisionBatch {
     return RecordCodec.encode(more, Features.release(image, more)).length;
   }
 
-  /** The facts to propose; none if all requests can be answered without a change. */
-  List<MetadataRecord> facts() {
-    return facts;
+  /** The metadata records to propose; none if all requests can be answered without a change. */
+  List<MetadataRecord> records() {
+    return records;
   }
 
   /** The number of decided requests. */
@@ -118,11 +121,13 @@ final class DecisionBatch {
     return requests.size();
   }
 
-  /** Completes the answers, in order. Must be called only if the facts were committed. */
+  /**
+   * Completes the responses, in order. Must be called only if the metadata records were committed.
+   */
   void answer() {
     Counters counters = world.counters();
     long nanos = world.clock().nanoTime() - beganNanos;
-    if (!facts.isEmpty()) {
+    if (!records.isEmpty()) {
       counters.durations("metadata-commit").add(nanos);
     }
     Durations queued = counters.durations("controller-queue-time");

@@ -16,7 +16,7 @@ public final class FutureFailures {
     Throwable cause = cause(failure);
     Errors error = Errors.forException(cause);
     if (error == Errors.UNKNOWN_SERVER_ERROR) {
-      LOG.error("A request could not be carried out", cause);
+      LOG.error("A request failed", cause);
     }
     return error;
   }

@@ -51,26 +51,26 @@ final class ImageBytes {
     };
   }
 
-  /** The bytes that some facts add to each share. Some deletions are not subtracted. */
+  /** The bytes that some records add to each share. Some deletions are not subtracted. */
   static Map<HeapShare, Long> growth(
-      ClusterImage before, List<MetadataRecord> facts, ClusterImage after) {
+      ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     Map<HeapShare, Long> growth = new EnumMap<>(HeapShare.class);
-    for (MetadataRecord fact : facts) {
+    for (MetadataRecord record : records) {
       HeapShare share =
-          switch (fact) {
+          switch (record) {
             case MetadataRecord.TopicCreated _, MetadataRecord.PartitionAdded _ -> PARTITIONS;
             case MetadataRecord.DelegationTokenChanged _ -> DELEGATION_TOKENS;
             default -> CONFIGS;
           };
-      growth.merge(share, ofSubject(fact, after) - ofSubject(fact, before), Long::sum);
+      growth.merge(share, ofSubject(record, after) - ofSubject(record, before), Long::sum);
     }
     return growth;
   }
 
-  /** The bytes that an image has for the one entry that a fact is about. */
-  private static long ofSubject(MetadataRecord fact, ClusterImage image) {
+  /** The bytes that an image has for the one entry that a record is about. */
+  private static long ofSubject(MetadataRecord record, ClusterImage image) {
     SecurityImage security = image.security();
-    return switch (fact) {
+    return switch (record) {
       case MetadataRecord.TopicCreated topic ->
           ofEntry(image.topics(), topic.id(), (_, known) -> ofName(known));
       case MetadataRecord.PartitionAdded added ->

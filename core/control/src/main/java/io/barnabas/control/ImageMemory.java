@@ -63,14 +63,14 @@ final class ImageMemory {
    * @throws PolicyViolationException if the heap has no room for it
    */
   @SuppressWarnings("ReferenceEquality") // To compare images costs more than to count them.
-  void take(ClusterImage before, List<MetadataRecord> facts, ClusterImage after) {
+  void take(ClusterImage before, List<MetadataRecord> records, ClusterImage after) {
     refusedAt.values().removeIf(image -> image != before);
     if (!before.activeController().equals(countedUnder)) {
       countedUnder = before.activeController();
       usedBytes.clear();
     }
-    boolean isInternal = createsInternalTopicsOnly(facts);
-    ImageBytes.growth(before, facts, after)
+    boolean isInternal = createsInternalTopicsOnly(records);
+    ImageBytes.growth(before, records, after)
         .forEach(
             (share, bytes) -> {
               if (bytes > 0) {
@@ -102,11 +102,11 @@ final class ImageMemory {
     usedBytes.put(share, used + bytes);
   }
 
-  private static boolean createsInternalTopicsOnly(List<MetadataRecord> facts) {
+  private static boolean createsInternalTopicsOnly(List<MetadataRecord> records) {
     List<String> created =
-        facts.stream()
+        records.stream()
             .filter(MetadataRecord.TopicCreated.class::isInstance)
-            .map(fact -> ((MetadataRecord.TopicCreated) fact).name())
+            .map(record -> ((MetadataRecord.TopicCreated) record).name())
             .toList();
     return !created.isEmpty() && created.stream().allMatch(Topic::isInternal);
   }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One entry of the metadata log: facts, with the image that they were decided on. No node applies
- * them to any other image.
+ * One entry of the metadata log: metadata records, with the image that they were decided on. No
+ * node applies them to any other image.
  *
  * @param epoch of the controller that decided
  * @param version of the image
@@ -19,23 +19,23 @@ import java.util.Locale;
  * @param digest of the image
  */
 record MetadataEntry(
-    int epoch, long version, byte digestFormat, long digest, List<MetadataRecord> facts) {
+    int epoch, long version, byte digestFormat, long digest, List<MetadataRecord> records) {
   private static final byte FORMAT = 3;
   static final int HEAD_BYTES = 2 + Integer.BYTES + 2 * Long.BYTES;
 
-  /** An entry with facts that were decided on this image. */
-  static MetadataEntry on(ClusterImage image, int epoch, List<MetadataRecord> facts) {
+  /** An entry with metadata records that were decided on this image. */
+  static MetadataEntry on(ClusterImage image, int epoch, List<MetadataRecord> records) {
     return new MetadataEntry(
-        epoch, image.version(), ClusterImage.DIGEST_FORMAT, image.digest(), facts);
+        epoch, image.version(), ClusterImage.DIGEST_FORMAT, image.digest(), records);
   }
 
   /** Encodes an entry so that all nodes of the cluster's release level can read it. */
-  static byte[] encoded(ClusterImage image, int epoch, List<MetadataRecord> facts) {
-    return on(image, epoch, facts).encode(Features.release(image, facts));
+  static byte[] encoded(ClusterImage image, int epoch, List<MetadataRecord> records) {
+    return on(image, epoch, records).encode(Features.release(image, records));
   }
 
   byte[] encode(short level) {
-    byte[] encoded = RecordCodec.encode(facts, level);
+    byte[] encoded = RecordCodec.encode(records, level);
     return ByteBuffer.allocate(HEAD_BYTES + encoded.length)
         .put(FORMAT)
         .putInt(epoch)
@@ -67,9 +67,9 @@ record MetadataEntry(
     long version = in.getLong();
     byte digestFormat = in.get();
     long digest = in.getLong();
-    byte[] facts = new byte[in.remaining()];
-    in.get(facts);
-    return new MetadataEntry(epoch, version, digestFormat, digest, RecordCodec.decode(facts));
+    byte[] records = new byte[in.remaining()];
+    in.get(records);
+    return new MetadataEntry(epoch, version, digestFormat, digest, RecordCodec.decode(records));
   }
 
   /**
@@ -83,8 +83,8 @@ record MetadataEntry(
   }
 
   private boolean takesCharge() {
-    return !facts.isEmpty()
-        && facts.getFirst() instanceof MetadataRecord.ControllerActivated activated
+    return !records.isEmpty()
+        && records.getFirst() instanceof MetadataRecord.ControllerActivated activated
         && activated.epoch() == epoch;
   }
 
@@ -100,18 +100,19 @@ record MetadataEntry(
       throw new IllegalStateException(
           String.format(
               Locale.ROOT,
-              "Entry %s of the metadata log was decided on version %s with digest %016x, but this"
-                  + " node has version %s with digest %016x: it has metadata that the others lack,"
-                  + " and perhaps the newest records. If nodes were put back from copies, stop all"
-                  + " nodes, run \"barnabas restore\" on each with its data directories, and start"
-                  + " them. Only if none was: once the other nodes have all partitions of this one"
-                  + " in sync, set its data directories aside, and start it with empty ones",
+              "Entry %s of the metadata log was decided on version %s with digest %016x,"
+                  + " but this node has version %s with digest %016x: it has metadata that the"
+                  + " others lack, and perhaps the newest records. If nodes were restored from"
+                  + " backups, stop all nodes, run \"barnabas restore\" on each with its data"
+                  + " directories, and start them. Only if none was: once the other nodes have"
+                  + " all partitions of this one in sync, set its data directories aside, and"
+                  + " start it with empty ones",
               image.version() + 1,
               version,
               digest,
               image.version(),
               image.digest()));
     }
-    return image.apply(isOfControllerInCharge(image) ? facts : List.of());
+    return image.apply(isOfControllerInCharge(image) ? records : List.of());
   }
 }

@@ -2,14 +2,39 @@ package io.barnabas.control;
 
 import java.util.List;
 
-/** The last batch that the controller has decided but not answered. */
-sealed interface PendingBatch permits PendingWrite, PendingRead {
-  /** The batch's requests, in order. */
-  List<ControllerRequest<?>> requests();
+/** The last batch that the controller has decided but not responded to. */
+abstract sealed class PendingBatch permits PendingWrite, PendingRead {
+  /**
+   * A decided batch.
+   *
+   * @param base the version of the image that it was decided on
+   * @param epoch in which it was decided
+   * @param requests in order; none for the controller's own entry
+   * @param respond completes their responses
+   * @param beganNanos when it first went to the quorum
+   */
+  record Decided(
+      long base,
+      int epoch,
+      List<ControllerRequest<?>> requests,
+      Runnable respond,
+      long beganNanos) {
+    Decided {
+      requests = List.copyOf(requests);
+    }
+  }
 
-  /** The epoch in which the batch was decided. */
-  int epoch();
+  private final Decided decided;
 
-  /** The time at which the batch went to the quorum. */
-  long beganNanos();
+  PendingBatch(Decided decided) {
+    this.decided = decided;
+  }
+
+  Decided decided() {
+    return decided;
+  }
+
+  List<ControllerRequest<?>> requests() {
+    return decided.requests();
+  }
 }

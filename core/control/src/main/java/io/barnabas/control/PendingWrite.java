@@ -3,18 +3,11 @@ package io.barnabas.control;
 import io.barnabas.quorum.NotAppendedException;
 import io.barnabas.quorum.NotLeadingException;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /** A proposed entry, with the quorum's response so far. */
-final class PendingWrite implements PendingBatch {
-  private final long base;
+final class PendingWrite extends PendingBatch {
   private final byte[] entry;
-  private final List<ControllerRequest<?>> requests;
-  private final Runnable answering;
-
-  private final int epoch;
-  private final long beganNanos;
 
   /** Whether the quorum may have accepted the entry at an earlier try. */
   private final boolean uncertain;
@@ -22,41 +15,10 @@ final class PendingWrite implements PendingBatch {
   private volatile Optional<Boolean> taken = Optional.empty();
   private volatile Optional<IOException> failure = Optional.empty();
 
-  private PendingWrite(
-      long base,
-      byte[] entry,
-      List<ControllerRequest<?>> requests,
-      Runnable answering,
-      int epoch,
-      long beganNanos,
-      boolean uncertain) {
-    this.base = base;
-    this.epoch = epoch;
-    this.beganNanos = beganNanos;
+  PendingWrite(Decided decided, byte[] entry, boolean uncertain) {
+    super(decided);
     this.entry = entry;
-    this.requests = requests;
-    this.answering = answering;
     this.uncertain = uncertain;
-  }
-
-  /**
-   * Has no response yet.
-   *
-   * @param base the version of the image that the entry was decided on
-   * @param requests the requests that the entry answers, in order; none for the controller's own
-   *     entry
-   * @param answering completes the answers
-   * @param epoch the epoch of the proposal
-   * @param beganNanos the time of the proposal
-   */
-  PendingWrite(
-      long base,
-      byte[] entry,
-      List<ControllerRequest<?>> requests,
-      Runnable answering,
-      int epoch,
-      long beganNanos) {
-    this(base, entry, List.copyOf(requests), answering, epoch, beganNanos, false);
   }
 
   /**
@@ -64,34 +26,11 @@ final class PendingWrite implements PendingBatch {
    * that it was decided on.
    */
   PendingWrite again() {
-    return new PendingWrite(base, entry, requests, answering, epoch, beganNanos, true);
-  }
-
-  @Override
-  public int epoch() {
-    return epoch;
-  }
-
-  @Override
-  public long beganNanos() {
-    return beganNanos;
-  }
-
-  long base() {
-    return base;
+    return new PendingWrite(decided(), entry, true);
   }
 
   byte[] entry() {
     return entry;
-  }
-
-  @Override
-  public List<ControllerRequest<?>> requests() {
-    return requests;
-  }
-
-  void answer() {
-    answering.run();
   }
 
   void taken(boolean newTaken) {
@@ -127,7 +66,7 @@ final class PendingWrite implements PendingBatch {
   }
 
   /** Whether the quorum has responded. */
-  boolean isSaid() {
+  boolean hasResponse() {
     return taken.isPresent() || failure.isPresent();
   }
 }

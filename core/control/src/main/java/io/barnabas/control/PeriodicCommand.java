@@ -19,7 +19,7 @@ public final class PeriodicCommand<A> implements AutoCloseable {
   /**
    * The command, and the steps after it. The control thread runs them, so they must not wait.
    *
-   * @param answered takes an answer, and gives the pause until the next time
+   * @param answered takes a response, and gives the pause until the next time
    * @param failed takes a failure, unless that only says that another node decides
    */
   record Task<A>(Command<A> command, Function<A, Duration> answered, Consumer<Throwable> failed) {}

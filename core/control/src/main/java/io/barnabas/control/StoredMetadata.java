@@ -29,7 +29,7 @@ public final class StoredMetadata {
   /**
    * Reads the metadata.
    *
-   * @throws IOException if it is damaged, of a newer release or of another cluster; the message is
+   * @throws IOException if it is corrupt, of a newer release or of another cluster; the message is
    *     for the operator
    */
   public static ClusterImage read(World world, String clusterId, StoredEntries stored)
@@ -37,15 +37,7 @@ public final class StoredMetadata {
     CommittedState state =
         new CommittedState(world.threads().newMonitor(), ClusterImage.empty(clusterId));
     stored.replay(state);
-    if (state.failure().isPresent()) {
-      throw state.failure().get();
-    }
-    String found = state.image().clusterId();
-    if (!found.equals(clusterId)) {
-      throw new IOException(
-          "The metadata here is of cluster %s, but this node belongs to cluster %s"
-              .formatted(found, clusterId));
-    }
+    state.checkReplayed(clusterId);
     return state.image();
   }
 
@@ -68,14 +60,14 @@ public final class StoredMetadata {
         ClusterImage image = state.image();
         byte[] entry =
             MetadataEntry.encoded(
-                image, image.activeController().epoch(), topic.facts(image, node.nodeId()));
+                image, image.activeController().epoch(), topic.records(image, node.nodeId()));
         quorum.propose(image.version(), entry).join();
         if (state.failure().isPresent()) {
           throw state.failure().get();
         }
       }
     } catch (CompletionException e) {
-      throw new IOException("The metadata takes no entry: " + e.getMessage(), e);
+      throw new IOException("Cannot append to the metadata log: " + e.getMessage(), e);
     }
   }
 
@@ -90,20 +82,20 @@ public final class StoredMetadata {
     // A lone node begins an epoch with each start and writes at least one entry in it, so no epoch
     // is above this.
     int lastEpoch = Math.toIntExact(alone.version() + 1);
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     alone
         .brokers()
         .values()
         .forEach(
             broker ->
-                facts.add(new MetadataRecord.BrokerUnregistered(broker.id(), broker.epoch())));
-    ClusterImage image = alone.apply(facts);
+                records.add(new MetadataRecord.BrokerUnregistered(broker.id(), broker.epoch())));
+    ClusterImage image = alone.apply(records);
     return new InitialState(image.version(), lastEpoch, ImageCodec.encode(image));
   }
 
   /**
-   * The first image of a cluster that is founded again from one node's metadata, which may lack the
-   * last entries.
+   * The first image of a cluster that is re-bootstrapped from one node's metadata, which may lack
+   * the last entries.
    *
    * @param givenUp the other nodes, if the operator has given them up
    * @param restored whether the metadata comes from a backup
@@ -113,9 +105,9 @@ public final class StoredMetadata {
       throws IOException {
     ClusterImage image = read(world, clusterId, stored);
     ClusterImage numbered = image.apply(SkippedEpochsAndIds.after(image));
-    ClusterImage later = numbered.apply(RebootstrappedBrokers.facts(numbered, givenUp));
+    ClusterImage later = numbered.apply(RebootstrappedBrokers.records(numbered, givenUp));
     if (restored) {
-      later = later.apply(RestoredMetadata.facts(later));
+      later = later.apply(RestoredMetadata.records(later));
     }
     return new InitialState(
         later.version(), later.activeController().epoch(), ImageCodec.encode(later));

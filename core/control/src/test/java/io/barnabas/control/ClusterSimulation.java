@@ -155,7 +155,7 @@ final class ClusterSimulation {
   private final class Tracked<A> implements Command<A> {
     private final Command<A> command;
     private final Set<Uuid> topics = new HashSet<>();
-    private List<MetadataRecord> facts = List.of();
+    private List<MetadataRecord> records = List.of();
 
     Tracked(Command<A> command) {
       this.command = command;
@@ -164,21 +164,21 @@ final class ClusterSimulation {
     @Override
     public Decision<A> decide(ClusterImage image, long nowMs) {
       Decision<A> decision = command.decide(image, nowMs);
-      facts = decision.facts();
-      for (MetadataRecord fact : facts) {
+      records = decision.records();
+      for (MetadataRecord fact : records) {
         if (fact instanceof MetadataRecord.TopicCreated created) {
           topics.add(created.id());
         }
       }
       if (command instanceof ElectLeaders elect && elect.type() == ElectionType.UNCLEAN) {
-        rememberReigns(facts);
+        rememberReigns(records);
       }
       return decision;
     }
   }
 
-  private void rememberReigns(List<MetadataRecord> facts) {
-    for (MetadataRecord fact : facts) {
+  private void rememberReigns(List<MetadataRecord> records) {
+    for (MetadataRecord fact : records) {
       if (fact instanceof MetadataRecord.LeadersChanged changed) {
         for (MetadataRecord.LeaderAndIsr each : changed.partitions()) {
           history.uncleanByHand.add(
@@ -218,15 +218,15 @@ final class ClusterSimulation {
   }
 
   /**
-   * Checks that all facts of an answer were committed together, and that the answering node has
+   * Checks that all records of an answer were committed together, and that the answering node has
    * them.
    */
   private void answered(Controller by, Tracked<?> tracked, Object answer) {
     answered++;
-    if (!tracked.facts.isEmpty() && !history.has(tracked.facts, by.image().version())) {
+    if (!tracked.records.isEmpty() && !history.has(tracked.records, by.image().version())) {
       throw new AssertionError(
           "%s was answered with %s, but %s were not committed together"
-              .formatted(tracked.command, answer, tracked.facts));
+              .formatted(tracked.command, answer, tracked.records));
     }
     if (tracked.command instanceof AlterPartition command) {
       checkNotStale(command, (List<?>) answer);

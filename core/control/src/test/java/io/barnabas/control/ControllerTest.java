@@ -371,7 +371,7 @@ class ControllerTest {
               .hasCauseInstanceOf(NotControllerException.class)
               .hasMessageContaining(
                   "it has metadata that the others lack, and perhaps the newest records. If nodes"
-                      + " were put back from copies, stop all nodes, run \"barnabas restore\"");
+                      + " were restored from backups, stop all nodes, run \"barnabas restore\"");
         });
     assertThat(failures).hasSize(1);
   }

@@ -42,9 +42,9 @@ final class History {
     MetadataEntry decoded = MetadataEntry.decode(entry);
     ClusterImage before = images.getLast();
     ClusterImage after = decoded.applyTo(before);
-    invariants.check(before, decoded.facts(), after);
+    invariants.check(before, decoded.records(), after);
     entries.add(entry);
-    facts.add(decoded.facts());
+    facts.add(decoded.records());
     images.add(after);
   }
 

@@ -21,7 +21,7 @@ public interface RemoteTasks<S, C, T> {
    */
   Set<T> due(S state);
 
-  /** How many tasks of one partition run at once, up to the answers to their outcomes. */
+  /** How many tasks of one partition run at once, up to the responses to their outcomes. */
   default int maxRunning() {
     return DEFAULT_MAX_RUNNING;
   }

@@ -6,7 +6,7 @@ import java.util.Set;
 /**
  * The decisions about one partition of an internal topic, as pure functions. A state has a lasting
  * part, which replaying the records gives back. It may have a passing part, such as the commands
- * that wait for an answer, which ends with the leadership.
+ * that wait for a response, which ends with the leadership.
  *
  * @param <S> the state, immutable
  * @param <C> the commands
@@ -43,8 +43,8 @@ public interface StateMachine<S, C, T> {
   CoordinatorDecision<S, T> loaded(S state, ClusterImage image, long nowMs);
 
   /**
-   * Decides a command. This decision or a later one answers it by an {@link Effect.Answer}, exactly
-   * once.
+   * Decides a command. This decision or a later one responses it by an {@link Effect.Answer},
+   * exactly once.
    *
    * @param waiter the command's number, never used again
    * @param image of the cluster, the newest in which this node coordinates the partition

@@ -14,8 +14,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The access rules by resource and principal, so that a decision looks at few of them. Immutable; a
- * change shares the rest.
+ * The ACLs by resource and principal, so that a decision looks at few of them. Immutable; a change
+ * shares the rest.
  *
  * @param rules the rules of each principal for each pattern
  * @param patterns the number of rules for each pattern

@@ -12,7 +12,7 @@ import org.pcollections.PMap;
  * All that the cluster has agreed on, at one version. Immutable, and cheap to change: a new image
  * shares its unchanged parts with the old one.
  *
- * @param version how many batches of facts were applied
+ * @param version how many batches of metadata records were applied
  * @param lastBrokerEpoch the highest that any broker had, so that no epoch is given out twice
  * @param controllers the nodes that may decide
  * @param activeController which of them decided last
@@ -101,14 +101,14 @@ public record ClusterImage(
   }
 
   /**
-   * This image after a batch of facts, one version on.
+   * This image after a batch of metadata records, one version on.
    *
-   * @throws IllegalStateException if a fact speaks of a topic, partition or broker that is not
-   *     there, or creates one that exists
+   * @throws IllegalStateException if a metadata record speaks of a topic, partition or broker that
+   *     is not there, or creates one that exists
    */
-  public ClusterImage apply(List<MetadataRecord> facts) {
+  public ClusterImage apply(List<MetadataRecord> records) {
     ImageChange change = new ImageChange(this, digest);
-    facts.forEach(change::apply);
+    records.forEach(change::apply);
     return change.result(version + 1);
   }
 }

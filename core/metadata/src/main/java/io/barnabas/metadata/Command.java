@@ -5,7 +5,7 @@ package io.barnabas.metadata;
 public interface Command<A> {
   /**
    * Decides on an image. Pure: it may be called again on a newer image if the cluster did not agree
-   * to the facts of the first time.
+   * to the metadata records of the first time.
    *
    * @param nowMs milliseconds since 1970-01-01 UTC
    */

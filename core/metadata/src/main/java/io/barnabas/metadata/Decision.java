@@ -3,11 +3,12 @@ package io.barnabas.metadata;
 import java.util.List;
 
 /**
- * A decision of the controller: the facts to be proposed, and the answer once they are committed.
+ * A decision of the controller: the metadata records to be proposed, and the response once they are
+ * committed.
  */
-public record Decision<A>(List<MetadataRecord> facts, A answer) {
+public record Decision<A>(List<MetadataRecord> records, A answer) {
   /** Copies the list. */
   public Decision {
-    facts = List.copyOf(facts);
+    records = List.copyOf(records);
   }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * the token's id and its secret key. Users have their names without "User:". Times are milliseconds
  * since 1970-01-01 UTC.
  *
- * @param owner the user as which a client logs in with the token
+ * @param owner the user as which a client authenticates with the token
  * @param requester the user that asked for the token
  * @param renewers further users that may renew the token and end it
  * @param expiryMs the token ends then, unless it is renewed; never after {@code maxMs}

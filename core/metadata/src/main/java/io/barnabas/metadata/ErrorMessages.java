@@ -15,8 +15,8 @@ public final class ErrorMessages {
   private ErrorMessages() {}
 
   /**
-   * The reason, cut if it is very long: it may repeat a client's text of any length. For a failed
-   * disk it gives no details, because they name files.
+   * The reason, truncated if it is very long: it may repeat a client's text of any length. For a
+   * failed disk it gives no details, because they name files.
    *
    * @return null if the exception gives none
    */

@@ -14,9 +14,9 @@ import java.util.Optional;
  * UpdateFeatures once all their nodes run it.
  *
  * <p>{@code barnabas.version} says which releases' nodes may be in the cluster. Level 0 is that of
- * the first release, which does not name it; level 1 is that of this one. Facts, files and records
- * that older nodes cannot read wait for the level of the release that brought them. An operator
- * raises it when no node is to go back, or the cluster does after a while.
+ * the first release, which does not name it; level 1 is that of this one. Metadata records, files
+ * and records that older nodes cannot read wait for the level of the release that brought them. An
+ * operator raises it when no node is to go back, or the cluster does after a while.
  *
  * <p>{@code transaction.version} 2 gives each transaction an epoch of its own (KIP-890). Clients
  * that know no other way, and all clients at level 0, keep their epoch. A cluster gets it together
@@ -67,16 +67,16 @@ public final class Features {
     return image.features().getOrDefault(RELEASE, (short) 0);
   }
 
-  /** The level of {@code barnabas.version} that a cluster has after some facts. */
-  public static short release(ClusterImage image, List<MetadataRecord> facts) {
-    return level(RELEASE, image, facts);
+  /** The level of {@code barnabas.version} that a cluster has after some metadata records. */
+  public static short release(ClusterImage image, List<MetadataRecord> records) {
+    return level(RELEASE, image, records);
   }
 
-  /** The level of a feature that a cluster has after some facts. */
-  public static short level(String name, ClusterImage image, List<MetadataRecord> facts) {
+  /** The level of a feature that a cluster has after some metadata records. */
+  public static short level(String name, ClusterImage image, List<MetadataRecord> records) {
     short level = image.features().getOrDefault(name, (short) 0);
-    for (MetadataRecord fact : facts) {
-      if (fact instanceof MetadataRecord.FeatureLevelSet(String feature, short set)
+    for (MetadataRecord record : records) {
+      if (record instanceof MetadataRecord.FeatureLevelSet(String feature, short set)
           && feature.equals(name)) {
         level = set;
       }
@@ -110,14 +110,14 @@ public final class Features {
 
   /**
    * The newest level of each feature, for a cluster that has no levels yet. Its first controller
-   * decides these facts before all others. Empty for any other cluster.
+   * decides these metadata records before all others. Empty for any other cluster.
    */
   public static List<MetadataRecord> founding(ClusterImage image) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     if (image.features().isEmpty()) {
       SUPPORTED.forEach(
-          range -> facts.add(new MetadataRecord.FeatureLevelSet(range.name(), range.maxLevel())));
+          range -> records.add(new MetadataRecord.FeatureLevelSet(range.name(), range.maxLevel())));
     }
-    return facts;
+    return records;
   }
 }

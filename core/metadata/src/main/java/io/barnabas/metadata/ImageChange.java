@@ -59,8 +59,8 @@ final class ImageChange {
         digest.value());
   }
 
-  void apply(MetadataRecord fact) {
-    switch (fact) {
+  void apply(MetadataRecord record) {
+    switch (record) {
       case MetadataRecord.TopicCreated created -> create(created);
       case MetadataRecord.PartitionAdded added -> add(added);
       case MetadataRecord.PartitionChanged changed -> change(changed);
@@ -92,41 +92,41 @@ final class ImageChange {
           MetadataRecord.ScramCredentialChanged _,
           MetadataRecord.DelegationTokenChanged _,
           MetadataRecord.DelegationTokensUsed _ ->
-          secure(fact);
+          secure(record);
     }
   }
 
-  private void secure(MetadataRecord fact) {
-    switch (fact) {
+  private void secure(MetadataRecord record) {
+    switch (record) {
       case MetadataRecord.AclAdded added -> {
-        digest.replace(security.aclFact(added.id()), added);
+        digest.replace(security.aclRecord(added.id()), added);
         security = security.with(added);
       }
       case MetadataRecord.AclRemoved removed -> {
-        digest.replace(security.aclFact(removed.id()), null);
+        digest.replace(security.aclRecord(removed.id()), null);
         security = security.with(removed);
       }
       case MetadataRecord.QuotaChanged changed -> {
         digest.replace(
-            security.quotaFact(changed.entity(), changed.key()),
+            security.quotaRecord(changed.entity(), changed.key()),
             changed.value().isPresent() ? changed : null);
         security = security.with(changed);
       }
       case MetadataRecord.ScramCredentialChanged changed -> {
         digest.replace(
-            security.credentialFact(changed.user()),
+            security.credentialRecord(changed.user()),
             changed.credential().isPresent() ? changed : null);
         security = security.with(changed);
       }
       case MetadataRecord.DelegationTokenChanged changed -> {
         useDelegationTokens();
         digest.replace(
-            security.delegationTokenFact(changed.id()),
+            security.delegationTokenRecord(changed.id()),
             changed.token().isPresent() ? changed : null);
         security = security.with(changed);
       }
       case MetadataRecord.DelegationTokensUsed _ -> useDelegationTokens();
-      default -> throw new IllegalStateException(fact.toString());
+      default -> throw new IllegalStateException(record.toString());
     }
   }
 
@@ -137,15 +137,15 @@ final class ImageChange {
     }
   }
 
-  private void set(MetadataRecord.FeatureLevelSet fact) {
-    Short before = features.get(fact.feature());
+  private void set(MetadataRecord.FeatureLevelSet record) {
+    Short before = features.get(record.feature());
     digest.replace(
-        before == null ? null : new MetadataRecord.FeatureLevelSet(fact.feature(), before),
-        fact.level() == 0 ? null : fact);
+        before == null ? null : new MetadataRecord.FeatureLevelSet(record.feature(), before),
+        record.level() == 0 ? null : record);
     features =
-        fact.level() == 0
-            ? features.minus(fact.feature())
-            : features.plus(fact.feature(), fact.level());
+        record.level() == 0
+            ? features.minus(record.feature())
+            : features.plus(record.feature(), record.level());
   }
 
   private void register(MetadataRecord.BrokerImage broker) {
@@ -176,36 +176,37 @@ final class ImageChange {
     return controller == null ? null : new MetadataRecord.ControllerRegistered(controller);
   }
 
-  private void create(MetadataRecord.TopicCreated fact) {
-    if (topicIds.containsKey(fact.name()) || topics.containsKey(fact.id())) {
-      throw new IllegalStateException("Topic " + fact.name() + " is created twice");
+  private void create(MetadataRecord.TopicCreated record) {
+    if (topicIds.containsKey(record.name()) || topics.containsKey(record.id())) {
+      throw new IllegalStateException("Topic " + record.name() + " is created twice");
     }
-    digest.replace(null, fact);
-    topicIds = topicIds.plus(fact.name(), fact.id());
-    topics = topics.plus(fact.id(), new TopicImage(fact.name(), fact.id(), HashTreePMap.empty()));
+    digest.replace(null, record);
+    topicIds = topicIds.plus(record.name(), record.id());
+    topics =
+        topics.plus(record.id(), new TopicImage(record.name(), record.id(), HashTreePMap.empty()));
   }
 
-  private void add(MetadataRecord.PartitionAdded fact) {
-    TopicImage topic = existingTopic(fact.topicId());
-    if (topic.partitions().containsKey(fact.partition())) {
+  private void add(MetadataRecord.PartitionAdded record) {
+    TopicImage topic = existingTopic(record.topicId());
+    if (topic.partitions().containsKey(record.partition())) {
       throw new IllegalStateException(
-          "Partition %s-%s is added twice".formatted(topic.name(), fact.partition()));
+          "Partition %s-%s is added twice".formatted(topic.name(), record.partition()));
     }
-    digest.replace(null, fact);
-    put(topic, fact.partition(), fact.state());
+    digest.replace(null, record);
+    put(topic, record.partition(), record.state());
   }
 
-  private void change(MetadataRecord.PartitionChanged fact) {
-    TopicImage topic = existingTopic(fact.topicId());
-    PartitionImage before = existingPartition(topic, fact.partition());
-    checkAndCount(topic, fact.partition(), before, fact.state());
-    put(topic, fact.partition(), fact.state());
+  private void change(MetadataRecord.PartitionChanged record) {
+    TopicImage topic = existingTopic(record.topicId());
+    PartitionImage before = existingPartition(topic, record.partition());
+    checkAndCount(topic, record.partition(), before, record.state());
+    put(topic, record.partition(), record.state());
   }
 
-  private void change(MetadataRecord.LeadersChanged fact) {
-    TopicImage topic = existingTopic(fact.topicId());
+  private void change(MetadataRecord.LeadersChanged record) {
+    TopicImage topic = existingTopic(record.topicId());
     PMap<Integer, PartitionImage> partitions = topic.partitions();
-    for (MetadataRecord.LeaderAndIsr each : fact.partitions()) {
+    for (MetadataRecord.LeaderAndIsr each : record.partitions()) {
       PartitionImage before = existingPartition(topic, each.partition());
       PartitionImage after = before.led(each);
       checkAndCount(topic, each.partition(), before, after);
@@ -242,8 +243,8 @@ final class ImageChange {
     topics = topics.plus(topic.id(), changed);
   }
 
-  private void delete(MetadataRecord.TopicDeleted fact) {
-    TopicImage topic = existingTopic(fact.id());
+  private void delete(MetadataRecord.TopicDeleted record) {
+    TopicImage topic = existingTopic(record.id());
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
     digest.replace(new MetadataRecord.TopicCreated(topic.name(), topic.id()), null);
     topic
@@ -260,42 +261,43 @@ final class ImageChange {
     configs = configs.minus(resource);
   }
 
-  private void configure(MetadataRecord.ConfigChanged fact) {
-    PMap<String, String> found = configs.get(fact.resource());
+  private void configure(MetadataRecord.ConfigChanged record) {
+    PMap<String, String> found = configs.get(record.resource());
     PMap<String, String> before = found == null ? HashTreePMap.empty() : found;
-    String value = before.get(fact.name());
+    String value = before.get(record.name());
     digest.replace(
-        value == null ? null : configured(fact.resource(), fact.name(), value),
-        fact.value().isPresent() ? fact : null);
+        value == null ? null : configured(record.resource(), record.name(), value),
+        record.value().isPresent() ? record : null);
     PMap<String, String> after =
-        fact.value()
-            .map(set -> before.plus(fact.name(), set))
-            .orElseGet(() -> before.minus(fact.name()));
+        record
+            .value()
+            .map(set -> before.plus(record.name(), set))
+            .orElseGet(() -> before.minus(record.name()));
     configs =
-        after.isEmpty() ? configs.minus(fact.resource()) : configs.plus(fact.resource(), after);
+        after.isEmpty() ? configs.minus(record.resource()) : configs.plus(record.resource(), after);
   }
 
   private static MetadataRecord configured(ConfigResource resource, String name, String value) {
     return new MetadataRecord.ConfigChanged(resource, name, Optional.of(value));
   }
 
-  private void change(MetadataRecord.BrokerChanged fact) {
-    register(existingBroker(fact.id(), fact.epoch()).as(fact));
+  private void change(MetadataRecord.BrokerChanged record) {
+    register(existingBroker(record.id(), record.epoch()).as(record));
   }
 
-  private void activate(MetadataRecord.ControllerActivated fact) {
-    if (fact.epoch() <= activeController.epoch()) {
+  private void activate(MetadataRecord.ControllerActivated record) {
+    if (record.epoch() <= activeController.epoch()) {
       throw new IllegalStateException(
           "Controller %s is activated at epoch %s after %s"
-              .formatted(fact.id(), fact.epoch(), activeController));
+              .formatted(record.id(), record.epoch(), activeController));
     }
     MetadataRecord before =
         activeController.epoch() == 0
             ? null
             : new MetadataRecord.ControllerActivated(
                 activeController.id(), activeController.epoch());
-    digest.replace(before, fact);
-    activeController = new ClusterImage.ActiveController(fact.id(), fact.epoch());
+    digest.replace(before, record);
+    activeController = new ClusterImage.ActiveController(record.id(), record.epoch());
   }
 
   private TopicImage existingTopic(Uuid id) {

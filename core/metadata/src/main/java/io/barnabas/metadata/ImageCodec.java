@@ -13,9 +13,9 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.pcollections.PMap;
 
 /**
- * A whole image as bytes, for snapshots: its version, the cluster's id, and the facts that lead to
- * it from an empty image. So later releases can read snapshots just as they read facts. The same
- * image always gives the same bytes.
+ * A whole image as bytes, for snapshots: its version, the cluster's id, and the records that lead
+ * to it from an empty image. So later releases can read snapshots just as they read records. The
+ * same image always gives the same bytes.
  */
 public final class ImageCodec {
   private static final int FORMAT = 1;
@@ -28,15 +28,15 @@ public final class ImageCodec {
     out.count(FORMAT);
     out.int64(image.version());
     out.string(image.clusterId());
-    out.blob(RecordCodec.encode(facts(image), Features.release(image)));
+    out.blob(RecordCodec.encode(records(image), Features.release(image)));
     return out.toByteArray();
   }
 
   /**
    * The image in a snapshot.
    *
-   * @throws UnreadableMetadataException if the bytes are no image, or hold a fact that this release
-   *     does not know
+   * @throws UnreadableMetadataException if the bytes are no image, or hold a record that this
+   *     release does not know
    */
   public static ClusterImage decode(byte[] bytes) {
     return RecordInput.readAll(bytes, "A metadata snapshot", ImageCodec::read);
@@ -51,48 +51,49 @@ public final class ImageCodec {
     }
     long version = in.int64();
     ClusterImage empty = ClusterImage.empty(in.string());
-    List<MetadataRecord> facts = RecordCodec.decode(in.blob());
+    List<MetadataRecord> records = RecordCodec.decode(in.blob());
     try {
-      return empty.apply(facts).atVersion(version);
+      return empty.apply(records).atVersion(version);
     } catch (IllegalStateException e) {
-      throw new UnreadableMetadataException("A metadata snapshot contradicts itself", e);
+      throw new UnreadableMetadataException("A metadata snapshot is inconsistent", e);
     }
   }
 
-  /** The facts that lead from an empty image to this one, one for each of its objects. */
-  static List<MetadataRecord> facts(ClusterImage image) {
-    List<MetadataRecord> facts = new ArrayList<>();
+  /** The records that lead from an empty image to this one, one for each of its objects. */
+  static List<MetadataRecord> records(ClusterImage image) {
+    List<MetadataRecord> records = new ArrayList<>();
     new TreeMap<>(image.features())
-        .forEach((feature, level) -> facts.add(new MetadataRecord.FeatureLevelSet(feature, level)));
+        .forEach(
+            (feature, level) -> records.add(new MetadataRecord.FeatureLevelSet(feature, level)));
     new TreeMap<>(image.controllers())
         .values()
-        .forEach(controller -> facts.add(new MetadataRecord.ControllerRegistered(controller)));
+        .forEach(controller -> records.add(new MetadataRecord.ControllerRegistered(controller)));
     ClusterImage.ActiveController active = image.activeController();
     if (active.epoch() > 0) {
-      facts.add(new MetadataRecord.ControllerActivated(active.id(), active.epoch()));
+      records.add(new MetadataRecord.ControllerActivated(active.id(), active.epoch()));
     }
     new TreeMap<>(image.brokers())
         .values()
-        .forEach(broker -> facts.add(new MetadataRecord.BrokerRegistered(broker)));
+        .forEach(broker -> records.add(new MetadataRecord.BrokerRegistered(broker)));
     if (image.lastBrokerEpoch() > 0) {
-      facts.add(new MetadataRecord.BrokerEpochsUsed(image.lastBrokerEpoch()));
+      records.add(new MetadataRecord.BrokerEpochsUsed(image.lastBrokerEpoch()));
     }
     for (Map.Entry<String, Uuid> topic : new TreeMap<>(image.topicIds()).entrySet()) {
-      facts.add(new MetadataRecord.TopicCreated(topic.getKey(), topic.getValue()));
+      records.add(new MetadataRecord.TopicCreated(topic.getKey(), topic.getValue()));
       PMap<Integer, PartitionImage> partitions =
           image.topicById(topic.getValue()).orElseThrow().partitions();
       new TreeMap<>(partitions)
           .forEach(
               (number, state) ->
-                  facts.add(new MetadataRecord.PartitionAdded(topic.getValue(), number, state)));
+                  records.add(new MetadataRecord.PartitionAdded(topic.getValue(), number, state)));
     }
-    addConfigs(image, facts);
-    addSecurity(image.security(), facts);
-    facts.add(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId()));
-    return facts;
+    addConfigs(image, records);
+    addSecurity(image.security(), records);
+    records.add(new MetadataRecord.ProducerIdsAllocated(image.nextProducerId()));
+    return records;
   }
 
-  private static void addConfigs(ClusterImage image, List<MetadataRecord> facts) {
+  private static void addConfigs(ClusterImage image, List<MetadataRecord> records) {
     TreeMap<String, ConfigResource> sorted = new TreeMap<>();
     for (ConfigResource resource : image.configs().keySet()) {
       sorted.put(resource.type().id() + "/" + resource.name(), resource);
@@ -101,13 +102,14 @@ public final class ImageCodec {
       new TreeMap<>(image.configsOf(resource))
           .forEach(
               (name, value) ->
-                  facts.add(new MetadataRecord.ConfigChanged(resource, name, Optional.of(value))));
+                  records.add(
+                      new MetadataRecord.ConfigChanged(resource, name, Optional.of(value))));
     }
   }
 
-  private static void addSecurity(SecurityImage security, List<MetadataRecord> facts) {
+  private static void addSecurity(SecurityImage security, List<MetadataRecord> records) {
     new TreeMap<>(security.acls())
-        .forEach((id, binding) -> facts.add(new MetadataRecord.AclAdded(id, binding)));
+        .forEach((id, binding) -> records.add(new MetadataRecord.AclAdded(id, binding)));
     security.quotas().entrySet().stream()
         .sorted(Comparator.comparing(entry -> new TreeMap<>(named(entry.getKey())).toString()))
         .forEach(
@@ -115,7 +117,7 @@ public final class ImageCodec {
                 new TreeMap<>(entry.getValue())
                     .forEach(
                         (key, value) ->
-                            facts.add(
+                            records.add(
                                 new MetadataRecord.QuotaChanged(
                                     entry.getKey(), key, Optional.of(value)))));
     security.scramCredentials().entrySet().stream()
@@ -125,15 +127,15 @@ public final class ImageCodec {
                 .thenComparing(entry -> entry.getKey().mechanism()))
         .forEach(
             entry ->
-                facts.add(
+                records.add(
                     new MetadataRecord.ScramCredentialChanged(
                         entry.getKey(), Optional.of(entry.getValue()))));
     if (security.hadDelegationTokens()) {
-      facts.add(new MetadataRecord.DelegationTokensUsed());
+      records.add(new MetadataRecord.DelegationTokensUsed());
       new TreeMap<>(security.delegationTokens())
           .forEach(
               (id, token) ->
-                  facts.add(new MetadataRecord.DelegationTokenChanged(id, Optional.of(token))));
+                  records.add(new MetadataRecord.DelegationTokenChanged(id, Optional.of(token))));
     }
   }
 

@@ -4,14 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One number for an image's content without its version. It is the sum of the hashes of the
- * cluster's id and of the facts that lead to the image, one for each object. So it does not depend
- * on the image's history, and an update costs only as much as has changed. For use by one thread.
+ * cluster's id and of the records that lead to the image, one for each object. So it does not
+ * depend on the image's history, and an update costs only as much as has changed. For use by one
+ * thread.
  */
 public final class ImageDigest {
   /**
    * Grows whenever the same state gets another digest: by another hash, or by other bytes of a
-   * fact. Digests of different formats say nothing about each other, so that nodes of two releases
-   * can be in one cluster.
+   * record. Digests of different formats say nothing about each other, so that nodes of two
+   * releases can be in one cluster.
    */
   static final byte FORMAT = 5;
 
@@ -27,7 +28,7 @@ public final class ImageDigest {
     RecordOutput id = new RecordOutput();
     id.string(image.clusterId());
     ImageDigest digest = new ImageDigest(id.hash());
-    ImageCodec.facts(image).forEach(fact -> digest.replace(null, fact));
+    ImageCodec.records(image).forEach(record -> digest.replace(null, record));
     return digest.value;
   }
 
@@ -38,7 +39,7 @@ public final class ImageDigest {
   /**
    * Something is like this, and was like that; null where there is or was no such thing.
    *
-   * @param before the fact that leads to it from nothing, as a snapshot has it
+   * @param before the record that leads to it from nothing, as a snapshot has it
    */
   void replace(@Nullable MetadataRecord before, @Nullable MetadataRecord after) {
     if (before != null) {
@@ -49,9 +50,9 @@ public final class ImageDigest {
     }
   }
 
-  private long hash(MetadataRecord fact) {
+  private long hash(MetadataRecord record) {
     out.clear();
-    RecordCodec.writeContent(out, fact);
+    RecordCodec.writeContent(out, record);
     return out.hash();
   }
 }

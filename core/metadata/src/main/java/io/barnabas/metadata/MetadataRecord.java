@@ -80,10 +80,10 @@ public sealed interface MetadataRecord {
   /** Producer ids below this one have been given out. */
   record ProducerIdsAllocated(long nextProducerId) implements MetadataRecord {}
 
-  /** An access rule holds from now on. */
+  /** An ACL holds from now on. */
   record AclAdded(Uuid id, AclBinding binding) implements MetadataRecord {}
 
-  /** An access rule is gone. */
+  /** An ACL is gone. */
   record AclRemoved(Uuid id) implements MetadataRecord {}
 
   /** A client quota has this value, or none if empty. */
@@ -99,7 +99,7 @@ public sealed interface MetadataRecord {
   record DelegationTokenChanged(String id, Optional<DelegationTokenImage> token)
       implements MetadataRecord {}
 
-  /** The cluster has had delegation tokens. Its metadata log may still have their facts. */
+  /** The cluster has had delegation tokens. Its metadata log may still have their records. */
   record DelegationTokensUsed() implements MetadataRecord {}
 
   /**
@@ -116,8 +116,8 @@ public sealed interface MetadataRecord {
    * @param hangs whether its disk does not answer, so that it leads only partitions that no other
    *     broker can lead; never while it is fenced
    * @param cordoned its log directories that take no new replicas
-   * @param full its directories without room for more records. A replica there leads only if no
-   *     other replica can
+   * @param full its directories without free space for more records. A replica there leads only if
+   *     no other replica can
    */
   record BrokerImage(
       int id,
@@ -143,7 +143,7 @@ public sealed interface MetadataRecord {
       full = List.copyOf(full);
     }
 
-    /** A broker with the disks that it always had, which do not hang and have room. */
+    /** A broker with the disks that it always had, which do not hang and have free space. */
     public BrokerImage(
         int id,
         long epoch,
@@ -230,7 +230,7 @@ public sealed interface MetadataRecord {
           full);
     }
 
-    /** The same, with these of its log directories having no room for more records. */
+    /** The same, with these of its log directories having no free space for more records. */
     public BrokerImage withoutRoomIn(List<Uuid> some) {
       return new BrokerImage(
           id,
@@ -248,7 +248,7 @@ public sealed interface MetadataRecord {
           some);
     }
 
-    /** Whether a directory has room for more records, as far as that is known. */
+    /** Whether a directory has free space for more records, as far as that is known. */
     public boolean hasRoomIn(Uuid directory) {
       return directory.equals(PartitionImage.UNASSIGNED)
           ? directories.isEmpty() || !full.containsAll(directories)

@@ -42,7 +42,7 @@ public record PartitionImage(
   public static final Uuid UNASSIGNED = Uuid.ZERO_UUID;
 
   /**
-   * In place of a directory, Kafka's number for it: the replica's data was found damaged. It is out
+   * In place of a directory, Kafka's number for it: the replica's data was found corrupt. It is out
    * of sync and leads nothing until its broker has it in good order again, as a rule by copying it
    * anew.
    */
@@ -113,7 +113,7 @@ public record PartitionImage(
     return place < 0 || place >= directories.size() ? UNASSIGNED : directories.get(place);
   }
 
-  /** Whether a replica's data was found damaged and is not in good order again. */
+  /** Whether a replica's data was found corrupt and is not in good order again. */
   public boolean isLost(int broker) {
     return directoryOf(broker).equals(LOST);
   }

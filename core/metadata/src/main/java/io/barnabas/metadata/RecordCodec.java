@@ -9,10 +9,10 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /**
- * Facts as bytes, for the quorum. Each fact carries its kind, the version of that kind's layout,
- * and its length. Kinds and layouts are never reused, so that the facts of every release stay
- * readable. A kind or layout that this release does not know is refused, never skipped. {@link
- * RecordLayouts} says from when on each is written.
+ * Metadata records as bytes, for the quorum. Each record carries its kind, the version of that
+ * kind's layout, and its length. Kinds and layouts are never reused, so that the records of every
+ * release stay readable. A kind or layout that this release does not know is refused, never
+ * skipped. {@link RecordLayouts} says from when on each is written.
  */
 public final class RecordCodec {
   private static final int FORMAT = 2;
@@ -42,37 +42,37 @@ public final class RecordCodec {
   private RecordCodec() {}
 
   /**
-   * The bytes of a batch of facts.
+   * The bytes of a batch of records.
    *
    * @param level of {@code barnabas.version}: nodes of that level can read them
-   * @throws IllegalStateException if such nodes do not know one of the facts
+   * @throws IllegalStateException if such nodes do not know one of the records
    */
-  public static byte[] encode(List<MetadataRecord> facts, short level) {
-    return encode(facts, level, RecordLayouts.ALL);
+  public static byte[] encode(List<MetadataRecord> records, short level) {
+    return encode(records, level, RecordLayouts.ALL);
   }
 
-  static byte[] encode(List<MetadataRecord> facts, short level, RecordLayouts layouts) {
+  static byte[] encode(List<MetadataRecord> records, short level, RecordLayouts layouts) {
     RecordOutput out = new RecordOutput();
     out.count(FORMAT);
-    out.list(facts, (each, fact) -> write(each, fact, level, layouts));
+    out.list(records, (each, record) -> write(each, record, level, layouts));
     return out.toByteArray();
   }
 
   /**
-   * The facts of a batch.
+   * The records of a batch.
    *
-   * @throws UnreadableMetadataException if the bytes are no such batch, or hold a fact that this
+   * @throws UnreadableMetadataException if the bytes are no such batch, or hold a record that this
    *     release does not know
    */
   public static List<MetadataRecord> decode(byte[] bytes) {
     return RecordInput.readAll(
         bytes,
-        "A batch of metadata facts",
+        "A batch of metadata records",
         in -> {
           int format = in.count();
           if (format != FORMAT) {
             throw new UnreadableMetadataException(
-                "Metadata facts in format %s; this release reads format %s"
+                "Metadata records in format %s; this release reads format %s"
                     .formatted(format, FORMAT));
           }
           return in.list(RecordCodec::read);
@@ -80,30 +80,30 @@ public final class RecordCodec {
   }
 
   private static void write(
-      RecordOutput out, MetadataRecord fact, short level, RecordLayouts layouts) {
+      RecordOutput out, MetadataRecord record, short level, RecordLayouts layouts) {
     RecordOutput body = new RecordOutput();
-    int kind = writeBody(body, fact, each -> layouts.at(level, each));
+    int kind = writeBody(body, record, each -> layouts.at(level, each));
     out.count(kind);
     out.count(layouts.at(level, kind));
     out.blob(body);
   }
 
   /**
-   * Writes only the fields that tell a fact from every other. Nodes of all releases compare digests
-   * of these bytes, so later layouts do not change them.
+   * Writes only the fields that tell a record from every other. Nodes of all releases compare
+   * digests of these bytes, so later layouts do not change them.
    */
-  static void writeContent(RecordOutput out, MetadataRecord fact) {
-    out.count(writeBody(out, fact, RecordLayouts::first));
+  static void writeContent(RecordOutput out, MetadataRecord record) {
+    out.count(writeBody(out, record, RecordLayouts::first));
   }
 
   /**
-   * Writes the fields of a fact.
+   * Writes the fields of a record.
    *
    * @param layouts the layout to write for each kind; a field is left out below its own
    * @return the kind
    */
-  private static int writeBody(RecordOutput body, MetadataRecord fact, IntUnaryOperator layouts) {
-    return switch (fact) {
+  private static int writeBody(RecordOutput body, MetadataRecord record, IntUnaryOperator layouts) {
+    return switch (record) {
       case MetadataRecord.TopicCreated(String name, Uuid id) -> {
         body.string(name);
         body.uuid(id);
@@ -154,19 +154,19 @@ public final class RecordCodec {
           MetadataRecord.ControllerRegistered _,
           MetadataRecord.ControllerUnregistered _,
           MetadataRecord.ControllerActivated _ ->
-          writeNode(body, fact, layouts);
+          writeNode(body, record, layouts);
       case MetadataRecord.AclAdded _,
           MetadataRecord.AclRemoved _,
           MetadataRecord.QuotaChanged _,
           MetadataRecord.ScramCredentialChanged _,
           MetadataRecord.DelegationTokenChanged _,
           MetadataRecord.DelegationTokensUsed _ ->
-          writeSecurity(body, fact);
+          writeSecurity(body, record);
     };
   }
 
-  private static int writeNode(RecordOutput body, MetadataRecord fact, IntUnaryOperator layouts) {
-    return switch (fact) {
+  private static int writeNode(RecordOutput body, MetadataRecord record, IntUnaryOperator layouts) {
+    return switch (record) {
       case MetadataRecord.BrokerRegistered(MetadataRecord.BrokerImage broker) -> {
         RecordFields.writeBroker(body, broker, layouts.applyAsInt(BROKER_REGISTERED));
         yield BROKER_REGISTERED;
@@ -203,12 +203,12 @@ public final class RecordCodec {
         body.int32(epoch);
         yield CONTROLLER_ACTIVATED;
       }
-      default -> throw new IllegalStateException(fact.toString());
+      default -> throw new IllegalStateException(record.toString());
     };
   }
 
-  private static int writeSecurity(RecordOutput body, MetadataRecord fact) {
-    return switch (fact) {
+  private static int writeSecurity(RecordOutput body, MetadataRecord record) {
+    return switch (record) {
       case MetadataRecord.AclAdded(Uuid id, AclBinding binding) -> {
         body.uuid(id);
         RecordFields.writeAcl(body, binding);
@@ -238,7 +238,7 @@ public final class RecordCodec {
         yield DELEGATION_TOKEN_CHANGED;
       }
       case MetadataRecord.DelegationTokensUsed _ -> DELEGATION_TOKENS_USED;
-      default -> throw new IllegalStateException(fact.toString());
+      default -> throw new IllegalStateException(record.toString());
     };
   }
 
@@ -248,12 +248,12 @@ public final class RecordCodec {
     byte[] body = in.blob();
     if (!RecordLayouts.ALL.reads(kind, layout)) {
       throw new UnreadableMetadataException(
-          ("A metadata fact of kind %s, layout %s, is unknown to this release;"
-                  + " a newer release must have written it")
+          ("A metadata record of kind %s, layout %s, is unknown to this release; a newer"
+                  + " release must have written it")
               .formatted(kind, layout));
     }
     return RecordInput.readAll(
-        body, "A metadata fact of kind " + kind, fields -> readBody(kind, layout, fields));
+        body, "A metadata record of kind " + kind, fields -> readBody(kind, layout, fields));
   }
 
   private static MetadataRecord readBody(int kind, int layout, RecordInput in) {

@@ -24,7 +24,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The larger values within facts, as bytes. */
+/** The larger values within records, as bytes. */
 final class RecordFields {
   private RecordFields() {}
 

@@ -32,7 +32,7 @@ final class RecordInput {
       }
       return read;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new UnreadableMetadataException(what + " is damaged", e);
+      throw new UnreadableMetadataException(what + " is corrupt", e);
     }
   }
 

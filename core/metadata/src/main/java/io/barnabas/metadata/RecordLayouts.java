@@ -3,11 +3,12 @@ package io.barnabas.metadata;
 import java.util.List;
 
 /**
- * In which layouts facts are written, by the level of {@code barnabas.version}: a node of an older
- * release must read all that is written until the cluster has left its level. All layouts up to the
- * newest one are read at any level.
+ * In which layouts records are written, by the level of {@code barnabas.version}: a node of an
+ * older release must read all that is written until the cluster has left its level. All layouts up
+ * to the newest one are read at any level.
  *
- * @param newer the layouts that came after the first release; a new kind of facts has layout 0 here
+ * @param newer the layouts that came after the first release; a new kind of records has layout 0
+ *     here
  */
 record RecordLayouts(List<Since> newer) {
   /** Kinds from 1 to this one are of the first release. */
@@ -24,7 +25,7 @@ record RecordLayouts(List<Since> newer) {
               new Since(RecordCodec.DELEGATION_TOKEN_CHANGED, 0, ReleaseLevels.DELEGATION_TOKENS),
               new Since(RecordCodec.DELEGATION_TOKENS_USED, 0, ReleaseLevels.DELEGATION_TOKENS)));
 
-  /** A layout of a kind of facts may be written from a level on. */
+  /** A layout of a kind of records may be written from a level on. */
   record Since(int kind, int layout, short level) {}
 
   /** Copies the rows. */
@@ -33,16 +34,16 @@ record RecordLayouts(List<Since> newer) {
   }
 
   /**
-   * The layout in which a fact is written.
+   * The layout in which a record is written.
    *
    * @throws IllegalStateException if nodes of that level do not know the kind: a decision must not
-   *     make such facts
+   *     make such records
    */
   int at(short level, int kind) {
     int layout = newest(kind, level);
     if (layout < 0) {
       throw new IllegalStateException(
-          "A metadata fact of kind %s may not be written at level %s of %s"
+          "A metadata record of kind %s may not be written at level %s of %s"
               .formatted(kind, level, Features.RELEASE));
     }
     return layout;
@@ -59,8 +60,9 @@ record RecordLayouts(List<Since> newer) {
   }
 
   /**
-   * Whether logs may have facts that nodes of a level cannot read, if they were above it once. The
-   * facts of delegation tokens do not count, because the image says whether a cluster had any.
+   * Whether logs may have records that nodes of a level cannot read, if they were above it once.
+   * The records of delegation tokens do not count, because the image says whether a cluster had
+   * any.
    */
   boolean hasNewerThan(short level) {
     return newer.stream().anyMatch(each -> each.level() > level && !isOfTokens(each.kind()));
@@ -81,7 +83,7 @@ record RecordLayouts(List<Since> newer) {
 
   private static int ofFirstRelease(int kind) {
     return switch (kind) {
-      // Since layout 1 these facts say whether a disk hangs, and name former directories. Since
+      // Since layout 1 these records say whether a disk hangs, and name former directories. Since
       // layout 2 they name cordoned directories, and since layout 3 full directories.
       case RecordCodec.BROKER_REGISTERED -> 3;
       case RecordCodec.BROKER_CHANGED -> 1;

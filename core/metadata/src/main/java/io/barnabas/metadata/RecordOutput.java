@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
 
-/** Builds the bytes of facts. Numbers are big-endian; counts and lengths are unsigned varints. */
+/** Builds the bytes of records. Numbers are big-endian; counts and lengths are unsigned varints. */
 final class RecordOutput {
   private static final int FIRST_SIZE = 128;
 

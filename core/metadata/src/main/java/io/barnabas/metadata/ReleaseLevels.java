@@ -8,8 +8,8 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The settings that a cluster keeps out of its metadata until {@code barnabas.version} is at the
- * level of the release that brought them. New kinds and layouts of facts have their levels in
- * {@link RecordLayouts}.
+ * level of the release that brought them. New kinds and layouts of metadata records have their
+ * levels in {@link RecordLayouts}.
  */
 public final class ReleaseLevels {
   /** The level from which on a cluster may have delegation tokens. */
@@ -46,7 +46,7 @@ public final class ReleaseLevels {
   public static Optional<String> obstacleBelow(ClusterImage image, short level) {
     if (RecordLayouts.ALL.hasNewerThan(level)) {
       return Optional.of(
-          "The cluster's metadata may have facts that nodes of level %s cannot read."
+          "The cluster's metadata may have records that nodes of level %s cannot read."
               .formatted(level));
     }
     if (level < 1 && TransactionTopic.find(image).isPresent()) {

@@ -11,9 +11,9 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * The access rules, the quotas, the credentials of users, and the delegation tokens.
+ * The ACLs, the quotas, the credentials of users, and the delegation tokens.
  *
- * @param aclIndex the same access rules, for {@link Authorizer}
+ * @param aclIndex the same ACLs, for {@link Authorizer}
  * @param delegationTokens by their ids; an expired token stays until the controller removes it
  * @param hadDelegationTokens whether the cluster has ever had such a token
  */
@@ -35,63 +35,66 @@ public record SecurityImage(
           HashTreePMap.empty(),
           false);
 
-  public SecurityImage with(MetadataRecord.AclAdded fact) {
-    SecurityImage without = with(new MetadataRecord.AclRemoved(fact.id()));
+  public SecurityImage with(MetadataRecord.AclAdded record) {
+    SecurityImage without = with(new MetadataRecord.AclRemoved(record.id()));
     return new SecurityImage(
-        without.acls.plus(fact.id(), fact.binding()),
-        without.aclIndex.plus(fact.id(), fact.binding()),
+        without.acls.plus(record.id(), record.binding()),
+        without.aclIndex.plus(record.id(), record.binding()),
         quotas,
         scramCredentials,
         delegationTokens,
         hadDelegationTokens);
   }
 
-  public SecurityImage with(MetadataRecord.AclRemoved fact) {
-    AclBinding removed = acls.get(fact.id());
+  public SecurityImage with(MetadataRecord.AclRemoved record) {
+    AclBinding removed = acls.get(record.id());
     return removed == null
         ? this
         : new SecurityImage(
-            acls.minus(fact.id()),
-            aclIndex.minus(fact.id(), removed),
+            acls.minus(record.id()),
+            aclIndex.minus(record.id(), removed),
             quotas,
             scramCredentials,
             delegationTokens,
             hadDelegationTokens);
   }
 
-  public SecurityImage with(MetadataRecord.QuotaChanged fact) {
-    PMap<String, Double> found = quotas.get(fact.entity());
+  public SecurityImage with(MetadataRecord.QuotaChanged record) {
+    PMap<String, Double> found = quotas.get(record.entity());
     PMap<String, Double> before = found == null ? HashTreePMap.empty() : found;
     PMap<String, Double> after =
-        fact.value()
-            .map(value -> before.plus(fact.key(), value))
-            .orElseGet(() -> before.minus(fact.key()));
+        record
+            .value()
+            .map(value -> before.plus(record.key(), value))
+            .orElseGet(() -> before.minus(record.key()));
     return new SecurityImage(
         acls,
         aclIndex,
-        after.isEmpty() ? quotas.minus(fact.entity()) : quotas.plus(fact.entity(), after),
+        after.isEmpty() ? quotas.minus(record.entity()) : quotas.plus(record.entity(), after),
         scramCredentials,
         delegationTokens,
         hadDelegationTokens);
   }
 
-  public SecurityImage with(MetadataRecord.ScramCredentialChanged fact) {
+  public SecurityImage with(MetadataRecord.ScramCredentialChanged record) {
     return new SecurityImage(
         acls,
         aclIndex,
         quotas,
-        fact.credential()
-            .map(credential -> scramCredentials.plus(fact.user(), credential))
-            .orElseGet(() -> scramCredentials.minus(fact.user())),
+        record
+            .credential()
+            .map(credential -> scramCredentials.plus(record.user(), credential))
+            .orElseGet(() -> scramCredentials.minus(record.user())),
         delegationTokens,
         hadDelegationTokens);
   }
 
-  public SecurityImage with(MetadataRecord.DelegationTokenChanged fact) {
+  public SecurityImage with(MetadataRecord.DelegationTokenChanged record) {
     return withDelegationTokens(
-        fact.token()
-            .map(token -> delegationTokens.plus(fact.id(), token))
-            .orElseGet(() -> delegationTokens.minus(fact.id())));
+        record
+            .token()
+            .map(token -> delegationTokens.plus(record.id(), token))
+            .orElseGet(() -> delegationTokens.minus(record.id())));
   }
 
   /** The same in a cluster that has had delegation tokens, and has these now. */
@@ -99,27 +102,27 @@ public record SecurityImage(
     return new SecurityImage(acls, aclIndex, quotas, scramCredentials, tokens, true);
   }
 
-  /** The fact that creates a delegation token; null if no token has this id. */
-  @Nullable MetadataRecord delegationTokenFact(String id) {
+  /** The metadata record that creates a delegation token; null if no token has this id. */
+  @Nullable MetadataRecord delegationTokenRecord(String id) {
     DelegationTokenImage token = delegationTokens.get(id);
     return token == null ? null : new MetadataRecord.DelegationTokenChanged(id, Optional.of(token));
   }
 
-  /** The fact that creates a rule; null if no rule has this id. */
-  @Nullable MetadataRecord aclFact(Uuid id) {
+  /** The metadata record that creates a rule; null if no rule has this id. */
+  @Nullable MetadataRecord aclRecord(Uuid id) {
     AclBinding binding = acls.get(id);
     return binding == null ? null : new MetadataRecord.AclAdded(id, binding);
   }
 
-  /** The fact that creates a quota; null if there is no such quota. */
-  @Nullable MetadataRecord quotaFact(ClientQuotaEntity entity, String key) {
+  /** The metadata record that creates a quota; null if there is no such quota. */
+  @Nullable MetadataRecord quotaRecord(ClientQuotaEntity entity, String key) {
     PMap<String, Double> found = quotas.get(entity);
     Double value = found == null ? null : found.get(key);
     return value == null ? null : new MetadataRecord.QuotaChanged(entity, key, Optional.of(value));
   }
 
-  /** The fact that creates a credential; null if there is no such credential. */
-  @Nullable MetadataRecord credentialFact(MetadataRecord.ScramUser user) {
+  /** The metadata record that creates a credential; null if there is no such credential. */
+  @Nullable MetadataRecord credentialRecord(MetadataRecord.ScramUser user) {
     StoredScramCredential credential = scramCredentials.get(user);
     return credential == null
         ? null

@@ -1,8 +1,8 @@
 package io.barnabas.metadata;
 
 /**
- * Bytes that should hold facts or an image do not, or hold a kind of fact that this release does
- * not know. A node must not go on without that fact.
+ * Bytes that should hold metadata records or an image do not, or hold a kind of metadata record
+ * that this release does not know. A node must not go on without that metadata record.
  */
 public final class UnreadableMetadataException extends RuntimeException {
   private static final long serialVersionUID = 1L;

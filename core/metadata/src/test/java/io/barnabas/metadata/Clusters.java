@@ -37,7 +37,7 @@ public final class Clusters {
     return image.apply(
         new CreateTopics(List.of(topic(name, partitions, 1)), false, DEFAULTS, ids(name.hashCode()))
             .decide(image, 0)
-            .facts());
+            .records());
   }
 
   public static NewTopic topic(String name, int partitions, int replicationFactor) {

@@ -27,10 +27,11 @@ class CommandSequencesTest {
     for (int i = 0; i < COMMANDS; i++) {
       Command<?> command = commands.next(image);
       Decision<?> decision = command.decide(image, i);
-      assertThat(RecordCodec.decode(RecordCodec.encode(decision.facts(), Features.newestRelease())))
+      assertThat(
+              RecordCodec.decode(RecordCodec.encode(decision.records(), Features.newestRelease())))
           .as("facts of %s as bytes", command)
-          .isEqualTo(decision.facts());
-      ClusterImage next = image.apply(decision.facts());
+          .isEqualTo(decision.records());
+      ClusterImage next = image.apply(decision.records());
       checkNames(next);
       next.topics().values().forEach(topic -> checkPartitions(next, topic));
       checkConfigs(next);

@@ -89,7 +89,7 @@ class ImageCodecTest {
     out.blob(RecordCodec.encode(List.of(orphan), Features.newestRelease()));
     assertThatThrownBy(() -> ImageCodec.decode(out.toByteArray()))
         .isInstanceOf(UnreadableMetadataException.class)
-        .hasMessageContaining("contradicts itself");
+        .hasMessageContaining("is inconsistent");
   }
 
   private static ClusterImage randomImage(Random random, int batches) {

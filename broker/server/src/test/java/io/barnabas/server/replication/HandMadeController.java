@@ -64,8 +64,8 @@ final class HandMadeController {
 
   private <A> A decide(Command<A> command) {
     Decision<A> decision = command.decide(image, 0);
-    if (!decision.facts().isEmpty()) {
-      image = image.apply(decision.facts());
+    if (!decision.records().isEmpty()) {
+      image = image.apply(decision.records());
     }
     return decision.answer();
   }

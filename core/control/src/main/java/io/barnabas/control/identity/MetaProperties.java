@@ -46,7 +46,7 @@ record MetaProperties(
   /**
    * Reads the file of a directory, if it exists.
    *
-   * @throws IOException if the file is damaged or of another version; the message is for the
+   * @throws IOException if the file is corrupt or of another version; the message is for the
    *     operator
    */
   static Optional<MetaProperties> read(Disk disk, Path directory) throws IOException {

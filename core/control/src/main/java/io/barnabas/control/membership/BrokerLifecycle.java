@@ -48,7 +48,7 @@ public final class BrokerLifecycle implements AutoCloseable {
   private static final long LEAVE_NANOS = 5_000 * MILLISECOND_NANOS;
 
   /**
-   * A broker leaves without handing over if it has had no answer for its interval and this time.
+   * A broker leaves without handing over if it has had no response for its interval and this time.
    */
   private static final long UNANSWERED_NANOS = 1_000 * MILLISECOND_NANOS;
 
@@ -64,7 +64,7 @@ public final class BrokerLifecycle implements AutoCloseable {
    *
    * @param isHung whether a hung disk should keep the broker from leading partitions
    * @param offlineDirectories the failed directories
-   * @param fullDirectories the directories without room for more records
+   * @param fullDirectories the directories without free space for more records
    */
   public record Health(boolean isHung, List<Uuid> offlineDirectories, List<Uuid> fullDirectories) {
     /** No problems. */
@@ -214,8 +214,8 @@ public final class BrokerLifecycle implements AutoCloseable {
           refused("this node belongs to cluster %s, and they do not".formatted(self.clusterId()));
       case UNSUPPORTED_VERSION ->
           refused(
-              "the cluster uses what this release does not know; start the release that the other"
-                  + " nodes run");
+              "the cluster uses a feature level that this release does not support; start"
+                  + " the release that the other nodes run");
       case INVALID_REQUEST, INVALID_REGISTRATION, UNKNOWN_SERVER_ERROR ->
           refused("they refuse its registration: " + error.message());
       case DUPLICATE_BROKER_REGISTRATION -> waitForEarlierSession();
@@ -242,7 +242,7 @@ public final class BrokerLifecycle implements AutoCloseable {
     } else if (!waitsForSession) {
       waitsForSession = true;
       LOG.info(
-          "This broker waits for the session of its previous start to end, for at most {} ms",
+          "This broker waits for the session of its previous start to end, for at most {}" + " ms",
           settings.sessionTimeoutMs());
     }
     signal.pause(RETRY_NANOS);
@@ -269,14 +269,14 @@ public final class BrokerLifecycle implements AutoCloseable {
       return true;
     } catch (IOException | KafkaStorageException e) {
       logNowAndThen(
-          "This broker cannot note its registration in its data directories: " + e.getMessage());
+          "This broker cannot record its registration in its data directories: " + e.getMessage());
       signal.pause(RETRY_NANOS);
       return false;
     }
   }
 
   private void refused(String why) {
-    String sentence = "The other nodes do not let this broker in: " + why;
+    String sentence = "The other nodes reject this broker: " + why;
     if (!joined.complete(Optional.of(sentence))) {
       logNowAndThen(sentence);
     }

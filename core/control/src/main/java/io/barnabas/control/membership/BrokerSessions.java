@@ -75,7 +75,7 @@ public final class BrokerSessions implements AutoCloseable {
     this.controller = controller;
     sessionNanos = sessionTimeoutMs * MILLISECOND_NANOS;
     missedNanos = heartbeatIntervalMs * MILLISECOND_NANOS + GRACE_NANOS;
-    silence = "nothing was heard of it for %s ms".formatted(sessionTimeoutMs);
+    silence = "it sent no heartbeat for %s ms".formatted(sessionTimeoutMs);
     monitor = world.threads().newMonitor();
     thread = world.threads().startPlatform("barnabas-broker-sessions", this::run);
     controller.onLeadership(this::led);
@@ -235,7 +235,7 @@ public final class BrokerSessions implements AutoCloseable {
     monitor.lock();
     try {
       for (BrokerSession session : sessions.values()) {
-        if (session.isBy(connection) && session.endBy(graceEnd, "its connection has ended")) {
+        if (session.isBy(connection) && session.endBy(graceEnd, "its connection was closed")) {
           monitor.signalAll();
         }
       }

@@ -9,11 +9,11 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Waits for the active controller's answers to one thread's requests. Keeps the reason if there is
- * none, for the log.
+ * Waits for the active controller's responses to one thread's requests. Keeps the reason if there
+ * is none, for the log.
  */
 final class ControllerResponses {
-  private static final String SILENCE = "no active controller answers";
+  private static final String SILENCE = "no active controller responds";
 
   private final Signal signal;
   private final long timeoutNanos;
@@ -27,7 +27,7 @@ final class ControllerResponses {
   /**
    * Sends a request and waits.
    *
-   * @return empty if there is no answer; see {@link #failure}
+   * @return empty if there is no response; see {@link #failure}
    */
   <A> Optional<A> await(
       Supplier<CompletableFuture<? extends ApiMessage>> request, Class<A> answer) {
@@ -43,7 +43,7 @@ final class ControllerResponses {
     return Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
   }
 
-  /** Why the last request got no answer. */
+  /** Why the last request got no response. */
   String failure() {
     return failure;
   }

@@ -5,8 +5,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 
 /**
- * Lists, in a broker's heartbeat, the data directories without room for more records. Kafka has no
- * such field, because its brokers fail when a disk is full.
+ * Lists, in a broker's heartbeat, the data directories without free space for more records. Kafka
+ * has no such field, because its brokers fail when a disk is full.
  */
 final class FullDirectories {
   /** A tag that only Barnabas uses. */

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides the membership requests of nodes on the active controller: registrations and heartbeats,
- * with Kafka's answers. Refuses them while this node is not active. Thread-safe; never waits.
+ * with Kafka's responses. Refuses them while this node is not active. Thread-safe; never waits.
  */
 public final class MembershipRequests {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipRequests.class);
@@ -87,7 +87,7 @@ public final class MembershipRequests {
       case BrokerRegistrationRequestData registration -> register(registration);
       case BrokerHeartbeatRequestData beat -> heartbeat(beat, OptionalLong.empty());
       case ControllerRegistrationRequestData registration -> registerController(registration);
-      default -> throw new IllegalArgumentException("Not a member's request: " + request);
+      default -> throw new IllegalArgumentException("Not a membership request: " + request);
     };
   }
 
@@ -243,7 +243,7 @@ public final class MembershipRequests {
     }
     // An incarnation that registers again has used the files itself.
     boolean again = before.incarnation().equals(request.incarnationId());
-    // A cluster that was founded again from one node's metadata may lack the last registrations.
+    // A cluster that was re-bootstrapped from one node's metadata may lack the last registrations.
     boolean newer =
         RebootstrappedBrokers.isGivenUp(before)
             && UsedEpoch.of(request).orElse(UNUSED) > before.epoch();
@@ -373,7 +373,7 @@ public final class MembershipRequests {
     try {
       Decision<BrokerHeartbeat.Heard> decision =
           command.decide(image, world.clock().wallTimeMillis());
-      return decision.facts().isEmpty() && !decision.answer().shouldShutDown()
+      return decision.records().isEmpty() && !decision.answer().shouldShutDown()
           ? Optional.of(decision.answer())
           : Optional.empty();
     } catch (ApiException e) {

@@ -206,10 +206,10 @@ public final class RestoreElection implements AutoCloseable {
       told = Set.copyOf(waiting.brokers);
       tellNanos = now + REPEAT_LOG_NANOS;
       LOG.warn(
-          "{} partitions have no leader, {} the first: brokers {} have not said yet which records"
-              + " they have. Start those brokers, with this release and all data directories that"
-              + " they had. To give up what is lost for good: unregister a broker that is gone; for"
-              + " one that runs, use 'barnabas cluster elect-unclean'",
+          "{} partitions have no leader, {} the first: brokers {} have not reported their"
+              + " log end offsets yet. Start those brokers, with this release and all data"
+              + " directories that they had. To give up what is lost for good: unregister a"
+              + " broker that is gone; for one that runs, use 'barnabas cluster elect-unclean'",
           waiting.count,
           waiting.first,
           waiting.brokers);

@@ -48,7 +48,7 @@ public final class RestoredFiles {
       marked = List.of();
       LOG.info("The restored files are up to date: all replicas on this broker are in sync again");
     } catch (IOException e) {
-      LOG.warn("The marks of the restored files cannot be removed yet: {}", e.getMessage());
+      LOG.warn("The restore markers cannot be removed yet: {}", e.getMessage());
     }
   }
 

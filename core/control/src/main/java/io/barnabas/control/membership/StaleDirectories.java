@@ -71,7 +71,8 @@ final class StaleDirectories {
         try {
           read(ByteBuffer.wrap(field.data()), uses);
         } catch (BufferUnderflowException e) {
-          throw new InvalidRequestException("The uses of directories are malformed", e);
+          throw new InvalidRequestException(
+              "The registration's list of stale directories is malformed", e);
         }
       }
     }

@@ -38,9 +38,9 @@ class BrokerSessionTest {
   void soIsOneWhoseConnectionHasEnded() {
     session.hear(OptionalLong.of(5), NOW, "silence");
     assertThat(session.isBy(5)).isTrue();
-    assertThat(session.endBy(NOW + GRACE_NANOS, "its connection has ended")).isTrue();
+    assertThat(session.endBy(NOW + GRACE_NANOS, "its connection was closed")).isTrue();
     assertThat(endWherePutOffAtEachLook()).isEqualTo(NOW + GRACE_NANOS + TIMEOUT_NANOS);
-    assertThat(session.cause()).isEqualTo("its connection has ended");
+    assertThat(session.cause()).isEqualTo("its connection was closed");
   }
 
   @Test

@@ -30,7 +30,7 @@ class ControllerResponsesTest {
               assertThat(
                       answers.await(CompletableFuture::new, BrokerRegistrationResponseData.class))
                   .isEmpty();
-              assertThat(answers.failure()).isEqualTo("no active controller answers");
+              assertThat(answers.failure()).isEqualTo("no active controller responds");
               BrokerHeartbeatResponseData answer = new BrokerHeartbeatResponseData();
               assertThat(
                       answers.await(

@@ -32,10 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides the commands of one shard and carries out the decisions. The records of several decisions
- * are appended as one batch, and the answers leave when it is replicated. If the batch cannot be
- * appended, none of its decisions counts. A defect in the decision of a command fails only this
- * command. For one thread, but for {@link #replicated} and {@link #newest}.
+ * Decides the commands of one partition and carries out the decisions. The records of several
+ * decisions are appended as one batch, and the responses leave when it is replicated. If the batch
+ * cannot be appended, none of its decisions counts. A defect in the decision of a command fails
+ * only this command. For one thread, but for {@link #replicated} and {@link #newest}.
  *
  * @param <S> the state
  * @param <C> the commands
@@ -59,7 +59,7 @@ final class CommandProcessor<S, C, T> {
   private record Asked<C>(C command, long waiter, ClusterImage image) {}
 
   /**
-   * The parts that a runner works with.
+   * The parts that a processor works with.
    *
    * @param tasks takes each replicated state
    */
@@ -78,7 +78,7 @@ final class CommandProcessor<S, C, T> {
   private final RareLog defects;
   private final LongSupplier stateBytes;
 
-  /** The clients that have no answer yet, by the numbers of their commands. */
+  /** The clients that have no response yet, by the numbers of their commands. */
   private final Map<Long, CompletableFuture<Object>> waiting = new HashMap<>();
 
   private final UnreplicatedStates<S> unreplicated;
@@ -92,7 +92,7 @@ final class CommandProcessor<S, C, T> {
   /** Since when the node stands aside. */
   private OptionalLong asideNanos = OptionalLong.empty();
 
-  /** The state after all records that were appended. Written by the shard's thread. */
+  /** The state after all records that were appended. Written by the partition's thread. */
   private volatile S state;
 
   CommandProcessor(Parts<S, C, T> parts, PartitionWriter partition, LoadedState<S> loaded) {
@@ -123,7 +123,7 @@ final class CommandProcessor<S, C, T> {
     return ready;
   }
 
-  /** The next time at which the runner has work without a command. */
+  /** The next time at which the processor has work without a command. */
   OptionalLong nextDeadlineNanos() {
     return LongStream.concat(
             timers.nextDeadlineNanos().stream(), unreplicated.nextDeadlineNanos().stream())
@@ -131,7 +131,8 @@ final class CommandProcessor<S, C, T> {
   }
 
   /**
-   * Sends the answers whose records are replicated now, and gives up answers that waited too long.
+   * Sends the responses whose records are replicated now, and gives up answers that waited too
+   * long.
    *
    * @param image the newest
    */
@@ -159,7 +160,7 @@ final class CommandProcessor<S, C, T> {
     }
   }
 
-  /** Whether {@link #goOn} is still to come. Nothing wakes the shard's thread for that. */
+  /** Whether {@link #goOn} is still to come. Nothing wakes the partition's thread for that. */
   boolean isAside() {
     return asideNanos.isPresent();
   }
@@ -187,7 +188,7 @@ final class CommandProcessor<S, C, T> {
       attempt.add(machine.expired(state, timer, nowMs()));
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.error(
-          "A defect: the timer {} could not be decided. It runs out again in {} s",
+          "A defect: the timer {} could not be decided. It fires again in {} s",
           timer,
           TimeUnit.NANOSECONDS.toSeconds(DEFECT_RETRY_NANOS),
           e);
@@ -304,7 +305,7 @@ final class CommandProcessor<S, C, T> {
             && (!waiting.containsKey(waiter)
                 || answered.contains(waiter)
                 || !answers.add(waiter))) {
-          throw new IllegalStateException("answered twice: " + answer);
+          throw new IllegalStateException("two responses to one command: " + answer);
         }
       }
       return answers;
@@ -359,7 +360,7 @@ final class CommandProcessor<S, C, T> {
     state = attempt.state;
     List<UnreplicatedStates.Answer> answers = new ArrayList<>();
     attempt.effects.forEach(effect -> carryOut(effect, answers));
-    // An answer without records of its own may rest on some that are not replicated.
+    // A response without records of its own may rest on some that are not replicated.
     unreplicated.add(end, state, answers, answerDeadline());
     return Optional.empty();
   }
@@ -430,7 +431,7 @@ final class CommandProcessor<S, C, T> {
     };
   }
 
-  /** Tells all clients that wait that there will be no answer from here. */
+  /** Tells all clients that wait that there will be no response from here. */
   void end(ApiException reason) {
     options.memory().remove(stateBytes);
     tasks.end();

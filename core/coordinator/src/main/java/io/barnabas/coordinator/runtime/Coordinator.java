@@ -46,11 +46,11 @@ public final class Coordinator<S, C> implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
 
   // Under the lock.
-  private final Map<TopicIdPartition, PartitionCoordinator<S, C>> shards = new HashMap<>();
+  private final Map<TopicIdPartition, PartitionCoordinator<S, C>> coordinators = new HashMap<>();
   private @Nullable TopicImage topic;
   private boolean closed;
 
-  /** Written under the lock, after the shards have the image. */
+  /** Written under the lock, after the coordinators have the image. */
   private volatile ClusterImage newest = ClusterImage.empty("");
 
   /** Runs a state machine without tasks on other nodes. Has nothing until {@link #accept}. */
@@ -95,18 +95,18 @@ public final class Coordinator<S, C> implements AutoCloseable {
         begin(led, image, come);
       }
       Set<NamedTopic> deleted = deletedBetween(newest.topicIds(), image.topicIds());
-      shards.values().forEach(shard -> shard.accept(image, deleted));
+      coordinators.values().forEach(each -> each.accept(image, deleted));
       newest = image;
     } finally {
       lock.unlock();
     }
     gone.forEach(PartitionCoordinator::end);
-    come.forEach(shard -> shard.start(loads));
+    come.forEach(each -> each.start(loads));
   }
 
-  /** Forgets the shards that this node does not lead any more, or leads in another epoch. */
+  /** Forgets the coordinators that this node does not lead any more, or leads in another epoch. */
   private void end(Map<TopicIdPartition, Integer> led, List<PartitionCoordinator<S, C>> gone) {
-    shards
+    coordinators
         .entrySet()
         .removeIf(
             entry -> {
@@ -125,12 +125,12 @@ public final class Coordinator<S, C> implements AutoCloseable {
       List<PartitionCoordinator<S, C>> come) {
     led.forEach(
         (id, epoch) ->
-            shards.computeIfAbsent(
+            coordinators.computeIfAbsent(
                 id,
                 _ -> {
-                  PartitionCoordinator<S, C> shard = shard(id, epoch, image);
-                  come.add(shard);
-                  return shard;
+                  PartitionCoordinator<S, C> each = create(id, epoch, image);
+                  come.add(each);
+                  return each;
                 }));
   }
 
@@ -173,7 +173,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
     return led;
   }
 
-  private PartitionCoordinator<S, C> shard(
+  private PartitionCoordinator<S, C> create(
       TopicIdPartition id, int leaderEpoch, ClusterImage image) {
     return new PartitionCoordinator<>(
         world,
@@ -203,7 +203,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
   /**
    * Has a command decided by the partition that coordinates a name.
    *
-   * @param <A> the state machine's answer to such a command
+   * @param <A> the state machine's response to such a command
    * @return fails with an {@link ApiException}: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
    *     COORDINATOR_NOT_AVAILABLE if the coordinator is overloaded or the outcome is unknown, or
    *     the reason why the log refused the records
@@ -213,11 +213,11 @@ public final class Coordinator<S, C> implements AutoCloseable {
     return (CompletableFuture<A>)
         find(name)
             .map(
-                shard ->
+                each ->
                     options
                         .memory()
                         .backlog()
-                        .submit(command, logic.machine().backlogBytes(command), shard::submit))
+                        .submit(command, logic.machine().backlogBytes(command), each::submit))
             .orElseGet(() -> CompletableFuture.failedFuture(notCoordinator(name)));
   }
 
@@ -228,14 +228,8 @@ public final class Coordinator<S, C> implements AutoCloseable {
    */
   public CompletableFuture<Object> endTransaction(int partition, TransactionEnd end) {
     return find(partition)
-        .map(shard -> shard.endTransaction(end))
+        .map(each -> each.endTransaction(end))
         .orElseGet(() -> CompletableFuture.failedFuture(notCoordinator("partition " + partition)));
-  }
-
-  /** Submits a command to each partition that this node coordinates. Each decides it separately. */
-  @SuppressWarnings("unchecked") // As above.
-  public <A> List<CompletableFuture<A>> submitToAll(C command) {
-    return all().stream().map(shard -> (CompletableFuture<A>) shard.submit(command)).toList();
   }
 
   /**
@@ -267,25 +261,13 @@ public final class Coordinator<S, C> implements AutoCloseable {
   public <R> List<R> readAll(Function<S, R> reader) {
     List<R> results = new ArrayList<>();
     List<PartitionCoordinator<S, C>> asked = all();
-    for (PartitionCoordinator<S, C> shard : asked) {
-      shard.readUnlessEnded(reader).ifPresent(results::add);
+    for (PartitionCoordinator<S, C> each : asked) {
+      each.readUnlessEnded(reader).ifPresent(results::add);
     }
-    // A shard that has ended may be followed by another one on this node.
+    // A partition coordinator that has ended may be followed by another one on this node.
     if (!new HashSet<>(asked).containsAll(all())) {
-      throw new CoordinatorLoadInProgressException("This node has just got other partitions");
-    }
-    return results;
-  }
-
-  /** Like {@link #readAll}, but skips partitions that do not answer. */
-  public <R> List<R> readLoaded(Function<S, R> reader) {
-    List<R> results = new ArrayList<>();
-    for (PartitionCoordinator<S, C> shard : all()) {
-      try {
-        shard.readUnlessEnded(reader).ifPresent(results::add);
-      } catch (ApiException e) {
-        // The partition is being loaded, or has a defect.
-      }
+      throw new CoordinatorLoadInProgressException(
+          "This node has just become the leader of other partitions");
     }
     return results;
   }
@@ -301,7 +283,8 @@ public final class Coordinator<S, C> implements AutoCloseable {
       TopicImage now = topic;
       return now == null
           ? Optional.empty()
-          : Optional.ofNullable(shards.get(new TopicIdPartition(now.id(), partition, now.name())));
+          : Optional.ofNullable(
+              coordinators.get(new TopicIdPartition(now.id(), partition, now.name())));
     } finally {
       lock.unlock();
     }
@@ -310,7 +293,7 @@ public final class Coordinator<S, C> implements AutoCloseable {
   private List<PartitionCoordinator<S, C>> all() {
     lock.lock();
     try {
-      return List.copyOf(shards.values());
+      return List.copyOf(coordinators.values());
     } finally {
       lock.unlock();
     }
@@ -327,8 +310,8 @@ public final class Coordinator<S, C> implements AutoCloseable {
     lock.lock();
     try {
       closed = true;
-      left = List.copyOf(shards.values());
-      shards.clear();
+      left = List.copyOf(coordinators.values());
+      coordinators.clear();
     } finally {
       lock.unlock();
     }

@@ -5,6 +5,7 @@ import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.Replica;
 import io.barnabas.world.Monitor;
+import io.barnabas.world.RareLog;
 import io.barnabas.world.World;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -32,8 +33,8 @@ import org.slf4j.event.Level;
 
 /**
  * The state machine of one partition, as long as this node leads it in one epoch. Commands wait in
- * a bounded queue. A thread of the shard decides them, without a lock. The shard loads its state
- * again if the log was opened anew, or after a defect. Thread-safe.
+ * a bounded queue. One thread decides them, without a lock. It loads its state again if the log was
+ * opened anew, or after a defect. Thread-safe.
  *
  * @param <S> the state
  * @param <C> the commands
@@ -49,6 +50,17 @@ final class PartitionCoordinator<S, C> {
 
   /** The pause before the next look whether the node still stands aside. */
   private static final long ASIDE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The pause after the first defect in a state that was served. */
+  private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The pause after a defect that recurs. A partition that is served for as long is sound. */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** The pause between two log lines about the same failure. */
+  private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private static final int MAX_LOGGED = 16;
 
   private final World world;
   private final CoordinatorLogic<S, C> logic;
@@ -81,18 +93,21 @@ final class PartitionCoordinator<S, C> {
    * @param sinceNanos the beginning, by the clock of {@code nanoTime}
    */
   private record Serving<S, C>(
-      Replica replica, CommandProcessor<S, C, ?> runner, long sinceNanos) {}
+      Replica replica, CommandProcessor<S, C, ?> processor, long sinceNanos) {}
 
   /** Whether a defect keeps the records from being loaded. */
   private volatile boolean broken;
 
-  private final FailureBackoff failures;
+  private final RareLog failures;
+
+  /** The pause before the load after the next defect. */
+  private volatile long backoffNanos = MIN_PAUSE_NANOS;
 
   /** Null until all is loaded, and again from the end on. */
   private volatile @Nullable Serving<S, C> serving;
 
   /**
-   * The shard's partition and replica.
+   * The partition and its replica.
    *
    * @param replica as it is open now
    * @param leaderEpoch in which this node leads the partition
@@ -115,7 +130,7 @@ final class PartitionCoordinator<S, C> {
     this.place = place;
     partition = place.partition();
     this.image = image;
-    failures = new FailureBackoff(world.clock());
+    failures = new RareLog(world.clock(), LOG_PAUSE_NANOS, MAX_LOGGED);
     monitor = world.threads().newMonitor();
   }
 
@@ -158,13 +173,13 @@ final class PartitionCoordinator<S, C> {
     } catch (ApiException e) {
       // This node no longer leads, or its disk has failed: the next image says so. Or the log is
       // being opened anew.
-      if (failures.isDue(e)) {
+      if (failures.isDue(e.toString())) {
         LOG.info("{} cannot be loaded for now: {}", partition, e.getMessage());
       }
       world.clock().schedule(RETRY_NANOS, () -> start(threads));
     } catch (IOException e) {
-      // A disk may answer the next time. A damaged log gets another leader, or is mended here.
-      if (failures.isDue(e)) {
+      // A disk may answer the next time. A corrupt log gets another leader, or is mended here.
+      if (failures.isDue(e.toString())) {
         LOG.error("{} cannot be loaded. The node keeps trying", partition, e);
       }
       world.clock().schedule(FAILED_NANOS, () -> start(threads));
@@ -176,14 +191,14 @@ final class PartitionCoordinator<S, C> {
   /** Costs this partition alone. Another node would fail at the same record. */
   private void notLoaded(LoadThreads threads, Throwable defect) {
     broken = true;
-    if (failures.isDue(defect)) {
+    if (failures.isDue(defect.toString())) {
       LOG.error(
           "A defect: {} cannot be loaded. The node tries again every {} s",
           partition,
-          TimeUnit.NANOSECONDS.toSeconds(FailureBackoff.MAX_PAUSE_NANOS),
+          TimeUnit.NANOSECONDS.toSeconds(MAX_PAUSE_NANOS),
           defect);
     }
-    world.clock().schedule(FailureBackoff.MAX_PAUSE_NANOS, () -> start(threads));
+    world.clock().schedule(MAX_PAUSE_NANOS, () -> start(threads));
   }
 
   /** A newer epoch counts, too: the next image reports it. */
@@ -207,23 +222,25 @@ final class PartitionCoordinator<S, C> {
             TimeUnit.NANOSECONDS.toMillis(nanos));
     TaskRunner<S, C, ?> tasks =
         new TaskRunner<>(world, logic.tasks(), leaderEpoch(), this::submitOutcome);
-    CommandProcessor<S, C, ?> runner =
+    CommandProcessor<S, C, ?> processor =
         new CommandProcessor<>(
             new CommandProcessor.Parts<>(world, logic.machine(), tasks, options),
             new PartitionWriter(replica, leaderEpoch()),
             loaded);
-    world.threads().startVirtual("coordinator-" + partition, () -> run(threads, replica, runner));
+    world
+        .threads()
+        .startVirtual("coordinator-" + partition, () -> run(threads, replica, processor));
   }
 
   // --- serving
 
-  private void run(LoadThreads threads, Replica replica, CommandProcessor<S, C, ?> runner) {
+  private void run(LoadThreads threads, Replica replica, CommandProcessor<S, C, ?> processor) {
     var registration = replica.onHighWatermark(this::wake);
     Optional<Throwable> defect = Optional.empty();
     try {
       boolean goesOn = true;
       while (goesOn) {
-        goesOn = runOnce(replica, runner);
+        goesOn = runOnce(replica, processor);
       }
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       defect = Optional.of(e);
@@ -236,7 +253,7 @@ final class PartitionCoordinator<S, C> {
     } else {
       unload();
     }
-    runner.end(notCoordinator());
+    processor.end(notCoordinator());
     if (!isOver) {
       defect.ifPresentOrElse(thrown -> afterDefect(threads, thrown, served), () -> start(threads));
     }
@@ -248,60 +265,62 @@ final class PartitionCoordinator<S, C> {
       notLoaded(threads, defect);
       return;
     }
-    long pauseNanos = failures.pauseNanos(world.clock().nanoTime() - served.sinceNanos());
-    if (failures.isDue(defect)) {
+    boolean wasSound = world.clock().nanoTime() - served.sinceNanos() >= MAX_PAUSE_NANOS;
+    long pauseNanos = wasSound ? MIN_PAUSE_NANOS : backoffNanos;
+    backoffNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+    if (failures.isDue(defect.toString())) {
       LOG.error("A defect: the node loads {} again, with growing pauses", partition, defect);
     }
     world.clock().schedule(pauseNanos, () -> start(threads));
   }
 
-  /** Takes a turn. Returns false once the shard has ended, or its log was opened anew. */
-  private boolean runOnce(Replica replica, CommandProcessor<S, C, ?> runner) {
-    boolean wasAside = runner.isAside() || !replica.isLeader();
+  /** Takes a turn. Returns false once this has ended, or its log was opened anew. */
+  private boolean runOnce(Replica replica, CommandProcessor<S, C, ?> processor) {
+    boolean wasAside = processor.isAside() || !replica.isLeader();
     Work<C> work =
         take(
             wasAside
                 ? OptionalLong.of(world.clock().nanoTime() + ASIDE_NANOS)
-                : runner.nextDeadlineNanos());
+                : processor.nextDeadlineNanos());
     try {
-      return carryOut(work, replica, runner);
+      return carryOut(work, replica, processor);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
-      work.requests().forEach(request -> request.answer().completeExceptionally(loading()));
+      fail(work.requests(), this::loading);
       throw e;
     }
   }
 
-  private boolean carryOut(Work<C> work, Replica replica, CommandProcessor<S, C, ?> runner) {
+  private boolean carryOut(Work<C> work, Replica replica, CommandProcessor<S, C, ?> processor) {
     List<QueuedRequest<C>> taken = work.requests();
     long takenNanos = world.clock().nanoTime();
     if (isEnded()) {
-      taken.forEach(request -> request.answer().completeExceptionally(notCoordinator()));
+      fail(taken, this::notCoordinator);
       return false;
     }
     if (isOpenedAnew(replica)) {
-      taken.forEach(request -> request.answer().completeExceptionally(loading()));
+      fail(taken, this::loading);
       return false;
     }
-    // A runner that is not ready compares its state with the image once it is ready.
-    if (runner.isReady() && !work.deleted().isEmpty()) {
-      runner.delete(work.deleted());
+    // A processor that is not ready compares its state with the image once it is ready.
+    if (processor.isReady() && !work.deleted().isEmpty()) {
+      processor.delete(work.deleted());
     }
-    runner.takeNoticeOfReplication(work.image());
+    processor.takeNoticeOfReplication(work.image());
     if (!replica.isLeader()) {
       // Another node may lead already: clients have to look for it.
-      taken.forEach(request -> request.answer().completeExceptionally(notCoordinator()));
-      runner.standAside(notCoordinator());
-    } else if (runner.isReady()) {
+      fail(taken, this::notCoordinator);
+      processor.standAside(notCoordinator());
+    } else if (processor.isReady()) {
       if (serving == null) {
-        serving = new Serving<>(replica, runner, takenNanos);
+        serving = new Serving<>(replica, processor, takenNanos);
         broken = false;
       }
-      runner.goOn();
-      runner.serve(taken, work.image());
+      processor.goOn();
+      processor.serve(taken, work.image());
       // Later timers wait for the next turn: commands that came before them may be in the queue.
-      runner.expire(takenNanos);
+      processor.expire(takenNanos);
     } else {
-      taken.forEach(request -> request.answer().completeExceptionally(loading()));
+      fail(taken, this::loading);
     }
     return true;
   }
@@ -343,7 +362,7 @@ final class PartitionCoordinator<S, C> {
     return served != null && !served.replica().isLeader();
   }
 
-  /** Wakes the shard's thread. Does not wait for it, because it may be waiting for a disk. */
+  /** Wakes the deciding thread. Does not wait for it, because it may be waiting for a disk. */
   private void wake() {
     List<QueuedRequest<C>> refused = List.of();
     monitor.lock();
@@ -357,10 +376,10 @@ final class PartitionCoordinator<S, C> {
     } finally {
       monitor.unlock();
     }
-    refused.forEach(request -> request.answer().completeExceptionally(notCoordinator()));
+    fail(refused, this::notCoordinator);
   }
 
-  /** Has a command decided; the answer fails with an {@link ApiException} if it cannot be. */
+  /** Has a command decided; the response fails with an {@link ApiException} if it cannot be. */
   CompletableFuture<Object> submit(C asked) {
     return submit(answer -> new QueuedRequest.Command<>(asked, answer), options.maxQueued());
   }
@@ -405,11 +424,11 @@ final class PartitionCoordinator<S, C> {
    * @throws ApiException if this node does not coordinate it, or not yet
    */
   <R> R read(Function<S, R> reader) {
-    return reader.apply(served().runner().replicated());
+    return reader.apply(served().processor().replicated());
   }
 
   /**
-   * Looks at the replicated state for an answer about all partitions, which must not lack one.
+   * Looks at the replicated state for a response about all partitions, which must not lack one.
    *
    * @return empty if this node coordinates the partition no more: its new leader answers for it
    * @throws ApiException as {@link Coordinator#readAll}
@@ -423,7 +442,7 @@ final class PartitionCoordinator<S, C> {
       }
       throw broken
           ? new UnknownServerException("A defect: " + partition + " cannot be loaded", e)
-          : new CoordinatorNotAvailableException("This node stands aside", e);
+          : new CoordinatorNotAvailableException("This node has suspended its leadership", e);
     }
   }
 
@@ -433,7 +452,7 @@ final class PartitionCoordinator<S, C> {
    * @throws ApiException as {@link #read}
    */
   <R> R readNewest(Function<S, R> reader) {
-    return reader.apply(served().runner().newest());
+    return reader.apply(served().processor().newest());
   }
 
   private Serving<S, C> served() {
@@ -473,7 +492,7 @@ final class PartitionCoordinator<S, C> {
     } finally {
       monitor.unlock();
     }
-    left.forEach(request -> request.answer().completeExceptionally(loading()));
+    fail(left, this::loading);
   }
 
   /** Serves no more. Requests that wait fail. */
@@ -489,7 +508,11 @@ final class PartitionCoordinator<S, C> {
     } finally {
       monitor.unlock();
     }
-    left.forEach(request -> request.answer().completeExceptionally(notCoordinator()));
+    fail(left, this::notCoordinator);
+  }
+
+  private void fail(List<QueuedRequest<C>> requests, Supplier<ApiException> reason) {
+    requests.forEach(request -> request.answer().completeExceptionally(reason.get()));
   }
 
   private NotCoordinatorException notCoordinator() {

@@ -41,7 +41,7 @@ final class PartitionReader {
    *
    * @param reader takes each record with its batch, those of control batches too; throws to end it
    * @return the offset after the last record
-   * @throws IOException if the log cannot be read. If it is damaged, its repair has begun
+   * @throws IOException if the log cannot be read. If it is corrupt, its repair has begun
    * @throws org.apache.kafka.common.errors.ApiException if this node does not lead in that epoch
    */
   long readAll(BiConsumer<RecordBatch, Record> reader) throws IOException {
@@ -69,7 +69,7 @@ final class PartitionReader {
       readRecords(batch, from, reader);
     }
     if (next <= from) {
-      throw new IOException("%s has nothing at offset %s".formatted(replica.id(), from));
+      throw new IOException("%s has no record at offset %s".formatted(replica.id(), from));
     }
     return next;
   }

@@ -4,7 +4,7 @@ import io.barnabas.log.partition.TransactionEnd;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A request to a shard.
+ * A request to a partition.
  *
  * @param <C> the commands
  */

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the tasks that the replicated state of a shard asks for, a bounded number at once.
- * The task that has waited longest starts first. Thread-safe.
+ * Carries out the tasks that the replicated state of a partition asks for, a bounded number at
+ * once. The task that has waited longest starts first. Thread-safe.
  *
  * @param <S> the state
  * @param <C> the commands
@@ -47,7 +47,7 @@ final class TaskRunner<S, C, T> {
   private boolean ended;
 
   /**
-   * For one shard.
+   * For one partition.
    *
    * @param submit has the outcome of a task decided
    */

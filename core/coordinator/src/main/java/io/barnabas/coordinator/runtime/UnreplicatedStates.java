@@ -10,13 +10,13 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 
 /**
- * States that were decided and are not replicated yet, with the answers that wait for that. For one
- * thread, but for {@link #replicated}.
+ * States that were decided and are not replicated yet, with the responses that wait for that. For
+ * one thread, but for {@link #replicated}.
  *
  * @param <S> the state
  */
 final class UnreplicatedStates<S> {
-  /** An answer, and the future in which its client waits. */
+  /** A response, and the future in which its client waits. */
   record Answer(CompletableFuture<Object> client, Object answer) {
     void send() {
       client.complete(answer);
@@ -28,7 +28,7 @@ final class UnreplicatedStates<S> {
    *
    * @param endOffset replicated up to here, it counts
    * @param answers cleared when they were given up
-   * @param deadlineNanos when the answers are given up
+   * @param deadlineNanos when the responses are given up
    */
   private record Waiting<S>(long endOffset, S state, List<Answer> answers, long deadlineNanos) {}
 
@@ -39,7 +39,7 @@ final class UnreplicatedStates<S> {
   /**
    * Begins with a state that was loaded.
    *
-   * @param listener takes each replicated state after it, before the answers are sent
+   * @param listener takes each replicated state after it, before the responses are sent
    */
   UnreplicatedStates(S loaded, Consumer<S> listener) {
     this.listener = listener;
@@ -73,7 +73,7 @@ final class UnreplicatedStates<S> {
     }
   }
 
-  /** Sends the answers to all that is replicated now. */
+  /** Sends the responses to all that is replicated now. */
   void advance(long highWatermark) {
     while (!waiting.isEmpty() && waiting.peekFirst().endOffset() <= highWatermark) {
       Waiting<S> done = waiting.removeFirst();
@@ -87,7 +87,7 @@ final class UnreplicatedStates<S> {
     listener.accept(state);
   }
 
-  /** Gives up the answers whose deadline has passed. Their records may still be replicated. */
+  /** Gives up the responses whose deadline has passed. Their records may still be replicated. */
   void giveUpLate(long nowNanos) {
     for (Waiting<S> each : waiting) {
       if (each.deadlineNanos() <= nowNanos) {

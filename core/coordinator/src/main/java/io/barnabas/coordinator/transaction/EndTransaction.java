@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Ends transactions.
  *
- * <p>A client of {@code transaction.version} 2 gets its next epoch with the answer, so the epoch
+ * <p>A client of {@code transaction.version} 2 gets its next epoch with the response, so the epoch
  * tells a repeated request from one about the next transaction. It may also abort without knowing
  * whether it has begun one. Others keep their epoch, so for them the last result must do.
  */

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Gives clients their producer ids and epochs.
  *
  * <p>A client that brings the id and epoch that it has goes on with the next epoch. If it brings
- * those before them, the last answer was lost, and it gets the same one again. Anything older is
+ * those before them, the last response was lost, and it gets the same one again. Anything older is
  * fenced, and does not touch the open transaction.
  */
 final class InitProducer {

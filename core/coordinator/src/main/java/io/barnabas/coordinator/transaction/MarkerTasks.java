@@ -101,7 +101,8 @@ public final class MarkerTasks
     // Kafka's log may have an end without partitions. Nothing was written in that transaction.
     if (done.isEmpty() && !ending.partitions().isEmpty()) {
       remind(ending, answers);
-      throw new NotLeaderOrFollowerException("No partition has taken its marker: " + answers);
+      throw new NotLeaderOrFollowerException(
+          "No partition has accepted its transaction marker: " + answers);
     }
     return new TransactionCommand.Marked(ending, Partitions.of(done));
   }
@@ -171,8 +172,8 @@ public final class MarkerTasks
     long sinceMs = world.clock().wallTimeMillis() - ending.decidedMs();
     if (sinceMs >= LONG_MS && reminders.isDue(ending.id())) {
       LOG.warn(
-          "The transaction of {} ended {} s ago, and {} have no marker yet. Consumers of committed"
-              + " records wait there. The leaders answer {}",
+          "The transaction of {} ended {} s ago, and {} have no marker yet. Consumers"
+              + " with read_committed are blocked there. The leaders respond with {}",
           ending.id(),
           TimeUnit.MILLISECONDS.toSeconds(sinceMs),
           ending.partitions(),

@@ -4,14 +4,14 @@ import io.barnabas.coordinator.Producer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The answer to a producer's command.
+ * The response to a producer's command.
  *
  * @param producer its id and epoch from now on, {@link #NO_PRODUCER} after an error
  * @param needsProducerId whether the command must be repeated with a new producer id. Nothing was
  *     decided then
  */
 public record ProducerAnswer(Errors error, Producer producer, boolean needsProducerId) {
-  /** The producer in an answer with an error. */
+  /** The producer in a response with an error. */
   public static final Producer NO_PRODUCER = new Producer(-1, (short) -1);
 
   static final ProducerAnswer NEEDS_PRODUCER_ID =

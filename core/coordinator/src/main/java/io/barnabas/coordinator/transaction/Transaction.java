@@ -82,7 +82,7 @@ public record Transaction(
     return current().epoch() <= LAST_EPOCH;
   }
 
-  /** Open, with all these partitions. The client uses its present epoch, so it has the answer. */
+  /** Open, with all these partitions. The client uses its present epoch, so it has the response. */
   Transaction open(Partitions all, short clientVersion, long nowMs) {
     boolean isOpen = status == TransactionStatus.ONGOING;
     return new Transaction(

@@ -45,7 +45,7 @@ final class TransactionStep {
   }
 
   /**
-   * Writes a state again, so that the answer waits until the replicas have it. A deposed
+   * Writes a state again, so that the response waits until the replicas have it. A deposed
    * coordinator that is cut off then reports no success. That is needed where the epoch does not
    * tell a repeated request from one about a later transaction, which only the successor knows.
    */

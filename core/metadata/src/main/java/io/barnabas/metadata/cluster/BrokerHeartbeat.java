@@ -23,8 +23,8 @@ import org.apache.kafka.common.errors.StaleBrokerEpochException;
  * @param wantShutDown whether it wants to stop once it leads nothing
  * @param offlineDirectories its log directories that have failed
  * @param cordonedDirectories its directories that take no new replicas; empty if it does not say
- * @param fullDirectories its directories without room for more records. Other brokers are to lead
- *     the partitions there
+ * @param fullDirectories its directories without free space for more records. Other brokers are to
+ *     lead the partitions there
  */
 public record BrokerHeartbeat(
     int id,
@@ -59,21 +59,21 @@ public record BrokerHeartbeat(
     BrokerImage broker = sender(image);
     boolean caughtUp = appliedVersion >= Math.min(epoch, image.version());
     State next = next(image, broker, caughtUp);
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     BrokerImage online = full(cordoned(withoutOffline(broker)));
     if (!online.equals(broker)) {
-      facts.add(new MetadataRecord.BrokerRegistered(online));
+      records.add(new MetadataRecord.BrokerRegistered(online));
     }
     MetadataRecord.BrokerChanged part =
         new MetadataRecord.BrokerChanged(
             id, epoch, next.fenced(), next.inControlledShutdown(), next.hangs());
     if (!online.as(part).equals(online)) {
-      facts.add(part);
+      records.add(part);
     }
-    if (!facts.isEmpty()) {
-      facts.addAll(new Elections(image.apply(facts)).after(id));
+    if (!records.isEmpty()) {
+      records.addAll(new Elections(image.apply(records)).after(id));
     }
-    return new Decision<>(facts, new Heard(caughtUp, next.fenced(), next.shouldShutDown()));
+    return new Decision<>(records, new Heard(caughtUp, next.fenced(), next.shouldShutDown()));
   }
 
   private BrokerImage sender(ClusterImage image) {

@@ -28,7 +28,7 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
   /** Answers with the brokers that were fenced. */
   @Override
   public Decision<List<Integer>> decide(ClusterImage image, long nowMs) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     Set<Integer> fenced = new HashSet<>();
     for (Incarnation each : brokers) {
       MetadataRecord.BrokerImage broker = image.brokers().get(each.id());
@@ -36,15 +36,15 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
           && broker.epoch() == each.epoch()
           && !broker.fenced()
           && fenced.add(each.id())) {
-        facts.add(
+        records.add(
             new MetadataRecord.BrokerChanged(
                 broker.id(), broker.epoch(), true, broker.inControlledShutdown(), false));
       }
     }
     if (!fenced.isEmpty()) {
-      facts.addAll(new Elections(image.apply(facts)).without(fenced));
+      records.addAll(new Elections(image.apply(records)).without(fenced));
     }
-    return new Decision<>(facts, fenced.stream().sorted().toList());
+    return new Decision<>(records, fenced.stream().sorted().toList());
   }
 
   /** A broker as of one registration. */

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The brokers of a cluster that is founded anew. No broker takes part before it reports itself.
+ * The brokers of a cluster that is re-bootstrapped. No broker takes part before it reports itself.
  * Otherwise brokers with lost disks would pass for alive, and take the place of the surviving
  * broker.
  *
@@ -28,23 +28,23 @@ public final class RebootstrappedBrokers {
   private RebootstrappedBrokers() {}
 
   /**
-   * The first facts of such a cluster.
+   * The first metadata records of such a cluster.
    *
    * @param givenUp brokers, and perhaps nodes that are no brokers
    */
-  public static List<MetadataRecord> facts(ClusterImage image, Set<Integer> givenUp) {
-    List<MetadataRecord> facts = new ArrayList<>();
+  public static List<MetadataRecord> records(ClusterImage image, Set<Integer> givenUp) {
+    List<MetadataRecord> records = new ArrayList<>();
     for (BrokerImage broker : new TreeMap<>(image.brokers()).values()) {
       BrokerImage away =
           broker.as(
               new MetadataRecord.BrokerChanged(broker.id(), broker.epoch(), true, false, false));
       // The cluster does not wait for a directory that the image does not name.
-      facts.add(
+      records.add(
           new MetadataRecord.BrokerRegistered(
               givenUp.contains(broker.id()) ? away.in(List.of(), List.of()) : away));
     }
-    facts.addAll(new Elections(image.apply(facts)).without(image.brokers().keySet()));
-    return facts;
+    records.addAll(new Elections(image.apply(records)).without(image.brokers().keySet()));
+    return records;
   }
 
   /** Whether a broker was given up, and has not been heard of since. */
@@ -83,10 +83,10 @@ public final class RebootstrappedBrokers {
    * @param after with the broker as it is now
    */
   static List<MetadataRecord> withoutHope(ClusterImage before, int broker, ClusterImage after) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     BrokerImage known = before.brokers().get(broker);
     if (known == null || !isGivenUp(known)) {
-      return facts;
+      return records;
     }
     for (TopicImage topic : after.topics().values()) {
       List<MetadataRecord.LeaderAndIsr> compared = new ArrayList<>();
@@ -102,10 +102,10 @@ public final class RebootstrappedBrokers {
                 }
               });
       if (!compared.isEmpty()) {
-        facts.add(new MetadataRecord.LeadersChanged(topic.id(), compared));
+        records.add(new MetadataRecord.LeadersChanged(topic.id(), compared));
       }
     }
-    return facts;
+    return records;
   }
 
   private static boolean isLost(ClusterImage image, PartitionImage partition) {

@@ -46,16 +46,16 @@ public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLea
   }
 
   /**
-   * The facts that let the node serve the topic again. Numbers that may have been given out are
-   * skipped, as in {@link SkippedEpochsAndIds}.
+   * The metadata records that let the node serve the topic again. Numbers that may have been given
+   * out are skipped, as in {@link SkippedEpochsAndIds}.
    */
-  public List<MetadataRecord> facts(ClusterImage image, int broker) {
-    List<MetadataRecord> facts = new ArrayList<>();
-    facts.add(SkippedEpochsAndIds.ofProducers(image));
-    facts.add(new MetadataRecord.TopicCreated(name, id));
+  public List<MetadataRecord> records(ClusterImage image, int broker) {
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(SkippedEpochsAndIds.ofProducers(image));
+    records.add(new MetadataRecord.TopicCreated(name, id));
     for (int number = 0; number <= Collections.max(lastLeaderEpochs.keySet()); number++) {
       int epoch = SkippedEpochsAndIds.leaderEpochAfter(lastLeaderEpochs.getOrDefault(number, -1));
-      facts.add(
+      records.add(
           new MetadataRecord.PartitionAdded(
               id,
               number,
@@ -66,7 +66,8 @@ public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLea
     (COMPACTED.contains(name) ? OF_COORDINATORS : KEEPS_ALL)
         .forEach(
             (setting, value) ->
-                facts.add(new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
-    return facts;
+                records.add(
+                    new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
+    return records;
   }
 }

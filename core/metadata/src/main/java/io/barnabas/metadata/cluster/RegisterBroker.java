@@ -63,7 +63,7 @@ public record RegisterBroker(
   public enum Files {
     /** As its last incarnation left them when it stopped by itself. */
     AS_LEFT,
-    /** The data that the last incarnation had not forced to disk may be lost. */
+    /** The data that the last incarnation had not fsynced may be lost. */
     CRASHED,
     /** As an earlier incarnation left them: the last incarnation's writes are missing. */
     OLD
@@ -138,17 +138,17 @@ public record RegisterBroker(
             before != null && again && before.hangs(),
             before == null ? List.of() : those(before.cordoned()),
             before == null ? List.of() : those(before.full()));
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     if (!broker.equals(before)) {
-      facts.add(new MetadataRecord.BrokerRegistered(broker));
+      records.add(new MetadataRecord.BrokerRegistered(broker));
     }
     if (!alone) {
-      facts.addAll(ClusterDefaults.ofBrokers(image.apply(facts)));
+      records.addAll(ClusterDefaults.ofBrokers(image.apply(records)));
     }
     if (!again) {
-      Elections elections = new Elections(image.apply(facts));
+      Elections elections = new Elections(image.apply(records));
       Set<Uuid> restored = restored(before);
-      facts.addAll(
+      records.addAll(
           alone
               ? elections.leadingAnew(id)
               : elections.withDoubtsAbout(
@@ -157,9 +157,9 @@ public record RegisterBroker(
                   directory -> isOld(directory) && !restored.contains(directory),
                   files != Files.AS_LEFT,
                   unforced));
-      facts.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(facts)));
+      records.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(records)));
     }
-    return new Decision<>(facts, new Registered(broker.epoch()));
+    return new Decision<>(records, new Registered(broker.epoch()));
   }
 
   /**
@@ -176,7 +176,7 @@ public record RegisterBroker(
     for (TopicImage topic : image.topics().values()) {
       topic.partitions().values().forEach(partition -> named.add(partition.directoryOf(id)));
     }
-    // A damaged replica counts as missing, too.
+    // A corrupt replica counts as missing, too.
     boolean isAnyMissing =
         named.stream()
             .anyMatch(

@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The first facts of a cluster that goes on with a copy of its metadata, which may lack the last
- * entries. The numbers that these entries gave out are skipped, because brokers and clients may
- * still use them. With two leaders of one epoch, followers would confuse their records. With two
- * producers of one id, a partition would drop records as repeated.
+ * The first metadata records of a cluster that goes on with a copy of its metadata, which may lack
+ * the last entries. The numbers that these entries gave out are skipped, because brokers and
+ * clients may still use them. With two leaders of one epoch, followers would confuse their records.
+ * With two producers of one id, a partition would drop records as repeated.
  */
 public final class SkippedEpochsAndIds {
   /** More leaders than a partition has between two entries that all controllers have. */
@@ -22,19 +22,19 @@ public final class SkippedEpochsAndIds {
 
   private SkippedEpochsAndIds() {}
 
-  /** The facts that skip the numbers. They change no leader. */
+  /** The metadata records that skip the numbers. They change no leader. */
   public static List<MetadataRecord> after(ClusterImage image) {
-    List<MetadataRecord> facts = new ArrayList<>();
-    facts.add(
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(
         new MetadataRecord.BrokerEpochsUsed(
             Math.max(image.lastBrokerEpoch(), image.version()) + BROKER_EPOCHS));
-    facts.add(ofProducers(image));
+    records.add(ofProducers(image));
     for (TopicImage topic : image.topics().values()) {
       List<MetadataRecord.LeaderAndIsr> led = new ArrayList<>();
       topic.partitions().forEach((number, state) -> led.add(ledLater(number, state)));
-      facts.add(new MetadataRecord.LeadersChanged(topic.id(), led));
+      records.add(new MetadataRecord.LeadersChanged(topic.id(), led));
     }
-    return facts;
+    return records;
   }
 
   /** Skips the ids that producers may have. */

@@ -23,23 +23,23 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
    */
   @Override
   public Decision<Unregistered> decide(ClusterImage image, long nowMs) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     // The other nodes need the address of the active controller.
     if (image.controllers().containsKey(id) && image.activeController().id() != id) {
-      facts.add(new MetadataRecord.ControllerUnregistered(id));
+      records.add(new MetadataRecord.ControllerUnregistered(id));
     }
     MetadataRecord.BrokerImage broker = image.brokers().get(id);
-    if (broker == null && !facts.isEmpty()) {
-      return new Decision<>(facts, new Unregistered());
+    if (broker == null && !records.isEmpty()) {
+      return new Decision<>(records, new Unregistered());
     }
     if (broker == null) {
       throw new BrokerIdNotRegisteredException(
           "Broker ID %s is not currently registered".formatted(id));
     }
-    facts.add(new MetadataRecord.BrokerUnregistered(id, broker.epoch()));
-    facts.addAll(new Elections(image.apply(facts)).without(Set.of(id)));
-    facts.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(facts)));
-    return new Decision<>(facts, new Unregistered());
+    records.add(new MetadataRecord.BrokerUnregistered(id, broker.epoch()));
+    records.addAll(new Elections(image.apply(records)).without(Set.of(id)));
+    records.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(records)));
+    return new Decision<>(records, new Unregistered());
   }
 
   /** The node is no member any longer. */

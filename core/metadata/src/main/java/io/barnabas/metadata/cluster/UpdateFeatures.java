@@ -30,7 +30,7 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
 
   @Override
   public Decision<Result> decide(ClusterImage image, long nowMs) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (Update update : updates) {
       Optional<String> refusal = refusal(image, update);
       if (refusal.isPresent()) {
@@ -41,17 +41,17 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
             List.of(), new Result(Errors.INVALID_UPDATE_VERSION, Optional.of(message)));
       }
       if (current(image, update.feature()) != update.level()) {
-        facts.add(new MetadataRecord.FeatureLevelSet(update.feature(), update.level()));
+        records.add(new MetadataRecord.FeatureLevelSet(update.feature(), update.level()));
       }
     }
     for (String feature : List.of(Features.TRANSACTION_VERSION, Features.STREAMS_VERSION)) {
-      Optional<String> obstacle = followRelease(feature, image, facts);
+      Optional<String> obstacle = followRelease(feature, image, records);
       if (obstacle.isPresent()) {
         return new Decision<>(List.of(), new Result(Errors.INVALID_UPDATE_VERSION, obstacle));
       }
     }
     return new Decision<>(
-        validateOnly ? List.of() : facts, new Result(Errors.NONE, Optional.empty()));
+        validateOnly ? List.of() : records, new Result(Errors.NONE, Optional.empty()));
   }
 
   /**
@@ -61,19 +61,19 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
    * @return the reason if that is not possible
    */
   private Optional<String> followRelease(
-      String feature, ClusterImage image, List<MetadataRecord> facts) {
-    boolean isAllowed = Features.release(image, facts) > 0;
+      String feature, ClusterImage image, List<MetadataRecord> records) {
+    boolean isAllowed = Features.release(image, records) > 0;
     boolean isNamed = updates.stream().anyMatch(update -> update.feature().equals(feature));
-    short level = Features.level(feature, image, facts);
+    short level = Features.level(feature, image, records);
     if (!isAllowed && level > 0 && isNamed) {
       return Optional.of("Raise %s to 1 before %s.".formatted(Features.RELEASE, feature));
     } else if (!isAllowed && level > 0) {
-      facts.add(new MetadataRecord.FeatureLevelSet(feature, (short) 0));
+      records.add(new MetadataRecord.FeatureLevelSet(feature, (short) 0));
     } else if (isAllowed
         && !isNamed
         && Features.release(image) == 0
         && isKnownToAll(image, feature)) {
-      facts.add(
+      records.add(
           new MetadataRecord.FeatureLevelSet(
               feature, Features.supported(feature).orElseThrow().maxLevel()));
     }

@@ -22,7 +22,7 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
   private static final int BYTES = 2 * Short.BYTES + Long.BYTES;
   private static final long NONE = -1;
 
-  /** Adds the progress to an answer. */
+  /** Adds the progress to a response. */
   public void addTo(ApiMessage answer) {
     byte[] sentence = obstacle.getBytes(StandardCharsets.UTF_8);
     byte[] bytes =
@@ -35,7 +35,7 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
     answer.unknownTaggedFields().add(new RawTaggedField(TAG, bytes));
   }
 
-  /** The progress in an answer; empty if the answer is from the first release. */
+  /** The progress in a response; empty if the response is from the first release. */
   public static Optional<UpgradeProgress> in(ApiMessage answer) {
     return answer.unknownTaggedFields().stream()
         .filter(field -> field.tag() == TAG && field.size() >= BYTES)

@@ -26,7 +26,7 @@ public final class ClusterDefaults {
   private ClusterDefaults() {}
 
   /**
-   * The first facts of a new active controller.
+   * The first metadata records of a new active controller.
    *
    * @param minInsyncReplicas the value in the controller's own file, if it has one. It counts only
    *     as long as the cluster has no such setting
@@ -34,16 +34,16 @@ public final class ClusterDefaults {
    */
   public static List<MetadataRecord> atActivation(
       ClusterImage image, Optional<String> minInsyncReplicas, Optional<String> unclean) {
-    List<MetadataRecord> facts =
+    List<MetadataRecord> records =
         new ArrayList<>(
             minInsyncReplicas.isPresent() && !isSet(image)
                 ? List.of(changed(Elections.MIN_INSYNC_REPLICAS, minInsyncReplicas.get()))
                 : ofBrokers(image));
     if (unclean.isPresent() && !image.configsOf(ALL_BROKERS).containsKey(Elections.UNCLEAN)) {
-      facts.add(changed(Elections.UNCLEAN, unclean.get()));
+      records.add(changed(Elections.UNCLEAN, unclean.get()));
     }
-    facts.addAll(Elections.afterSettings(image, facts));
-    return facts;
+    records.addAll(Elections.afterSettings(image, records));
+    return records;
   }
 
   /** The defaults that change because the cluster has enough brokers now. */

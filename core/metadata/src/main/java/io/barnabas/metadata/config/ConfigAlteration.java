@@ -39,7 +39,7 @@ final class ConfigAlteration {
   private final boolean anew;
 
   private final ConfigTargets targets;
-  private final List<MetadataRecord> facts = new ArrayList<>();
+  private final List<MetadataRecord> records = new ArrayList<>();
 
   private ConfigAlteration(
       List<Change> wanted, boolean validateOnly, boolean anew, ConfigTargets targets) {
@@ -79,9 +79,9 @@ final class ConfigAlteration {
       }
     }
     if (!validateOnly) {
-      facts.addAll(Elections.afterSettings(image, facts));
+      records.addAll(Elections.afterSettings(image, records));
     }
-    return new Decision<>(validateOnly ? List.of() : facts, List.copyOf(results.values()));
+    return new Decision<>(validateOnly ? List.of() : records, List.copyOf(results.values()));
   }
 
   private ResourceResult result(Change change, long mentions) {
@@ -89,7 +89,7 @@ final class ConfigAlteration {
       if (mentions > 1) {
         throw new InvalidRequestException("Each resource must appear at most once.");
       }
-      facts.addAll(alter(change));
+      records.addAll(alter(change));
       return new ResourceResult(change.resource(), Errors.NONE, Optional.empty());
     } catch (ApiException e) {
       return new ResourceResult(

@@ -162,7 +162,7 @@ record ConfigTargets(
       for (String name : ALIKE) {
         if (isOne && own.containsKey(name)) {
           throw new InvalidConfigurationException(
-              "%s is for all brokers alike: alter it for all of them".formatted(name));
+              "%s is a cluster-wide setting: alter it for all brokers".formatted(name));
         }
       }
       if (!isOne

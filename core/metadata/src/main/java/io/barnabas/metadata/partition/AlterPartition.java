@@ -20,8 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * A leader says which replicas are in sync. Each partition is decided separately. May complete a
  * reassignment. An accepted change raises the partition epoch even if it changes nothing else. So a
- * leader that missed the answer to an earlier proposal knows that this proposal can no longer take
- * effect.
+ * leader that missed the response to an earlier proposal knows that this proposal can no longer
+ * take effect.
  *
  * @param brokerEpoch of the leading broker
  */
@@ -51,26 +51,28 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
     BrokerEpochCheck.check(image, brokerId, brokerEpoch);
     Elections elections = new Elections(image);
     Map<Uuid, Set<Integer>> seen = new HashMap<>();
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     List<Result> results = new ArrayList<>();
     for (Change change : changes) {
       boolean first =
           seen.computeIfAbsent(change.topicId(), id -> new HashSet<>()).add(change.partition());
       Errors error = first ? check(image, elections, change) : Errors.INVALID_REQUEST;
       results.add(
-          error == Errors.NONE ? carryOut(image, elections, change, facts) : change.refused(error));
+          error == Errors.NONE
+              ? carryOut(image, elections, change, records)
+              : change.refused(error));
     }
-    return new Decision<>(facts, results);
+    return new Decision<>(records, results);
   }
 
   private Result carryOut(
-      ClusterImage image, Elections elections, Change change, List<MetadataRecord> facts) {
+      ClusterImage image, Elections elections, Change change, List<MetadataRecord> records) {
     TopicImage topic = image.topicById(change.topicId()).orElseThrow();
     PartitionChange partition =
         new PartitionChange(elections, topic, change.partition())
             .inSync(change.isr().stream().map(Member::broker).toList())
             .asBarrier();
-    partition.fact().ifPresent(facts::add);
+    partition.record().ifPresent(records::add);
     PartitionImage next = partition.next();
     return next.leader() == brokerId
         ? new Result(change.topicId(), change.partition(), Errors.NONE, Optional.of(next))

@@ -18,7 +18,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A broker says in which of its log directories replicas are, or that their data was found damaged
+ * A broker says in which of its log directories replicas are, or that their data was found corrupt
  * ({@link PartitionImage#LOST}), or that it is in good order again. Each partition is for itself.
  */
 public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignment> assignments)
@@ -44,18 +44,18 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
     BrokerEpochCheck.check(image, brokerId, brokerEpoch);
     Elections elections = new Elections(image);
     Map<Uuid, Set<Integer>> seen = new HashMap<>();
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     List<Result> results = new ArrayList<>();
     for (Assignment each : assignments) {
       boolean first =
           seen.computeIfAbsent(each.topicId(), id -> new HashSet<>()).add(each.partition());
       Errors error = first ? check(image, each) : Errors.INVALID_REQUEST;
       if (error == Errors.NONE) {
-        carryOut(image, elections, each).ifPresent(facts::add);
+        carryOut(image, elections, each).ifPresent(records::add);
       }
       results.add(new Result(each, error));
     }
-    return new Decision<>(facts, results);
+    return new Decision<>(records, results);
   }
 
   private Optional<MetadataRecord> carryOut(
@@ -67,7 +67,7 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
     } else {
       change.inDirectory(brokerId, each.directory());
     }
-    return change.fact();
+    return change.record();
   }
 
   private Errors check(ClusterImage image, Assignment each) {
@@ -82,7 +82,7 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
     if (!partition.replicas().contains(brokerId)) {
       return Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    // The cluster relies on this replica, and its files are damaged or gone with their directory.
+    // The cluster relies on this replica, and its files are corrupt or gone with their directory.
     // Older files must not take their place.
     boolean isReliedOn = partition.isr().contains(brokerId) || partition.elr().contains(brokerId);
     return isReliedOn

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the log directory for a broker's new replica. Of the directories that take replicas and,
- * if possible, have room, it takes the one with the fewest. The controller chooses and not the
- * broker, so that the cluster knows from the first record on which replicas are lost with a
+ * if possible, have free space, it takes the one with the fewest. The controller chooses and not
+ * the broker, so that the cluster knows from the first record on which replicas are lost with a
  * directory. For one use by one thread.
  */
 final class DirectoryPlacer {

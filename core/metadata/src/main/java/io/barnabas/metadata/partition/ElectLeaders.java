@@ -65,15 +65,15 @@ public record ElectLeaders(
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
     Elections elections = new Elections(image);
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     List<Result> results = new ArrayList<>();
     for (TopicPartition partition : new LinkedHashSet<>(partitions.orElseGet(() -> all(image)))) {
-      Result result = elect(image, elections, partition, facts);
+      Result result = elect(image, elections, partition, records);
       if (partitions.isPresent() || result.error() != Errors.ELECTION_NOT_NEEDED) {
         results.add(result);
       }
     }
-    return new Decision<>(elections.inShort(facts), results);
+    return new Decision<>(elections.inShort(records), results);
   }
 
   private static List<TopicPartition> all(ClusterImage image) {
@@ -91,7 +91,7 @@ public record ElectLeaders(
       ClusterImage image,
       Elections elections,
       TopicPartition partition,
-      List<MetadataRecord> facts) {
+      List<MetadataRecord> records) {
     Optional<TopicImage> topic = image.topicByName(partition.topic());
     if (topic.isEmpty()) {
       return new Result(
@@ -114,12 +114,13 @@ public record ElectLeaders(
       return new Result(
           partition,
           notAvailable(),
-          Optional.of(partition + " had a leader while its replicas were compared. Ask again"));
+          Optional.of(
+              partition + " had a leader while its replicas were compared. Retry the request"));
     }
-    Optional<MetadataRecord> fact =
-        change(elections, topic.get(), partition.partition()).electedFact();
-    fact.ifPresent(facts::add);
-    return result(partition, fact.isPresent() ? Errors.NONE : notAvailable());
+    Optional<MetadataRecord> record =
+        change(elections, topic.get(), partition.partition()).electedRecord();
+    record.ifPresent(records::add);
+    return result(partition, record.isPresent() ? Errors.NONE : notAvailable());
   }
 
   private PartitionChange change(Elections elections, TopicImage topic, int number) {

@@ -39,25 +39,25 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   @Override
   public Decision<Integer> decide(ClusterImage image, long nowMs) {
     Elections elections = new Elections(image);
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (Newest each : partitions) {
       image
           .partition(each.topicId(), each.partition())
           .filter(found -> found.partitionEpoch() == each.partitionEpoch())
           .filter(found -> isLost(image, found, restored))
-          .ifPresent(found -> elect(image, elections, each, facts));
+          .ifPresent(found -> elect(image, elections, each, records));
     }
-    return new Decision<>(elections.inShort(facts), facts.size());
+    return new Decision<>(elections.inShort(records), records.size());
   }
 
   private static void elect(
-      ClusterImage image, Elections elections, Newest newest, List<MetadataRecord> facts) {
+      ClusterImage image, Elections elections, Newest newest, List<MetadataRecord> records) {
     PartitionChange change =
         new PartitionChange(
                 elections, image.topicById(newest.topicId()).orElseThrow(), newest.partition())
             .continuingFrom(newest.broker(), newest.leaderEpoch());
     if (change.next().leader() == newest.broker()) {
-      change.fact().ifPresent(facts::add);
+      change.record().ifPresent(records::add);
     }
   }
 
@@ -89,7 +89,7 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
   }
 
   /**
-   * Whether a broker's lost directory may come back, or good files may replace its damaged ones.
+   * Whether a broker's lost directory may come back, or good files may replace its corrupt ones.
    * Directories from before the broker was unregistered do not count.
    */
   private static boolean mayComeBack(ClusterImage image, PartitionImage partition, int broker) {

@@ -81,8 +81,8 @@ public final class Elections {
   }
 
   /**
-   * The online replicas that have room for records; all online replicas if none has room. So
-   * leadership never goes from one full directory to another, and never in circles.
+   * The online replicas that have free space for records; all online replicas if none has free
+   * space. So leadership never goes from one full directory to another, and never in circles.
    */
   List<Integer> withRoomIfAny(List<Integer> online, IntFunction<Uuid> directoryOf) {
     List<Integer> roomy =
@@ -111,14 +111,14 @@ public final class Elections {
    * brokers lead.
    */
   public List<MetadataRecord> without(Set<Integer> brokers) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     forEach(
         (topic, number, partition) -> {
           if (brokers.contains(partition.leader()) || containsAny(partition.isr(), brokers)) {
-            new PartitionChange(this, topic, number).fact().ifPresent(facts::add);
+            new PartitionChange(this, topic, number).record().ifPresent(records::add);
           }
         });
-    return inShort(facts);
+    return inShort(records);
   }
 
   /**
@@ -127,7 +127,7 @@ public final class Elections {
    * again only when that directory is back. It reports the new places of its replicas bit by bit,
    * as there may be a hundred thousand. A replica with old files leads only by an unclean election,
    * even if no other replica is in sync. After a crash such a last replica does lead: it can lack
-   * only records that its topic acknowledges before they are forced.
+   * only records that its topic acknowledges before they are fsynced.
    *
    * @param directories the directories that it still has; empty if that is not known
    * @param isOld whether the files in a directory are older than the broker's last run
@@ -140,7 +140,7 @@ public final class Elections {
       Predicate<Uuid> isOld,
       boolean crashed,
       Optional<Set<Uuid>> unforced) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     forEach(
         (topic, number, partition) -> {
           if (!partition.isr().contains(broker)
@@ -156,17 +156,17 @@ public final class Elections {
             change.doubting(broker);
           }
           // A replica that is gone cannot lead anyway, and its files are judged when they come
-          // back. A damaged replica may come back in the same directory.
+          // back. A corrupt replica may come back in the same directory.
           boolean here = !gone || partition.isLost(broker);
           if (here && isOld.test(partition.directoryOf(broker))) {
             change.distrusting(broker);
           }
-          change.fact().ifPresent(facts::add);
+          change.record().ifPresent(records::add);
         });
-    return inShort(facts);
+    return inShort(records);
   }
 
-  /** Whether a replica's directory is none of its broker's, or its data was found damaged. */
+  /** Whether a replica's directory is none of its broker's, or its data was found corrupt. */
   static boolean isGone(Uuid directory, List<Uuid> directories) {
     return directory.equals(PartitionImage.LOST)
         || (!directory.equals(PartitionImage.UNASSIGNED)
@@ -179,19 +179,19 @@ public final class Elections {
    * leader get one. Partitions that the broker can no longer lead get another leader.
    */
   public List<MetadataRecord> after(int broker) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     forEach(
         (topic, number, partition) -> {
           if (partition.leader() == PartitionImage.NO_LEADER || partition.isr().contains(broker)) {
-            new PartitionChange(this, topic, number).fact().ifPresent(facts::add);
+            new PartitionChange(this, topic, number).record().ifPresent(records::add);
           }
         });
-    return inShort(facts);
+    return inShort(records);
   }
 
   /** New leader epochs for all that a broker leads, or can lead now. */
   public List<MetadataRecord> leadingAnew(int broker) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     forEach(
         (topic, number, partition) -> {
           if (partition.leader() == broker || partition.leader() == PartitionImage.NO_LEADER) {
@@ -199,10 +199,10 @@ public final class Elections {
             if (partition.leader() == broker) {
               change.leadingAnew();
             }
-            change.fact().ifPresent(facts::add);
+            change.record().ifPresent(records::add);
           }
         });
-    return inShort(facts);
+    return inShort(records);
   }
 
   /**
@@ -216,32 +216,33 @@ public final class Elections {
       return List.of();
     }
     Elections elections = new Elections(before.apply(settings));
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     elections.forEach(
         (topic, number, partition) -> {
           if (partition.leader() == PartitionImage.NO_LEADER
               || !partition.elr().isEmpty()
               || partition.isReassigning()) {
-            new PartitionChange(elections, topic, number).fact().ifPresent(facts::add);
+            new PartitionChange(elections, topic, number).record().ifPresent(records::add);
           }
         });
-    return elections.inShort(facts);
+    return elections.inShort(records);
   }
 
-  private static boolean isAboutElections(MetadataRecord fact) {
-    return fact instanceof MetadataRecord.ConfigChanged changed
+  private static boolean isAboutElections(MetadataRecord record) {
+    return record instanceof MetadataRecord.ConfigChanged changed
         && (changed.name().equals(MIN_INSYNC_REPLICAS) || changed.name().equals(UNCLEAN));
   }
 
   /**
-   * The same changes in fewer bytes: one fact for all partitions of a topic in which only the
-   * leadership changes.
+   * The same changes in fewer bytes: one metadata record for all partitions of a topic in which
+   * only the leadership changes.
    */
-  List<MetadataRecord> inShort(List<MetadataRecord> facts) {
+  List<MetadataRecord> inShort(List<MetadataRecord> records) {
     List<MetadataRecord> all = new ArrayList<>();
     Map<Uuid, List<MetadataRecord.LeaderAndIsr>> led = new LinkedHashMap<>();
-    for (MetadataRecord fact : facts) {
-      if (fact instanceof MetadataRecord.PartitionChanged changed && isLedOtherwiseOnly(changed)) {
+    for (MetadataRecord record : records) {
+      if (record instanceof MetadataRecord.PartitionChanged changed
+          && isLedOtherwiseOnly(changed)) {
         PartitionImage after = changed.state();
         led.computeIfAbsent(changed.topicId(), id -> new ArrayList<>())
             .add(
@@ -254,7 +255,7 @@ public final class Elections {
                     after.partitionEpoch(),
                     after.doubted()));
       } else {
-        all.add(fact);
+        all.add(record);
       }
     }
     led.forEach(
@@ -262,9 +263,9 @@ public final class Elections {
     return all;
   }
 
-  private boolean isLedOtherwiseOnly(MetadataRecord.PartitionChanged fact) {
-    PartitionImage before = image.partition(fact.topicId(), fact.partition()).orElseThrow();
-    PartitionImage after = fact.state();
+  private boolean isLedOtherwiseOnly(MetadataRecord.PartitionChanged record) {
+    PartitionImage before = image.partition(record.topicId(), record.partition()).orElseThrow();
+    PartitionImage after = record.state();
     return after.replicas().equals(before.replicas())
         && after.directories().equals(before.directories())
         && after.lastKnownElr().equals(before.lastKnownElr())

@@ -25,8 +25,8 @@ import org.apache.kafka.common.Uuid;
  *       allows unclean elections, comes the first online replica among those last in sync, or else
  *       among all. That replica may lack acknowledged records. After a restore of the cluster
  *       metadata, all replicas are compared first.
- *   <li>A replica whose directory is full does not lead if a replica in sync has room. That holds
- *       even if it leads already, or is preferred.
+ *   <li>A replica whose directory is full does not lead if a replica in sync has free space. That
+ *       holds even if it leads already, or is preferred.
  *   <li>If the leader is online, all in-sync replicas are online. If no replica can lead, the
  *       in-sync replicas stay as they are: their list is never empty. If all of them are in doubt,
  *       the eligible replicas are in sync instead. Without eligible replicas, the doubt stays as
@@ -36,8 +36,8 @@ import org.apache.kafka.common.Uuid;
  *       they are the eligible replicas.
  *   <li>The partition epoch grows with each change, and with each proposal of a leader; the leader
  *       epoch with each change of the leader, when an assigned replica goes, and when a replica is
- *       damaged, so that no leader relies on that replica's earlier position.
- *   <li>A replica whose data was found damaged is neither in sync nor eligible if another one is,
+ *       corrupt, so that no leader relies on that replica's earlier position.
+ *   <li>A replica whose data was found corrupt is neither in sync nor eligible if another one is,
  *       and leads nothing, not even uncleanly.
  *   <li>A reassignment is complete when all added replicas are in sync, and as many of those that
  *       stay as {@code min.insync.replicas} asks for. If there will be fewer replicas than before,
@@ -138,7 +138,7 @@ public final class PartitionChange {
     return this;
   }
 
-  /** A replica's data was found damaged. */
+  /** A replica's data was found corrupt. */
   PartitionChange losing(int broker) {
     leadingAnew |= !before.isLost(broker);
     return inDirectory(broker, PartitionImage.LOST);
@@ -192,16 +192,16 @@ public final class PartitionChange {
     return this;
   }
 
-  /** The change as a fact; empty if all stays as it is. */
-  public Optional<MetadataRecord> fact() {
+  /** The change as a metadata record; empty if all stays as it is. */
+  public Optional<MetadataRecord> record() {
     PartitionImage next = next();
     return next.equals(before)
         ? Optional.empty()
         : Optional.of(new MetadataRecord.PartitionChanged(topic.id(), number, next));
   }
 
-  /** Like {@link #fact}, but only if the partition gets a new leader. */
-  Optional<MetadataRecord> electedFact() {
+  /** Like {@link #record}, but only if the partition gets a new leader. */
+  Optional<MetadataRecord> electedRecord() {
     PartitionImage next = next();
     return next.leader() == before.leader() || next.leader() == PartitionImage.NO_LEADER
         ? Optional.empty()

@@ -32,23 +32,23 @@ public record RestorePreferredLeaders(int most)
   @Override
   public Decision<Restored> decide(ClusterImage image, long nowMs) {
     Elections elections = new Elections(image);
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     int possible = 0;
     for (TopicImage topic : image.topics().values()) {
       for (int number : new TreeMap<>(topic.partitions()).keySet()) {
         if (canBeRestored(elections, topic, number)) {
           possible++;
-          if (facts.size() < most) {
+          if (records.size() < most) {
             new PartitionChange(elections, topic, number)
                 .electing(PartitionChange.Election.PREFERRED)
-                .electedFact()
-                .ifPresent(facts::add);
+                .electedRecord()
+                .ifPresent(records::add);
           }
         }
       }
     }
     return new Decision<>(
-        elections.inShort(facts), new Restored(facts.size(), possible - facts.size()));
+        elections.inShort(records), new Restored(records.size(), possible - records.size()));
   }
 
   private static boolean canBeRestored(Elections elections, TopicImage topic, int number) {

@@ -8,16 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The first facts of a cluster that goes on with metadata from a backup. The in-sync replicas in
- * the backup say nothing about later records. So no replica leads before {@link ElectNewest} has
- * compared them all.
+ * The first metadata records of a cluster that goes on with metadata from a backup. The in-sync
+ * replicas in the backup say nothing about later records. So no replica leads before {@link
+ * ElectNewest} has compared them all.
  */
 public final class RestoredMetadata {
   private RestoredMetadata() {}
 
-  /** The facts by which partitions wait for the comparison. A single replica needs none. */
-  public static List<MetadataRecord> facts(ClusterImage image) {
-    List<MetadataRecord> facts = new ArrayList<>();
+  /**
+   * The metadata records by which partitions wait for the comparison. A single replica needs none.
+   */
+  public static List<MetadataRecord> records(ClusterImage image) {
+    List<MetadataRecord> records = new ArrayList<>();
     for (TopicImage topic : image.topics().values()) {
       List<MetadataRecord.LeaderAndIsr> waiting = new ArrayList<>();
       topic
@@ -29,10 +31,10 @@ public final class RestoredMetadata {
                 }
               });
       if (!waiting.isEmpty()) {
-        facts.add(new MetadataRecord.LeadersChanged(topic.id(), waiting));
+        records.add(new MetadataRecord.LeadersChanged(topic.id(), waiting));
       }
     }
-    return facts;
+    return records;
   }
 
   /** The partition without a leader until its replicas were compared. */

@@ -15,13 +15,13 @@ public final class UncleanElections {
   /**
    * The number of partitions that get a leader which was neither in sync nor eligible before.
    *
-   * @param before the image that the facts were decided on
+   * @param before the image that the metadata records were decided on
    */
-  public static int among(List<MetadataRecord> facts, ClusterImage before) {
+  public static int among(List<MetadataRecord> records, ClusterImage before) {
     long unclean = 0;
-    for (MetadataRecord fact : facts) {
+    for (MetadataRecord record : records) {
       unclean +=
-          switch (fact) {
+          switch (record) {
             case MetadataRecord.PartitionChanged(var topic, var number, var next) ->
                 count(before, topic, Stream.of(new Elected(number, next.leader())));
             case MetadataRecord.LeadersChanged(var topic, var partitions) ->

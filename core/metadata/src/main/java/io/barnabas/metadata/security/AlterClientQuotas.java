@@ -37,12 +37,12 @@ public record AlterClientQuotas(List<Alteration> alterations, boolean validateOn
     Map<ClientQuotaEntity, List<Alteration>> byEntity = new LinkedHashMap<>();
     alterations.forEach(
         one -> byEntity.computeIfAbsent(one.entity(), e -> new ArrayList<>()).add(one));
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     List<EntityResult> results = new ArrayList<>();
     byEntity.forEach(
         (entity, several) -> {
           try {
-            facts.addAll(alter(image, entity, several));
+            records.addAll(alter(image, entity, several));
             results.add(new EntityResult(entity, Errors.NONE, Optional.empty()));
           } catch (ApiException e) {
             results.add(
@@ -52,7 +52,7 @@ public record AlterClientQuotas(List<Alteration> alterations, boolean validateOn
                     Optional.ofNullable(ErrorMessages.messageOf(e))));
           }
         });
-    return new Decision<>(validateOnly ? List.of() : facts, results);
+    return new Decision<>(validateOnly ? List.of() : records, results);
   }
 
   private static List<MetadataRecord> alter(
@@ -65,15 +65,15 @@ public record AlterClientQuotas(List<Alteration> alterations, boolean validateOn
     Map<String, Double> before =
         Optional.<Map<String, Double>>ofNullable(image.security().quotas().get(entity))
             .orElse(Map.of());
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     for (Op op : ops) {
       op.value().ifPresent(value -> keys.validate(op.key(), value));
       Optional<Double> old = Optional.ofNullable(before.get(op.key()));
       if (!old.equals(op.value())) {
-        facts.add(new MetadataRecord.QuotaChanged(entity, op.key(), op.value()));
+        records.add(new MetadataRecord.QuotaChanged(entity, op.key(), op.value()));
       }
     }
-    return facts;
+    return records;
   }
 
   /** The change of one entity. */

@@ -15,9 +15,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Decides a client's rights as Apache Kafka's StandardAuthorizer does. Super users may do
+ * Decides a client's permissions as Apache Kafka's StandardAuthorizer does. Super users may do
  * everything. One rule that denies goes before all rules that allow. Nothing is allowed without a
- * rule. A pure function of the access rules.
+ * rule. A pure function of the ACLs.
  *
  * @param superUsers principals such as User:admin
  * @param allowsWithoutRules whether resources that no rule names are open to all. Unlike in Kafka,
@@ -111,7 +111,7 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
                 : new Verdict(isOpen(type), Reason.NO_RULES));
   }
 
-  /** A right on a user or on a delegation token lets a client log in as another user. */
+  /** An operation on a user or on a delegation token lets a client authenticate as another user. */
   private boolean isOpen(ResourceType type) {
     return allowsWithoutRules && type != ResourceType.USER && type != ResourceType.DELEGATION_TOKEN;
   }

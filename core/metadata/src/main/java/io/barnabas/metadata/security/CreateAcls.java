@@ -21,7 +21,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Adds access rules, each separately. A rule that exists already is not added again.
+ * Adds ACLs, each separately. A rule that exists already is not added again.
  *
  * @param newIds an id for each new rule
  */
@@ -36,13 +36,13 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
   @Override
   public Decision<List<Result>> decide(ClusterImage image, long nowMs) {
     Set<AclBinding> present = new HashSet<>(image.security().acls().values());
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     List<Result> results = new ArrayList<>();
     for (AclBinding binding : bindings) {
       try {
         validate(binding);
         if (present.add(binding)) {
-          facts.add(new MetadataRecord.AclAdded(newIds.get(), binding));
+          records.add(new MetadataRecord.AclAdded(newIds.get(), binding));
         }
         results.add(new Result(Errors.NONE, Optional.empty()));
       } catch (ApiException e) {
@@ -50,14 +50,14 @@ public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
             new Result(Errors.forException(e), Optional.ofNullable(ErrorMessages.messageOf(e))));
       }
     }
-    return new Decision<>(facts, results);
+    return new Decision<>(records, results);
   }
 
   private static void validate(AclBinding binding) {
     ResourcePattern pattern = binding.pattern();
     // The library refuses ANY and MATCH itself.
     if (binding.isUnknown()) {
-      throw new InvalidRequestException("The rule is of a kind that the controller does not know");
+      throw new InvalidRequestException("The ACL is of a kind that the controller does not know");
     }
     if (pattern.name().isEmpty()) {
       throw new InvalidRequestException("Invalid empty resource name");

@@ -16,8 +16,8 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Creates a delegation token. Each user that can log in may ask for tokens, and each node keeps all
- * of them in memory. So their number and their size are limited.
+ * Creates a delegation token. Each user that can authenticate may ask for tokens, and each node
+ * keeps all of them in memory. So their number and their size are limited.
  *
  * @param id new, and drawn at random
  * @param periodMs the token ends after this time, unless it is renewed; 1 or more
@@ -36,7 +36,7 @@ public record CreateDelegationToken(
 
   /**
    * One user alone cannot take the room of all others. With the limits of a token, this also keeps
-   * an answer with all tokens of a requester below 1 MB. Only the requester is charged, so that no
+   * a response with all tokens of a requester below 1 MB. Only the requester is charged, so that no
    * user can fill the room of another by naming it as a renewer.
    */
   static final int MAX_TOKENS_OF_REQUESTER = 1_000;
@@ -51,7 +51,7 @@ public record CreateDelegationToken(
     renewers = List.copyOf(renewers);
   }
 
-  /** Whether all nodes that may be in the cluster can read the facts of tokens. */
+  /** Whether all nodes that may be in the cluster can read the metadata records of tokens. */
   public static boolean isPossible(ClusterImage image) {
     return Features.release(image) >= ReleaseLevels.DELEGATION_TOKENS;
   }

@@ -16,7 +16,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Removes the access rules that match any of the filters. */
+/** Removes the ACLs that match any of the filters. */
 public record DeleteAcls(List<AclBindingFilter> filters)
     implements Command<List<DeleteAcls.FilterResult>> {
   /** The response repeats an ACL for each filter that matches it. The image bounds the rest. */
@@ -54,9 +54,9 @@ public record DeleteAcls(List<AclBindingFilter> filters)
       }
       results.add(new FilterResult(Errors.NONE, Optional.empty(), matching));
     }
-    List<MetadataRecord> facts = new ArrayList<>();
-    removed.forEach(id -> facts.add(new MetadataRecord.AclRemoved(id)));
-    return new Decision<>(facts, results);
+    List<MetadataRecord> records = new ArrayList<>();
+    removed.forEach(id -> records.add(new MetadataRecord.AclRemoved(id)));
+    return new Decision<>(records, results);
   }
 
   /** A character takes up to three bytes in the response. */

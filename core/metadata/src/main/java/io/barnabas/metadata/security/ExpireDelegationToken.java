@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Ends a delegation token after a period. The answer is the token's new end.
+ * Ends a delegation token after a period. The response is the token's new end.
  *
  * @param user asks for the change
  * @param isOperator whether the user may remove the tokens of all users
@@ -18,7 +18,7 @@ public record ExpireDelegationToken(String id, String user, boolean isOperator, 
     implements Command<Long> {
   /**
    * The client id with which an operator removes the tokens of other users. Other clients get the
-   * answers of Apache Kafka, which refuses even super users.
+   * responses of Apache Kafka, which refuses even super users.
    */
   public static final String OPERATOR_CLIENT_ID = "barnabas-tokens";
 

@@ -30,7 +30,7 @@ final class HostPatterns {
   }
 
   /**
-   * Checks the host of an access rule: any text, but a range of addresses must be one.
+   * Checks the host of an ACL: any text, but a range of addresses must be one.
    *
    * @throws InvalidRequestException with a sentence for the client
    */
@@ -57,7 +57,7 @@ final class HostPatterns {
   }
 
   /**
-   * Whether the host of an access rule includes a client's address.
+   * Whether the host of an ACL includes a client's address.
    *
    * @param host * for all, an address, or a range such as 10.0.0.0/8
    * @param address of the client, as text

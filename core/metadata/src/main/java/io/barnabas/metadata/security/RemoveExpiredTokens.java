@@ -7,17 +7,17 @@ import io.barnabas.metadata.MetadataRecord;
 import java.util.List;
 import java.util.Optional;
 
-/** Removes the delegation tokens that have expired. The answer is their number. */
+/** Removes the delegation tokens that have expired. The response is their number. */
 public record RemoveExpiredTokens() implements Command<Integer> {
   @Override
   public Decision<Integer> decide(ClusterImage image, long nowMs) {
-    List<MetadataRecord> facts =
+    List<MetadataRecord> records =
         image.security().delegationTokens().entrySet().stream()
             .filter(entry -> entry.getValue().hasExpired(nowMs))
             .<MetadataRecord>map(
                 entry ->
                     new MetadataRecord.DelegationTokenChanged(entry.getKey(), Optional.empty()))
             .toList();
-    return new Decision<>(facts, facts.size());
+    return new Decision<>(records, records.size());
   }
 }

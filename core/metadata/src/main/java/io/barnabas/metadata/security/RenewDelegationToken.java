@@ -5,7 +5,7 @@ import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 
 /**
- * Lets a delegation token count for a period from now on. The answer is the token's new end.
+ * Lets a delegation token count for a period from now on. The response is the token's new end.
  *
  * @param user asks for the change
  * @param periodMs 1 or more

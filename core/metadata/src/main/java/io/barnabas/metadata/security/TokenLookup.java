@@ -31,7 +31,7 @@ record TokenLookup(String id, DelegationTokenImage token) {
     }
   }
 
-  /** The decision that the token ends after a period. Its answer is the time of that end. */
+  /** The decision that the token ends after a period. Its response is the time of that end. */
   Decision<Long> expireIn(long periodMs, long nowMs) {
     DelegationTokenImage changed = token.expiringIn(periodMs, nowMs);
     return new Decision<>(

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.ConfigDef;
 public record BrokerSettings(ConfigDef changeable, Set<String> atStart) {
   private static final String LISTENER = "listener.name.";
 
-  /** An answer names at most so many settings, and only counts the rest. */
+  /** A response names at most so many settings, and only counts the rest. */
   private static final int MAX_NAMED = 5;
 
   /** Copies the names. */

@@ -89,14 +89,15 @@ public final class ClientMetricsSettings {
             List.of(),
             ValidList.anyNonDuplicateValues(true, false),
             MEDIUM,
-            "Which clients are meant, as name=regular expression; all of them must match.")
+            "The clients that the subscription selects, as name=regular expression; all"
+                + " of them must match.")
         .define(
             METRICS,
             LIST,
             List.of(),
             ValidList.anyNonDuplicateValues(true, false),
             MEDIUM,
-            "How the names of the metrics begin; * stands for all.");
+            "The prefixes of the metrics' names; * stands for all.");
   }
 
   /**

@@ -106,21 +106,21 @@ final class GroupSettingDefinitions {
         5_000,
         atLeast(1),
         MEDIUM,
-        "How often members of the group are told to report." + notYet);
+        "The heartbeat interval of the group's members." + notYet);
     d.define(
         kind + ".session.timeout.ms",
         INT,
         45_000,
         atLeast(1),
         MEDIUM,
-        "How long a member of the group may be silent before it is taken for gone." + notYet);
+        "How long a member may send no heartbeat before it is removed from the group." + notYet);
     d.define(
         kind + ".assignment.interval.ms",
         INT,
         1_000,
         atLeast(0),
         MEDIUM,
-        "The least time between two assignments of the group's partitions." + notYet);
+        "The minimum time between two assignments of the group's partitions." + notYet);
     d.defineInternal(
         kind + ".assignor.offload.enable",
         BOOLEAN,
@@ -137,21 +137,21 @@ final class GroupSettingDefinitions {
         30_000,
         atLeast(1_000),
         MEDIUM,
-        "How long a consumer keeps a record before another may get it." + NOT_YET);
+        "How long a consumer holds the lock on a record before another may acquire it." + NOT_YET);
     d.define(
         "share.delivery.count.limit",
         INT,
         5,
         atLeast(2),
         MEDIUM,
-        "How often a record is given out at most." + NOT_YET);
+        "The maximum number of delivery attempts for a record." + NOT_YET);
     d.define(
         "share.partition.max.record.locks",
         INT,
         2_000,
         atLeast(100),
         MEDIUM,
-        "How many records of a partition may be with consumers at a time." + NOT_YET);
+        "The maximum number of in-flight records of a partition." + NOT_YET);
     d.define(
         "share.auto.offset.reset",
         STRING,
@@ -167,14 +167,14 @@ final class GroupSettingDefinitions {
         "read_uncommitted",
         in("read_committed", "read_uncommitted"),
         MEDIUM,
-        "Whether the group gets only records of transactions that were committed." + NOT_YET);
+        "Whether the group reads only committed transactional records." + NOT_YET);
     d.define(
         "share.renew.acknowledge.enable",
         BOOLEAN,
         true,
         null,
         MEDIUM,
-        "Whether a consumer may ask to keep a record for longer." + NOT_YET);
+        "Whether a consumer may renew its lock on a record." + NOT_YET);
   }
 
   private static void checkReset(String name, Object value) {
@@ -208,7 +208,7 @@ final class GroupSettingDefinitions {
         0,
         atLeast(0),
         MEDIUM,
-        "How many further copies of its state each task has.");
+        "The number of standby replicas of each task.");
     d.define(
         "streams.initial.rebalance.delay.ms",
         INT,
@@ -222,7 +222,7 @@ final class GroupSettingDefinitions {
         List.of(),
         ConfigDef.ValidList.anyNonDuplicateValues(true, false),
         LOW,
-        "The client tags over which copies of a task's state are spread." + NO_EFFECT);
+        "The client tags over which standby replicas are spread." + NO_EFFECT);
     d.define(
         "streams.assignor.name",
         STRING,
@@ -236,7 +236,7 @@ final class GroupSettingDefinitions {
         60_000,
         atLeast(1),
         MEDIUM,
-        "How often members tell how far their tasks are." + NO_EFFECT);
+        "How often members report their task offsets." + NO_EFFECT);
     d.defineInternal(
         "streams.num.warmup.replicas",
         INT,
@@ -250,7 +250,7 @@ final class GroupSettingDefinitions {
         10_000L,
         atLeast(0),
         MEDIUM,
-        "How far behind a copy may be to take over its task." + NO_EFFECT);
+        "The maximum lag at which a standby replica may take over its task." + NO_EFFECT);
   }
 
   private static void deadLetters(ConfigDef d) {
@@ -260,13 +260,14 @@ final class GroupSettingDefinitions {
         "",
         null,
         MEDIUM,
-        "Where records go that could not be worked on; empty for nowhere." + NOT_YET);
+        "The dead-letter topic for records that could not be processed; empty for none." + NOT_YET);
     d.define(
         "errors.deadletterqueue.copy.record.enable",
         BOOLEAN,
         false,
         null,
         MEDIUM,
-        "Whether the whole record goes there, or only a reference to it." + NOT_YET);
+        "Whether the dead-letter topic gets the whole record, or only a reference to it."
+            + NOT_YET);
   }
 }

@@ -49,33 +49,32 @@ final class TopicSettingDefinitions {
         1,
         atLeast(1),
         MEDIUM,
-        "How many replicas must be in sync for a record to be taken from a producer with"
-            + " acks=all.");
+        "The minimum size of the ISR at which a write with acks=all is accepted.");
     d.define(
         "flush.messages",
         LONG,
         1L,
         atLeast(1),
         HIGH,
-        "1: a record is acknowledged when it is on disk; one flush serves all records that wait."
-            + " More: so many records of a partition, less one, may be acknowledged and not yet on"
-            + " disk. 9223372036854775807: the operating system decides when records get there, and"
-            + " what it has not written is lost with the power.");
+        "1: a record is acknowledged after fsync; one fsync covers all waiting records."
+            + " N: up to N-1 records of a partition may be acknowledged before fsync."
+            + " 9223372036854775807: the operating system decides when to flush, and a power"
+            + " loss loses what is only in the page cache.");
     d.define(
         "flush.ms",
         LONG,
         Long.MAX_VALUE,
         atLeast(0),
         MEDIUM,
-        "How long a record may be acknowledged and not yet on disk, where flush.messages is more"
+        "How long an acknowledged record may wait for fsync, where flush.messages is more"
             + " than 1.");
     d.define(
         "unclean.leader.election.enable",
         BOOLEAN,
         false,
         MEDIUM,
-        "Whether a replica that may lack acknowledged records leads if no other is left: the"
-            + " partition can be used again, and the records are lost.");
+        "Whether a replica outside the ISR may become leader if no other is left. The"
+            + " partition becomes available, and acknowledged records may be lost.");
   }
 
   private static ConfigDef.Validator only(Object value, String reason) {
@@ -95,14 +94,15 @@ final class TopicSettingDefinitions {
         WEEK_MS,
         atLeast(-1),
         MEDIUM,
-        "How long records are kept, where the clean-up policy has delete; -1 means for ever.");
+        "How long records are kept, where cleanup.policy has delete; -1 means no limit.");
     d.define(
         "retention.bytes",
         LONG,
         -1L,
         atLeast(-1),
         MEDIUM,
-        "How much of each partition is kept, where the clean-up policy has delete; -1 means all.");
+        "How much of each partition is kept, where cleanup.policy has delete; -1 means no"
+            + " limit.");
     d.define(
         "file.delete.delay.ms",
         LONG,
@@ -119,22 +119,22 @@ final class TopicSettingDefinitions {
         "delete",
         ConfigDef.ValidList.in("compact", "delete"),
         MEDIUM,
-        "What is done with old records: delete removes them by age and size; compact keeps the"
-            + " newest of each key, and takes only records that have one; or both.");
+        "What is done with old records: delete removes them by age and size; compact"
+            + " keeps the newest of each key, and rejects records without a key; or both.");
     d.define(
         "delete.retention.ms",
         LONG,
         DAY_MS,
         atLeast(0),
         LOW,
-        "How long a record that deletes its key is kept in a compacted topic.");
+        "How long a tombstone is kept in a compacted topic.");
     d.define(
         "min.cleanable.dirty.ratio",
         DOUBLE,
         0.5,
         DecimalRange.between(0, 1),
         LOW,
-        "How much of a partition must be uncompacted before it is compacted.");
+        "The dirty ratio at which a partition is compacted.");
     d.define(
         "min.compaction.lag.ms",
         LONG,
@@ -153,14 +153,19 @@ final class TopicSettingDefinitions {
 
   private static void records(ConfigDef d) {
     d.define(
-        "max.message.bytes", INT, MIB + 12, atLeast(0), MEDIUM, "The largest batch of records.");
+        "max.message.bytes",
+        INT,
+        MIB + 12,
+        atLeast(0),
+        MEDIUM,
+        "The maximum size of a record batch.");
     d.define(
         "max.decompressed.message.bytes",
         INT,
         100 * MIB,
         atLeast(1),
         LOW,
-        "What a compressed batch may unpack to; a larger one is refused.");
+        "The maximum decompressed size of a batch; a larger one is rejected.");
     d.define(
         "compression.type",
         STRING,
@@ -174,7 +179,7 @@ final class TopicSettingDefinitions {
         "CreateTime",
         in("CreateTime", "LogAppendTime"),
         MEDIUM,
-        "Whose time a record has: the producer's or the broker's.");
+        "Whether a record has the producer's timestamp or the broker's append time.");
     d.define(
         "message.timestamp.before.max.ms",
         LONG,
@@ -198,29 +203,29 @@ final class TopicSettingDefinitions {
         1024 * MIB,
         atLeast(MIB),
         MEDIUM,
-        "The size at which a partition's log begins a new file.");
+        "The size at which a partition's log rolls a new segment.");
     d.define(
         "segment.ms",
         LONG,
         WEEK_MS,
         atLeast(1),
         MEDIUM,
-        "The age at which a partition's log begins a new file.");
+        "The age at which a partition's log rolls a new segment.");
     d.define(
         "segment.jitter.ms",
         LONG,
         0L,
         atLeast(0),
         LOW,
-        "How much earlier than segment.ms a partition's log may begin a new file, so that not"
-            + " all partitions do it at once.");
+        "How much earlier than segment.ms a partition's log may roll a new segment, so"
+            + " that not all partitions roll at once.");
     d.define(
         "segment.index.bytes",
         INT,
         10 * MIB,
         atLeast(4),
         LOW,
-        "The size of an index at which a partition's log begins a new file.");
+        "The size of an index at which a partition's log rolls a new segment.");
     d.define(
         "index.interval.bytes",
         INT,
@@ -234,7 +239,7 @@ final class TopicSettingDefinitions {
         false,
         only(false, "files grow as records come"),
         LOW,
-        "Whether files have their final size from the start: never.");
+        "Whether segment files are preallocated: never.");
   }
 
   private static void throttles(ConfigDef d) {
@@ -244,8 +249,9 @@ final class TopicSettingDefinitions {
         "",
         throttledReplicas(),
         MEDIUM,
-        "The replicas whose sending to followers counts for leader.replication.throttled.rate of"
-            + " their brokers: partition:broker,partition:broker,... or * for all.");
+        "The replicas whose traffic to followers counts for"
+            + " leader.replication.throttled.rate of their brokers:"
+            + " partition:broker,partition:broker,... or * for all.");
     d.define(
         "follower.replication.throttled.replicas",
         LIST,
@@ -269,7 +275,8 @@ final class TopicSettingDefinitions {
         level,
         only(level, "records are compressed at the usual level"),
         LOW,
-        "The level of %s where compression.type is that: always the usual one.".formatted(type));
+        "The level of %s where compression.type is that: always the default level."
+            .formatted(type));
   }
 
   /** Programs set these settings to the values that hold without tiered storage. */
@@ -287,7 +294,7 @@ final class TopicSettingDefinitions {
         false,
         only(false, "there are no share groups yet"),
         LOW,
-        "Whether share groups may write records here that they gave up: never.");
+        "Whether share groups may use this topic for dead letters: never.");
   }
 
   private static void noTiers(ConfigDef d, String name, Object value) {
@@ -297,7 +304,7 @@ final class TopicSettingDefinitions {
         value,
         only(value, "there is no tiered storage"),
         LOW,
-        "A setting of tiered storage, which is not here.");
+        "A setting of tiered storage, which is not supported.");
   }
 
   private static ConfigDef.Validator throttledReplicas() {

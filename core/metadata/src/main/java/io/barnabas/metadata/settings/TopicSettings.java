@@ -117,7 +117,7 @@ public final class TopicSettings {
   }
 
   /**
-   * The values that a topic of this name inherits. An internal topic is always forced before each
+   * The values that a topic of this name inherits. An internal topic is always fsynced before each
    * acknowledgement.
    */
   public static Map<String, String> inheritedBy(String topic, Map<String, String> inherited) {

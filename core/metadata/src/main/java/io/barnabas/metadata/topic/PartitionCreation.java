@@ -30,7 +30,7 @@ final class PartitionCreation {
   private final CreatePartitions command;
   private final ReplicaPlacer placer;
   private final Elections elections;
-  private final List<MetadataRecord> facts = new ArrayList<>();
+  private final List<MetadataRecord> records = new ArrayList<>();
   private int partitionsAdded;
 
   PartitionCreation(ClusterImage image, CreatePartitions command) {
@@ -52,7 +52,7 @@ final class PartitionCreation {
       }
     }
     return new Decision<>(
-        command.validateOnly() ? List.of() : facts, List.copyOf(results.values()));
+        command.validateOnly() ? List.of() : records, List.copyOf(results.values()));
   }
 
   private TopicResult result(Growth growth, long mentions) {
@@ -104,7 +104,7 @@ final class PartitionCreation {
     partitionsAdded += additional;
     for (int i = 0; i < additional; i++) {
       int number = existing + i;
-      facts.add(
+      records.add(
           new MetadataRecord.PartitionAdded(
               topic.id(), number, ManualAssignment.newPartition(elections, number, placed.get(i))));
     }

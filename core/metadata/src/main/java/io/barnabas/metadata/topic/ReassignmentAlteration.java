@@ -28,9 +28,9 @@ final class ReassignmentAlteration {
 
   private final AlterPartitionReassignments command;
   private final Elections elections;
-  private final List<MetadataRecord> facts = new ArrayList<>();
+  private final List<MetadataRecord> records = new ArrayList<>();
 
-  /** Changes with each fact, as a request may name a partition twice. */
+  /** Changes with each metadata record, as a request may name a partition twice. */
   private ClusterImage image;
 
   ReassignmentAlteration(ClusterImage image, AlterPartitionReassignments command) {
@@ -40,7 +40,7 @@ final class ReassignmentAlteration {
   }
 
   Decision<List<Result>> decide() {
-    return new Decision<>(facts, command.targets().stream().map(this::result).toList());
+    return new Decision<>(records, command.targets().stream().map(this::result).toList());
   }
 
   private Result result(Target target) {
@@ -55,14 +55,14 @@ final class ReassignmentAlteration {
     }
   }
 
-  private void add(MetadataRecord fact) {
-    if (facts.size() == MAX_CHANGES) {
+  private void add(MetadataRecord record) {
+    if (records.size() == MAX_CHANGES) {
       throw new PolicyViolationException(
           "Excessively large number of partitions per request: at most %s at once."
               .formatted(MAX_CHANGES));
     }
-    facts.add(fact);
-    image = image.apply(List.of(fact));
+    records.add(record);
+    image = image.apply(List.of(record));
   }
 
   private Optional<MetadataRecord> change(Target target) {
@@ -84,7 +84,7 @@ final class ReassignmentAlteration {
         .replicas()
         .map(wanted -> move(change, partition, wanted))
         .orElseGet(() -> cancel(change, partition, name, elections.rules(topic).unclean()))
-        .fact();
+        .record();
   }
 
   private PartitionChange move(

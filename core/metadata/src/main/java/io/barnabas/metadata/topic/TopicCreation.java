@@ -38,7 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Decides one {@link CreateTopics}. For one use. */
 final class TopicCreation {
-  /** How many partitions one request may add, so that the facts of one stay small. */
+  /** How many partitions one request may add, so that the metadata records of one stay small. */
   static final int MAX_PARTITIONS_PER_REQUEST = 10_000;
 
   /** More draws than an honest source of ids ever needs. */
@@ -57,7 +57,7 @@ final class TopicCreation {
   private final Elections elections;
   private final Map<String, String> namesByUnified = new HashMap<>();
   private final Set<Uuid> newIds = new HashSet<>();
-  private final List<MetadataRecord> facts = new ArrayList<>();
+  private final List<MetadataRecord> records = new ArrayList<>();
   private int partitionsAdded;
 
   TopicCreation(ClusterImage image, CreateTopics command) {
@@ -80,7 +80,7 @@ final class TopicCreation {
       }
     }
     return new Decision<>(
-        command.validateOnly() ? List.of() : facts, List.copyOf(results.values()));
+        command.validateOnly() ? List.of() : records, List.copyOf(results.values()));
   }
 
   /** Only names with a dot or underscore can be taken for one another. */
@@ -123,7 +123,7 @@ final class TopicCreation {
     if (Topic.hasCollisionChars(topic.name())) {
       namesByUnified.put(Topic.unifyCollisionChars(topic.name()), topic.name());
     }
-    addFacts(topic.name(), id, placed, configs);
+    addRecords(topic.name(), id, placed, configs);
     return new TopicResult(
         topic.name(),
         command.validateOnly() ? Optional.empty() : Optional.of(id),
@@ -134,18 +134,18 @@ final class TopicCreation {
         TopicSettings.effective(configs, command.defaults().settings()));
   }
 
-  private void addFacts(
+  private void addRecords(
       String name, Uuid id, List<List<Integer>> placed, Map<String, String> configs) {
-    facts.add(new MetadataRecord.TopicCreated(name, id));
+    records.add(new MetadataRecord.TopicCreated(name, id));
     for (int i = 0; i < placed.size(); i++) {
-      facts.add(
+      records.add(
           new MetadataRecord.PartitionAdded(
               id, i, ManualAssignment.newPartition(elections, i, placed.get(i))));
     }
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
     configs.forEach(
         (setting, value) ->
-            facts.add(new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
+            records.add(new MetadataRecord.ConfigChanged(resource, setting, Optional.of(value))));
   }
 
   private void checkName(String name) {

@@ -39,20 +39,20 @@ final class TopicDeletion {
         results.add(refused(topic.name(), topic.id(), e));
       }
     }
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     mentions.forEach(
         (topic, count) -> {
           Optional<String> name = Optional.of(topic.name());
           try {
             checkMentions(count);
             quota.take(topic.partitions().size());
-            facts.add(new MetadataRecord.TopicDeleted(topic.id()));
+            records.add(new MetadataRecord.TopicDeleted(topic.id()));
             results.add(new TopicResult(name, topic.id(), Errors.NONE, Optional.empty()));
           } catch (ApiException e) {
             results.add(refused(name, topic.id(), e));
           }
         });
-    return new Decision<>(facts, results);
+    return new Decision<>(records, results);
   }
 
   /** A topic named in two ways is not deleted: the client is confused about which it means. */

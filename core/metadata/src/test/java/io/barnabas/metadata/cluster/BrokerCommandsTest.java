@@ -41,7 +41,7 @@ class BrokerCommandsTest {
     AllocateProducerIds command = new AllocateProducerIds(1, 1);
     Decision<Block> first = command.decide(image, 0);
     assertThat(first.answer()).isEqualTo(new Block(Errors.NONE, Optional.empty(), 0, 1000));
-    Decision<Block> second = command.decide(image.apply(first.facts()), 0);
+    Decision<Block> second = command.decide(image.apply(first.records()), 0);
     assertThat(second.answer().firstId()).isEqualTo(1000);
   }
 
@@ -50,7 +50,7 @@ class BrokerCommandsTest {
     for (AllocateProducerIds stranger :
         List.of(new AllocateProducerIds(2, 1), new AllocateProducerIds(1, 0))) {
       Decision<Block> decision = stranger.decide(ofBrokers(1), 0);
-      assertThat(decision.facts()).isEmpty();
+      assertThat(decision.records()).isEmpty();
       assertThat(decision.answer().error()).isEqualTo(Errors.STALE_BROKER_EPOCH);
       assertThat(decision.answer().length()).isZero();
     }
@@ -63,22 +63,22 @@ class BrokerCommandsTest {
     AllocateProducerIds command = new AllocateProducerIds(1, 1);
     Decision<Block> decision = command.decide(image, 0);
     assertThat(decision.answer().firstId()).isEqualTo(last);
-    Decision<Block> after = command.decide(image.apply(decision.facts()), 0);
+    Decision<Block> after = command.decide(image.apply(decision.records()), 0);
     assertThat(after.answer().error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
-    assertThat(after.facts()).isEmpty();
+    assertThat(after.records()).isEmpty();
   }
 
   @Test
   void anIncarnationKeepsItsEpochAndTheNextGetsAHigherOne() {
     ClusterImage empty = ClusterImage.empty("cluster");
     Decision<Registered> first = register(empty, new Uuid(1, 1));
-    ClusterImage joined = empty.apply(first.facts());
+    ClusterImage joined = empty.apply(first.records());
     Decision<Registered> again = register(joined, new Uuid(1, 1));
-    assertThat(again.facts()).isEmpty();
+    assertThat(again.records()).isEmpty();
     assertThat(again.answer()).isEqualTo(first.answer());
     Decision<Registered> restarted = register(joined, new Uuid(2, 2));
     assertThat(restarted.answer().epoch()).isGreaterThan(first.answer().epoch());
-    assertThat(joined.apply(restarted.facts()).brokers().get(3))
+    assertThat(joined.apply(restarted.records()).brokers().get(3))
         .isEqualTo(
             new MetadataRecord.BrokerImage(
                 3, restarted.answer().epoch(), new Uuid(2, 2), Optional.of("r"), List.of()));
@@ -88,7 +88,7 @@ class BrokerCommandsTest {
   void aBrokerComesFencedAndHandsOnWhatItsEarlierIncarnationLed() {
     ClusterImage image = Partitions.cluster("aaaa", "123 isr 123 led by 1", Map.of());
     Decision<Registered> decision = joining(1, 9, false, List.of()).decide(image, 0);
-    ClusterImage next = image.apply(decision.facts());
+    ClusterImage next = image.apply(decision.records());
     assertThat(next.broker(1).orElseThrow().fenced()).isTrue();
     assertThat(next.broker(1).orElseThrow().epoch()).isEqualTo(decision.answer().epoch());
     assertThat(Partitions.show(next)).isEqualTo("123 isr 23 led by 2");
@@ -102,16 +102,16 @@ class BrokerCommandsTest {
     long last = 0;
     for (int i = 1; i <= 3; i++) {
       Decision<Registered> first = joining(1, i, false, List.of()).decide(image, 0);
-      ClusterImage together = image.apply(first.facts());
+      ClusterImage together = image.apply(first.records());
       Decision<Registered> second = joining(1, 100 + i, false, List.of()).decide(together, 0);
-      together = together.apply(second.facts());
+      together = together.apply(second.records());
       assertThat(first.answer().epoch()).isGreaterThan(last);
       assertThat(second.answer().epoch()).isGreaterThan(first.answer().epoch());
       last = second.answer().epoch();
       // All of it may be one entry of the log, and so one version.
       image =
           together
-              .apply(new UnregisterBroker(1).decide(together, 0).facts())
+              .apply(new UnregisterBroker(1).decide(together, 0).records())
               .atVersion(image.version() + 1);
       assertThat(ImageCodec.decode(ImageCodec.encode(image))).isEqualTo(image);
     }
@@ -124,7 +124,7 @@ class BrokerCommandsTest {
     ClusterImage image = Partitions.cluster(brokers, "1 isr 1 led by 1", Map.of());
     assertThatThrownBy(() -> joining(1, 9, true, List.of()).decide(image, 0))
         .isInstanceOf(DuplicateBrokerRegistrationException.class);
-    assertThat(joining(1, 9, false, List.of()).decide(image, 0).facts()).isNotEmpty();
+    assertThat(joining(1, 9, false, List.of()).decide(image, 0).records()).isNotEmpty();
   }
 
   @ParameterizedTest
@@ -164,7 +164,7 @@ class BrokerCommandsTest {
             Optional.ofNullable(known.get(unforced)),
             false,
             false);
-    assertThat(Partitions.show(image.apply(command.decide(image, 0).facts()))).isEqualTo(after);
+    assertThat(Partitions.show(image.apply(command.decide(image, 0).records()))).isEqualTo(after);
   }
 
   /**
@@ -185,7 +185,7 @@ class BrokerCommandsTest {
                     used,
                     List.of(new AssignReplicasToDirs.Assignment(Partitions.TOPIC, 0, disk)))
                 .decide(image, 0)
-                .facts());
+                .records());
     assertThat(Partitions.of(image).leader()).isEqualTo(1);
     for (int i = 1; i <= 3; i++) {
       image = comes(image, new Uuid(6, i), -1, RegisterBroker.Files.OLD);
@@ -219,9 +219,9 @@ class BrokerCommandsTest {
                 false,
                 false)
             .decide(image, 0);
-    ClusterImage next = image.apply(joined.facts());
+    ClusterImage next = image.apply(joined.records());
     long epoch = joined.answer().epoch();
-    return next.apply(heartbeat(1, epoch, Long.MAX_VALUE).decide(next, 0).facts());
+    return next.apply(heartbeat(1, epoch, Long.MAX_VALUE).decide(next, 0).records());
   }
 
   @Test
@@ -229,11 +229,11 @@ class BrokerCommandsTest {
     ClusterImage image = Partitions.cluster("aaaa", "1 isr 1 led by 1", Map.of());
     RegisterBroker command =
         new RegisterBroker(1, new Uuid(2, 9), Optional.empty(), List.of(), List.of());
-    ClusterImage next = image.apply(command.decide(image, 0).facts());
+    ClusterImage next = image.apply(command.decide(image, 0).records());
     assertThat(next.broker(1).orElseThrow().isActive()).isTrue();
     assertThat(Partitions.show(next)).isEqualTo("1 isr 1 led by 1");
     assertThat(Partitions.of(next).leaderEpoch()).isEqualTo(6);
-    assertThat(command.decide(next, 0).facts()).isEmpty();
+    assertThat(command.decide(next, 0).records()).isEmpty();
   }
 
   @Test
@@ -242,7 +242,7 @@ class BrokerCommandsTest {
     ClusterImage image =
         ofBrokers(2).apply(List.of(new MetadataRecord.FeatureLevelSet("f", (short) 3)));
     ClusterImage taken =
-        image.apply(joining(7, 1, false, List.of(directory)).decide(image, 0).facts());
+        image.apply(joining(7, 1, false, List.of(directory)).decide(image, 0).records());
     assertThatThrownBy(() -> joining(8, 1, false, List.of(directory)).decide(taken, 0))
         .isInstanceOf(DuplicateBrokerRegistrationException.class);
     assertThatThrownBy(
@@ -291,11 +291,11 @@ class BrokerCommandsTest {
     }
     ClusterImage image = ofBrokers(3).apply(facts);
     Decision<Registered> joined = joining(1, 9, false, List.of(new Uuid(4, 9))).decide(image, 0);
-    ClusterImage next = image.apply(joined.facts());
+    ClusterImage next = image.apply(joined.records());
     assertThat(next.topics().values())
         .allSatisfy(
             topic -> assertThat(topic.partitions().values()).allMatch(p -> !p.isr().contains(1)));
-    assertThat(RecordCodec.encode(joined.facts(), Features.newestRelease()).length)
+    assertThat(RecordCodec.encode(joined.records(), Features.newestRelease()).length)
         .isLessThan(4 << 20);
   }
 
@@ -312,14 +312,14 @@ class BrokerCommandsTest {
   void aBrokerTakesPartOnceItKnowsOfItsRegistration() {
     ClusterImage image = ofBrokers(2);
     Decision<Registered> joined = joining(3, 1, false, List.of()).decide(image, 0);
-    ClusterImage next = image.apply(joined.facts());
+    ClusterImage next = image.apply(joined.records());
     long epoch = joined.answer().epoch();
     Decision<BrokerHeartbeat.Heard> early = heartbeat(3, epoch, image.version()).decide(next, 0);
     assertThat(early)
         .isEqualTo(new Decision<>(List.of(), new BrokerHeartbeat.Heard(false, true, false)));
     Decision<BrokerHeartbeat.Heard> late = heartbeat(3, epoch, next.version()).decide(next, 0);
     assertThat(late.answer()).isEqualTo(new BrokerHeartbeat.Heard(true, false, false));
-    assertThat(next.apply(late.facts()).broker(3).orElseThrow().isActive()).isTrue();
+    assertThat(next.apply(late.records()).broker(3).orElseThrow().isActive()).isTrue();
   }
 
   private static BrokerHeartbeat heartbeat(int id, long epoch, long version) {

@@ -55,7 +55,7 @@ class RebootstrappedBrokersTest {
                 known.partitionEpoch() + 1,
                 false)));
     ClusterImage there = image.apply(directories);
-    return there.apply(RebootstrappedBrokers.facts(there, Set.of(2, 3)));
+    return there.apply(RebootstrappedBrokers.records(there, Set.of(2, 3)));
   }
 
   private static Uuid directory(int number) {
@@ -78,7 +78,7 @@ class RebootstrappedBrokersTest {
             false,
             false);
     Decision<RegisterBroker.Registered> registered = registration.decide(image, 0);
-    ClusterImage member = image.apply(registered.facts());
+    ClusterImage member = image.apply(registered.records());
     BrokerHeartbeat heartbeat =
         new BrokerHeartbeat(
             broker,
@@ -89,11 +89,11 @@ class RebootstrappedBrokersTest {
             List.of(),
             Optional.empty(),
             List.of());
-    return member.apply(heartbeat.decide(member, 0).facts());
+    return member.apply(heartbeat.decide(member, 0).records());
   }
 
   private static ClusterImage unregister(ClusterImage image, int broker) {
-    return image.apply(new UnregisterBroker(broker).decide(image, 0).facts());
+    return image.apply(new UnregisterBroker(broker).decide(image, 0).records());
   }
 
   @ParameterizedTest
@@ -125,7 +125,7 @@ class RebootstrappedBrokersTest {
     ElectNewest.Newest newest =
         new ElectNewest.Newest(Partitions.TOPIC, 0, Partitions.of(image).partitionEpoch(), 1, 9);
     ClusterImage led =
-        image.apply(new ElectNewest(Set.of(), List.of(newest)).decide(image, 0).facts());
+        image.apply(new ElectNewest(Set.of(), List.of(newest)).decide(image, 0).records());
     assertThat(Partitions.show(led)).isEqualTo("123 isr 1 led by 1");
   }
 

@@ -82,7 +82,7 @@ class UpdateFeaturesTest {
   void whatCannotBe(String feature, int level, UpgradeType type, String reason) {
     Decision<Result> decision =
         decide(founded, update(ELR, 1, UPGRADE), update(feature, level, type));
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer().error()).isEqualTo(Errors.INVALID_UPDATE_VERSION);
     assertThat(decision.answer().message())
         .get()
@@ -100,17 +100,17 @@ class UpdateFeaturesTest {
         .asString()
         .contains("Can't downgrade the version of this feature without");
     for (UpgradeType down : List.of(SAFE_DOWNGRADE, UNSAFE_DOWNGRADE)) {
-      assertThat(decide(higher, update(ELR, 1, down)).facts())
+      assertThat(decide(higher, update(ELR, 1, down)).records())
           .containsExactly(new MetadataRecord.FeatureLevelSet(ELR, (short) 1));
     }
-    assertThat(decide(higher, update(ELR, 1, UNKNOWN)).facts()).isEmpty();
+    assertThat(decide(higher, update(ELR, 1, UNKNOWN)).records()).isEmpty();
     ClusterImage without =
         founded.apply(List.of(new MetadataRecord.FeatureLevelSet(ELR, (short) 0)));
     assertThat(decide(without, update(ELR, 1, SAFE_DOWNGRADE)).answer().message())
         .get()
         .asString()
         .contains("Can't downgrade to a newer version.");
-    assertThat(decide(without, update(ELR, 1, UPGRADE)).facts())
+    assertThat(decide(without, update(ELR, 1, UPGRADE)).records())
         .containsExactly(new MetadataRecord.FeatureLevelSet(ELR, (short) 1));
   }
 
@@ -121,8 +121,8 @@ class UpdateFeaturesTest {
     Decision<Result> asked =
         new UpdateFeatures(SELF, List.of(update(ELR, 1, UPGRADE)), true).decide(without, 0);
     assertThat(asked.answer()).isEqualTo(new Result(Errors.NONE, Optional.empty()));
-    assertThat(asked.facts()).isEmpty();
-    assertThat(decide(founded, update(ELR, 1, UPGRADE)).facts()).isEmpty();
+    assertThat(asked.records()).isEmpty();
+    assertThat(decide(founded, update(ELR, 1, UPGRADE)).records()).isEmpty();
   }
 
   @Test
@@ -166,10 +166,10 @@ class UpdateFeaturesTest {
                     topic, "remote.storage.enable", Optional.of("false"))));
     assertThat(decide(newer, down).answer().message().orElseThrow())
         .contains("of the topic t first: nodes of level 0 do not know them");
-    ClusterImage back = upgraded.apply(decide(upgraded, down).facts());
+    ClusterImage back = upgraded.apply(decide(upgraded, down).records());
     assertThat(Features.release(back)).isZero();
     assertThat(back.features()).doesNotContainKey(Features.RELEASE);
-    assertThat(decide(back, update(Features.RELEASE, 1, UPGRADE)).facts())
+    assertThat(decide(back, update(Features.RELEASE, 1, UPGRADE)).records())
         .contains(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1));
   }
 
@@ -178,16 +178,16 @@ class UpdateFeaturesTest {
     String feature = Features.TRANSACTION_VERSION;
     Update up = update(Features.RELEASE, 1, UPGRADE);
     Update down = update(Features.RELEASE, 0, SAFE_DOWNGRADE);
-    ClusterImage back = founded.apply(decide(founded, down).facts());
+    ClusterImage back = founded.apply(decide(founded, down).records());
     assertThat(back.features()).doesNotContainKeys(feature, Features.STREAMS_VERSION);
     assertThat(decide(back, update(feature, 2, UPGRADE)).answer().message().orElseThrow())
         .contains("Raise barnabas.version to 1 before transaction.version");
-    assertThat(decide(back, up, update(feature, 1, UPGRADE)).facts())
+    assertThat(decide(back, up, update(feature, 1, UPGRADE)).records())
         .containsExactlyInAnyOrder(
             new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1),
             new MetadataRecord.FeatureLevelSet(Features.STREAMS_VERSION, (short) 1),
             new MetadataRecord.FeatureLevelSet(feature, (short) 1));
-    assertThat(back.apply(decide(back, up).facts()).features()).containsEntry(feature, (short) 2);
+    assertThat(back.apply(decide(back, up).records()).features()).containsEntry(feature, (short) 2);
   }
 
   @Test
@@ -243,9 +243,9 @@ class UpdateFeaturesTest {
         three.apply(
             List.of(new MetadataRecord.BrokerChanged(3, epoch(three, 3), true, false, false)));
     assertThat(decide(fenced, up).answer().message().orElseThrow()).contains("Controller 3");
-    ClusterImage without = fenced.apply(new UnregisterBroker(3).decide(fenced, 0).facts());
+    ClusterImage without = fenced.apply(new UnregisterBroker(3).decide(fenced, 0).records());
     assertThat(decide(without, up).answer().message().orElseThrow()).contains("Controller 4");
-    ClusterImage none = without.apply(new UnregisterBroker(4).decide(without, 0).facts());
+    ClusterImage none = without.apply(new UnregisterBroker(4).decide(without, 0).records());
     assertThat(decide(none, up).answer().error()).isEqualTo(Errors.NONE);
   }
 

@@ -75,11 +75,11 @@ class AlterConfigsTest {
             new Change(TOPIC, List.of(set("segment.ms", "6"), set("cleanup.policy", "compact"))),
             new Change(ALL_BROKERS, List.of()));
     assertThat(decision.answer()).extracting(ResourceResult::error).containsOnly(Errors.NONE);
-    ClusterImage after = image.apply(decision.facts());
+    ClusterImage after = image.apply(decision.records());
     assertThat(after.configsOf(TOPIC))
         .isEqualTo(Map.of("segment.ms", "6", "cleanup.policy", "compact"));
     assertThat(after.configsOf(ALL_BROKERS)).isEmpty();
-    assertThat(decision.facts())
+    assertThat(decision.records())
         .as("only what changes")
         .doesNotContain(new MetadataRecord.ConfigChanged(TOPIC, "segment.ms", Optional.of("6")));
   }
@@ -88,7 +88,7 @@ class AlterConfigsTest {
   void validatingChangesNothing() {
     Decision<List<ResourceResult>> decision = alter(true, new Change(TOPIC, List.of()));
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
   }
 
   @Test
@@ -96,7 +96,7 @@ class AlterConfigsTest {
     Decision<List<ResourceResult>> decision =
         alter(false, new Change(TOPIC, List.of(set("segment.ms", "1"), set("nope", "1"))));
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_CONFIG);
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(only(TOPIC, new Op("segment.ms", OpType.SET, Optional.empty())).message())
         .hasValue("Null value not supported for : segment.ms");
   }

@@ -40,7 +40,7 @@ class ClusterDefaultsTest {
             Optional.empty(),
             false,
             false);
-    return image.apply(command.decide(image, 0).facts());
+    return image.apply(command.decide(image, 0).records());
   }
 
   private static ClusterImage cluster(int brokers) {
@@ -95,10 +95,10 @@ class ClusterDefaultsTest {
   @Test
   void itCanBeChangedAndNotTakenAway() {
     ClusterImage three = cluster(3);
-    assertThat(minimum(three.apply(alter(Optional.of("1")).decide(three, 0).facts())))
+    assertThat(minimum(three.apply(alter(Optional.of("1")).decide(three, 0).records())))
         .contains("1");
     var refusal = alter(Optional.empty()).decide(three, 0);
-    assertThat(refusal.facts()).isEmpty();
+    assertThat(refusal.records()).isEmpty();
     assertThat(refusal.answer().toString())
         .contains(
             "Cluster-level min.insync.replicas cannot be removed while ELR is enabled.",

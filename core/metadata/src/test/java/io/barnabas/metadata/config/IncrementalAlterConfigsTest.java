@@ -179,7 +179,7 @@ class IncrementalAlterConfigsTest {
     assertThat(decision.answer().getFirst().error()).isEqualTo(error);
     assertThat(decision.answer().getFirst().message())
         .hasValueSatisfying(text -> assertThat(text).contains(message));
-    assertThat(decision.facts())
+    assertThat(decision.records())
         .containsExactly(
             new MetadataRecord.ConfigChanged(broker(""), "max.connections", Optional.of("7")));
   }
@@ -223,7 +223,7 @@ class IncrementalAlterConfigsTest {
         new Change(topicResource("__consumer_offsets"), List.of(set("flush.messages", "2")));
     Decision<List<ResourceResult>> decision = command(false, change).decide(internal, 0);
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_CONFIG);
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
   }
 
   @Test
@@ -242,18 +242,18 @@ class IncrementalAlterConfigsTest {
   void whatIsAlreadySoIsNoFact() {
     Decision<List<ResourceResult>> decision =
         alter(false, new Change(TOPIC, List.of(set("retention.ms", "5"))));
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
   }
 
   @Test
   void valuesAreStoredInTheirPlainForm() {
     Change same = new Change(TOPIC, List.of(set("retention.ms", " 005 ")));
-    assertThat(alter(false, same).facts()).isEmpty();
+    assertThat(alter(false, same).records()).isEmpty();
     Change list = new Change(TOPIC, List.of(set("cleanup.policy", " compact , delete ")));
     assertThat(after(alter(false, list))).containsEntry("cleanup.policy", "compact,delete");
     Change broker = new Change(BROKER, List.of(set("max.connections", " 07 ")));
-    assertThat(alter(false, broker).facts())
+    assertThat(alter(false, broker).records())
         .containsExactly(
             new MetadataRecord.ConfigChanged(BROKER, "max.connections", Optional.of("7")));
   }
@@ -264,7 +264,7 @@ class IncrementalAlterConfigsTest {
         image.apply(
             List.of(new MetadataRecord.ConfigChanged(BROKER, "was.dynamic", Optional.of("1"))));
     Change change = new Change(BROKER, List.of(nothing(DELETE, "was.dynamic")));
-    assertThat(command(false, change).decide(old, 0).facts())
+    assertThat(command(false, change).decide(old, 0).records())
         .containsExactly(new MetadataRecord.ConfigChanged(BROKER, "was.dynamic", Optional.empty()));
   }
 
@@ -275,7 +275,7 @@ class IncrementalAlterConfigsTest {
             false,
             new Change(TOPIC, List.of(set("retention.ms", "1"))),
             new Change(TOPIC, List.of(set("retention.ms", "2"))));
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer())
         .containsExactly(
             new ResourceResult(
@@ -288,13 +288,13 @@ class IncrementalAlterConfigsTest {
   void validatingChangesNothing() {
     Decision<List<ResourceResult>> decision =
         alter(true, new Change(TOPIC, List.of(set("retention.ms", "1"))));
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
   }
 
   private Map<String, String> after(Decision<List<ResourceResult>> decision) {
     assertThat(decision.answer()).extracting(ResourceResult::error).containsOnly(Errors.NONE);
-    return image.apply(decision.facts()).configsOf(TOPIC);
+    return image.apply(decision.records()).configsOf(TOPIC);
   }
 
   private Decision<List<ResourceResult>> alter(boolean validateOnly, Change... changes) {

@@ -37,7 +37,7 @@ class AlterPartitionTest {
   void theLeaderSaysWhoIsInSync(String before, String minimum, String isr, String after) {
     ClusterImage image = Partitions.cluster("aaaa", before, Map.of("min.insync.replicas", minimum));
     Decision<List<Result>> decision = decide(image, change(5, 7, isr));
-    ClusterImage next = image.apply(decision.facts());
+    ClusterImage next = image.apply(decision.records());
     assertThat(Partitions.show(next)).isEqualTo(after);
     assertThat(decision.answer())
         .containsExactly(
@@ -56,7 +56,7 @@ class AlterPartitionTest {
     assertThat(decision.answer())
         .extracting(Result::error)
         .containsExactly(Errors.NEW_LEADER_ELECTED);
-    ClusterImage next = image.apply(decision.facts());
+    ClusterImage next = image.apply(decision.records());
     assertThat(Partitions.show(next)).isEqualTo("34 isr 34 led by 3");
     assertThat(Partitions.of(next).leaderEpoch()).isEqualTo(6);
   }
@@ -77,7 +77,7 @@ class AlterPartitionTest {
       String brokers, int leaderEpoch, int partitionEpoch, String isr, Errors error) {
     ClusterImage image = Partitions.cluster(brokers, "123 isr 1 led by 1", Map.of());
     Decision<List<Result>> decision = decide(image, change(leaderEpoch, partitionEpoch, isr));
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer()).extracting(Result::error).containsExactly(error);
   }
 
@@ -124,7 +124,7 @@ class AlterPartitionTest {
             Errors.UNKNOWN_TOPIC_OR_PARTITION,
             Errors.NONE,
             Errors.INVALID_REQUEST);
-    assertThat(Partitions.show(image.apply(decision.facts()))).isEqualTo("123 isr 12 led by 1");
+    assertThat(Partitions.show(image.apply(decision.records()))).isEqualTo("123 isr 12 led by 1");
   }
 
   /** So that an earlier proposal whose outcome the leader does not know comes too late. */
@@ -132,7 +132,7 @@ class AlterPartitionTest {
   void whatIsSoAlreadyOutdatesEarlierProposals() {
     ClusterImage image = Partitions.cluster("aaaa", "123 isr 1 led by 1", Map.of());
     Decision<List<Result>> decision = decide(image, change(5, 7, "1"));
-    ClusterImage next = image.apply(decision.facts());
+    ClusterImage next = image.apply(decision.records());
     assertThat(Partitions.show(next)).isEqualTo("123 isr 1 led by 1");
     assertThat(Partitions.of(next).partitionEpoch()).isEqualTo(8);
     assertThat(Partitions.of(next).leaderEpoch()).isEqualTo(5);

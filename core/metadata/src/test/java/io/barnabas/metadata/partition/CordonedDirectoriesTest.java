@@ -37,8 +37,8 @@ class CordonedDirectoriesTest {
     BrokerHeartbeat heartbeat =
         new BrokerHeartbeat(
             1, 1, Long.MAX_VALUE, false, false, List.of(), Optional.of(directories), List.of());
-    ClusterImage next = image.apply(heartbeat.decide(image, 0).facts());
-    assertThat(heartbeat.decide(next, 0).facts()).isEmpty();
+    ClusterImage next = image.apply(heartbeat.decide(image, 0).records());
+    assertThat(heartbeat.decide(next, 0).records()).isEmpty();
     return next;
   }
 

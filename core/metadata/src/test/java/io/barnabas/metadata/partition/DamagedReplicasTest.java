@@ -31,7 +31,7 @@ class DamagedReplicasTest {
         new AssignReplicasToDirs(broker, 1, List.of(new Assignment(Partitions.TOPIC, 0, directory)))
             .decide(image, 0);
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
-    return image.apply(decision.facts());
+    return image.apply(decision.records());
   }
 
   private static ClusterImage cluster(String brokers, String partition, int minimum) {
@@ -90,7 +90,7 @@ class DamagedReplicasTest {
                 false,
                 false)
             .decide(image, 0)
-            .facts());
+            .records());
   }
 
   @Test
@@ -124,11 +124,11 @@ class DamagedReplicasTest {
     ClusterImage lost = say(cluster("aaaa", "12 isr 1 led by 1", 2), 1, PartitionImage.LOST);
     ClusterImage elected =
         lost.apply(
-            new ElectLeaders(ElectionType.UNCLEAN, Optional.empty()).decide(lost, 0).facts());
+            new ElectLeaders(ElectionType.UNCLEAN, Optional.empty()).decide(lost, 0).records());
     assertThat(Partitions.show(elected)).isEqualTo("12 isr 2 led by 2");
     ClusterImage good = say(elected, 1, HERE);
     ClusterImage alone =
-        good.apply(new FenceBrokers(List.of(new Incarnation(2, 1))).decide(good, 0).facts());
+        good.apply(new FenceBrokers(List.of(new Incarnation(2, 1))).decide(good, 0).records());
     assertThat(Partitions.show(alone)).isEqualTo("12 isr 2 led by -");
   }
 
@@ -136,7 +136,7 @@ class DamagedReplicasTest {
   void whereThereIsNoOtherNoElectionHelps() {
     ClusterImage lost = say(cluster("aaaa", "1 isr 1 led by 1", 1), 1, PartitionImage.LOST);
     var election = new ElectLeaders(ElectionType.UNCLEAN, Optional.empty()).decide(lost, 0);
-    assertThat(election.facts()).isEmpty();
+    assertThat(election.records()).isEmpty();
     assertThat(election.answer().getFirst().error())
         .isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
   }

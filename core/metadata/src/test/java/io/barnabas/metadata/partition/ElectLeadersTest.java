@@ -52,8 +52,8 @@ class ElectLeadersTest {
       } else {
         assertThat(decision.answer()).isEmpty();
       }
-      assertThat(decision.facts()).hasSize(error == Errors.NONE ? 1 : 0);
-      assertThat(Partitions.show(image.apply(decision.facts()))).isEqualTo(after);
+      assertThat(decision.records()).hasSize(error == Errors.NONE ? 1 : 0);
+      assertThat(Partitions.show(image.apply(decision.records()))).isEqualTo(after);
     }
   }
 
@@ -63,7 +63,7 @@ class ElectLeadersTest {
 
     Decision<List<Result>> decision = electAfter(compared, 2);
 
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer())
         .extracting(Result::error)
         .containsExactly(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
@@ -73,7 +73,7 @@ class ElectLeadersTest {
   void otherChangesDoNotVoidAComparison() {
     ClusterImage compared = Partitions.cluster("faaa", "123 isr 1 led by -", Map.of());
 
-    assertThat(Partitions.show(compared.apply(electAfter(compared, 0).facts())))
+    assertThat(Partitions.show(compared.apply(electAfter(compared, 0).records())))
         .isEqualTo("123 isr 3 led by 3");
   }
 
@@ -131,7 +131,7 @@ class ElectLeadersTest {
     for (int step = 0; step < 4; step++) {
       var decision = new RestorePreferredLeaders(2).decide(image, 0);
       steps.add(decision.answer());
-      image = image.apply(decision.facts());
+      image = image.apply(decision.records());
     }
     assertThat(steps)
         .containsExactly(
@@ -187,7 +187,7 @@ class ElectLeadersTest {
         new AssignReplicasToDirs(1, 1, List.of(new Assignment(Partitions.TOPIC, 0, directory)))
             .decide(image, 0);
     assertThat(decision.answer().getFirst().error()).isEqualTo(error);
-    return image.apply(decision.facts());
+    return image.apply(decision.records());
   }
 
   private static ClusterImage inDirectories(ClusterImage image, Uuid... directories) {

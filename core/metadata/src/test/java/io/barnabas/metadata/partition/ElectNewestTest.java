@@ -38,8 +38,8 @@ class ElectNewestTest {
       ClusterImage image, int broker, int partitionEpoch, Set<Integer> restored) {
     Newest newest = new Newest(Partitions.TOPIC, 0, partitionEpoch, broker, 9);
     Decision<Integer> decision = new ElectNewest(restored, List.of(newest)).decide(image, 0);
-    assertThat(decision.answer()).isEqualTo(decision.facts().size());
-    return image.apply(decision.facts());
+    assertThat(decision.answer()).isEqualTo(decision.records().size());
+    return image.apply(decision.records());
   }
 
   @Test
@@ -91,7 +91,7 @@ class ElectNewestTest {
     BrokerHeartbeat failure =
         new BrokerHeartbeat(
             1, 1, Long.MAX_VALUE, false, false, List.of(FIRST), Optional.empty(), List.of());
-    assertIsAwaited(there.apply(failure.decide(there, 0).facts()));
+    assertIsAwaited(there.apply(failure.decide(there, 0).records()));
     assertIsAwaited(assign(there, PartitionImage.LOST));
   }
 
@@ -103,7 +103,7 @@ class ElectNewestTest {
   private static ClusterImage assign(ClusterImage image, Uuid directory) {
     Assignment assignment = new Assignment(Partitions.TOPIC, 0, directory);
     return image.apply(
-        new AssignReplicasToDirs(1, 1, List.of(assignment)).decide(image, 0).facts());
+        new AssignReplicasToDirs(1, 1, List.of(assignment)).decide(image, 0).records());
   }
 
   private static void assertIsAwaited(ClusterImage image) {
@@ -123,7 +123,7 @@ class ElectNewestTest {
   @Test
   void aBrokerThatWasUnregisteredIsGivenUp() {
     ClusterImage image = Partitions.cluster("aafa", "123 isr 3 led by -", Map.of());
-    ClusterImage without = image.apply(new UnregisterBroker(3).decide(image, 0).facts());
+    ClusterImage without = image.apply(new UnregisterBroker(3).decide(image, 0).records());
     assertThat(Partitions.show(elect(without, 1, Partitions.of(without).partitionEpoch())))
         .isEqualTo("123 isr 1 led by 1");
   }
@@ -133,8 +133,8 @@ class ElectNewestTest {
   void itStaysGivenUpWhenItComesBackWithAnEmptyDisk() {
     ClusterImage image = Partitions.cluster("aaaa", "12 isr 1 led by 1", Map.of());
     ClusterImage there = assign(withDirectories(image, FIRST), FIRST);
-    ClusterImage without = there.apply(new UnregisterBroker(1).decide(there, 0).facts());
-    ClusterImage empty = without.apply(register(SECOND).decide(without, 0).facts());
+    ClusterImage without = there.apply(new UnregisterBroker(1).decide(there, 0).records());
+    ClusterImage empty = without.apply(register(SECOND).decide(without, 0).records());
     int epoch = Partitions.of(empty).partitionEpoch();
     assertThat(Partitions.show(elect(empty, 2, epoch, Set.of(2)))).isEqualTo("12 isr 2 led by 2");
   }

@@ -152,7 +152,7 @@ class ElectionsTest {
             Map.of(),
             new BrokerSettings(new ConfigDef(), Set.of()),
             GroupBounds.DEFAULTS);
-    assertThat(Partitions.show(image.apply(command.decide(image, 0).facts()))).isEqualTo(after);
+    assertThat(Partitions.show(image.apply(command.decide(image, 0).records()))).isEqualTo(after);
   }
 
   @Test
@@ -209,7 +209,7 @@ class ElectionsTest {
     assertThat(
             new BrokerHeartbeat(1, 1, 2, true, false, List.of(), Optional.empty(), List.of())
                 .decide(hangs.image(), 0)
-                .facts())
+                .records())
         .isEmpty();
     Step good = heartbeat(hangs.image(), 1, false, false);
     assertThat(good.image().broker(1).orElseThrow().isActive()).isTrue();
@@ -230,7 +230,7 @@ class ElectionsTest {
             List.of(new AlterPartition.Member(1, 1), new AlterPartition.Member(3, 1)),
             false);
     ClusterImage after =
-        image.apply(new AlterPartition(1, 1, List.of(grown)).decide(image, 0).facts());
+        image.apply(new AlterPartition(1, 1, List.of(grown)).decide(image, 0).records());
     assertThat(Partitions.show(after)).isEqualTo("123 isr 3 led by 3");
     assertThat(heartbeat(after, 1, true, false).heard().fenced()).isTrue();
   }
@@ -238,7 +238,7 @@ class ElectionsTest {
   @Test
   void unregisteringHandsOnToo() {
     ClusterImage image = Partitions.cluster("aaaa", "123 isr 12 led by 1", Map.of());
-    ClusterImage next = image.apply(new UnregisterBroker(1).decide(image, 0).facts());
+    ClusterImage next = image.apply(new UnregisterBroker(1).decide(image, 0).records());
     assertThat(next.brokers()).doesNotContainKey(1);
     assertThat(Partitions.show(next)).isEqualTo("123 isr 2 led by 2");
   }
@@ -310,7 +310,7 @@ class ElectionsTest {
         new AssignReplicasToDirs(1, 1, List.of(new Assignment(Partitions.TOPIC, 0, second)))
             .decide(registered, 0);
     assertThat(said.answer().getFirst().error()).isEqualTo(Errors.NONE);
-    ClusterImage after = registered.apply(said.facts());
+    ClusterImage after = registered.apply(said.records());
     assertThat(Partitions.of(after).directoryOf(1)).isEqualTo(second);
     assertThat(Partitions.of(after).isr()).containsExactly(inSync);
     assertThat(Partitions.of(after).leader()).isEqualTo(placed.leader());
@@ -362,7 +362,7 @@ class ElectionsTest {
     List<Incarnation> all =
         Partitions.digits(brokers).stream().map(id -> new Incarnation(id, 1)).toList();
     Decision<List<Integer>> decision = new FenceBrokers(all).decide(image, 0);
-    return decision.facts().isEmpty() ? image : image.apply(decision.facts());
+    return decision.records().isEmpty() ? image : image.apply(decision.records());
   }
 
   private record Step(ClusterImage image, BrokerHeartbeat.Heard heard) {}
@@ -373,7 +373,7 @@ class ElectionsTest {
         new BrokerHeartbeat(
                 broker, 1, 1, wantFence, wantShutDown, List.of(), Optional.empty(), List.of())
             .decide(image, 0);
-    return new Step(image.apply(decision.facts()), decision.answer());
+    return new Step(image.apply(decision.records()), decision.answer());
   }
 
   /** They grow by one with each change, and the leader's with each change of the leader. */

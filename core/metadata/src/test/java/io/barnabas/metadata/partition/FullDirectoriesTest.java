@@ -59,7 +59,7 @@ class FullDirectoriesTest {
             broker,
             1,
             List.of(new AssignReplicasToDirs.Assignment(Partitions.TOPIC, 0, directory)));
-    return image.apply(command.decide(image, 0).facts());
+    return image.apply(command.decide(image, 0).records());
   }
 
   private static ClusterImage full(ClusterImage image, int broker, Uuid... directories) {
@@ -73,8 +73,8 @@ class FullDirectoriesTest {
             List.of(),
             Optional.empty(),
             List.of(directories));
-    ClusterImage next = image.apply(heartbeat.decide(image, 0).facts());
-    assertThat(heartbeat.decide(next, 0).facts()).as("said again").isEmpty();
+    ClusterImage next = image.apply(heartbeat.decide(image, 0).records());
+    assertThat(heartbeat.decide(next, 0).records()).as("said again").isEmpty();
     return next;
   }
 
@@ -123,14 +123,14 @@ class FullDirectoriesTest {
     assertThat(restoring.decide(image, 0)).isEqualTo(new Decision<>(List.of(), new Restored(0, 0)));
     Decision<List<ElectLeaders.Result>> elected =
         new ElectLeaders(ElectionType.PREFERRED, Optional.empty()).decide(image, 0);
-    assertThat(elected.facts()).isEmpty();
+    assertThat(elected.records()).isEmpty();
     assertThat(elected.answer())
         .extracting(ElectLeaders.Result::error)
         .containsExactly(Errors.PREFERRED_LEADER_NOT_AVAILABLE);
     ClusterImage room = full(image, 1);
     Decision<Restored> restored = restoring.decide(room, 0);
     assertThat(restored.answer()).isEqualTo(new Restored(1, 0));
-    assertThat(Partitions.show(room.apply(restored.facts()))).isEqualTo(ALL_IN_SYNC);
+    assertThat(Partitions.show(room.apply(restored.records()))).isEqualTo(ALL_IN_SYNC);
   }
 
   @Test
@@ -149,7 +149,7 @@ class FullDirectoriesTest {
     assertThat(decision.answer())
         .extracting(AlterPartition.Result::error)
         .containsExactly(Errors.NEW_LEADER_ELECTED);
-    assertThat(Partitions.show(image.apply(decision.facts()))).isEqualTo("123 isr 13 led by 3");
+    assertThat(Partitions.show(image.apply(decision.records()))).isEqualTo("123 isr 13 led by 3");
   }
 
   @Test

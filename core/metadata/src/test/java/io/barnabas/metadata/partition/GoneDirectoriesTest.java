@@ -46,7 +46,7 @@ class GoneDirectoriesTest {
                 false,
                 false)
             .decide(image, 0);
-    image = image.apply(joined.facts());
+    image = image.apply(joined.records());
     beats();
   }
 
@@ -54,7 +54,7 @@ class GoneDirectoriesTest {
     BrokerHeartbeat report =
         new BrokerHeartbeat(
             1, epoch(), Long.MAX_VALUE, false, false, List.of(failed), Optional.empty(), List.of());
-    image = image.apply(report.decide(image, 0).facts());
+    image = image.apply(report.decide(image, 0).records());
   }
 
   private long epoch() {
@@ -66,7 +66,7 @@ class GoneDirectoriesTest {
         new AssignReplicasToDirs(
                 1, epoch(), List.of(new Assignment(Partitions.TOPIC, 0, directory)))
             .decide(image, 0);
-    image = image.apply(said.facts());
+    image = image.apply(said.records());
     assertThat(ImageCodec.decode(ImageCodec.encode(image))).isEqualTo(image);
     return said.answer().getFirst().error();
   }
@@ -137,7 +137,7 @@ class GoneDirectoriesTest {
     comes(Map.of(), FIRST, SECOND);
     isIn(FIRST);
     final long used = epoch();
-    image = image.apply(new UnregisterBroker(1).decide(image, 0).facts());
+    image = image.apply(new UnregisterBroker(1).decide(image, 0).records());
     comes(Map.of(SECOND, used), SECOND);
     assertThat(isIn(SECOND)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     leads(false);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RestoredMetadataTest {
   private static ClusterImage restored(String partition) {
     ClusterImage image = Partitions.cluster("aaaa", partition, Map.of());
-    return image.apply(RestoredMetadata.facts(image));
+    return image.apply(RestoredMetadata.records(image));
   }
 
   @ParameterizedTest
@@ -34,7 +34,7 @@ class RestoredMetadataTest {
   void itStaysSoWhenBrokersRegisterOrAreGivenUp() {
     ClusterImage image = restored("123 isr 23 led by 2");
     ClusterImage fenced = image.apply(new Elections(image).without(Set.of(1, 2, 3)));
-    ClusterImage without = fenced.apply(new UnregisterBroker(3).decide(fenced, 0).facts());
+    ClusterImage without = fenced.apply(new UnregisterBroker(3).decide(fenced, 0).records());
     assertThat(RestoredMetadata.isWaiting(Partitions.of(without))).isTrue();
   }
 
@@ -42,7 +42,7 @@ class RestoredMetadataTest {
   void aTopicThatAllowsUncleanElectionsWaitsToo() {
     Map<String, String> unclean = Map.of("unclean.leader.election.enable", "true");
     ClusterImage image = Partitions.cluster("aaaa", "123 isr 23 led by 2", unclean);
-    ClusterImage restored = image.apply(RestoredMetadata.facts(image));
+    ClusterImage restored = image.apply(RestoredMetadata.records(image));
     ClusterImage later = restored.apply(new Elections(restored).without(Set.of(3)));
     assertThat(RestoredMetadata.isWaiting(Partitions.of(later))).isTrue();
   }
@@ -52,7 +52,7 @@ class RestoredMetadataTest {
     ClusterImage image = restored("123 isr 23 led by 2");
     Newest newest = new Newest(Partitions.TOPIC, 0, Partitions.of(image).partitionEpoch(), 1, 9);
     ClusterImage led =
-        image.apply(new ElectNewest(Set.of(), List.of(newest)).decide(image, 0).facts());
+        image.apply(new ElectNewest(Set.of(), List.of(newest)).decide(image, 0).records());
     assertThat(Partitions.show(led)).isEqualTo("123 isr 1 led by 1");
   }
 

@@ -73,11 +73,12 @@ class AclCommandsTest {
     CreateAcls.Result result = decision.answer().getFirst();
     if (refusal == null) {
       assertThat(result).isEqualTo(new CreateAcls.Result(Errors.NONE, Optional.empty()));
-      assertThat(empty.apply(decision.facts()).security().acls().values()).containsExactly(binding);
+      assertThat(empty.apply(decision.records()).security().acls().values())
+          .containsExactly(binding);
     } else {
       assertThat(result.error()).isEqualTo(Errors.INVALID_REQUEST);
       assertThat(result.message()).get().asString().contains(refusal);
-      assertThat(decision.facts()).isEmpty();
+      assertThat(decision.records()).isEmpty();
     }
   }
 
@@ -96,11 +97,11 @@ class AclCommandsTest {
   @Test
   void whatIsThereAlreadyIsThereOnce() {
     AclBinding one = onTopic("x", PatternType.LITERAL);
-    ClusterImage image = empty.apply(create(empty, one, one).facts());
+    ClusterImage image = empty.apply(create(empty, one, one).records());
     assertThat(image.security().acls()).hasSize(1);
     Decision<List<CreateAcls.Result>> again = create(image, one, onTopic("y", PatternType.LITERAL));
     assertThat(again.answer()).extracting(CreateAcls.Result::error).containsOnly(Errors.NONE);
-    assertThat(again.facts()).hasSize(1);
+    assertThat(again.records()).hasSize(1);
   }
 
   private static AclBindingFilter filter(String name, PatternType pattern) {
@@ -113,7 +114,7 @@ class AclCommandsTest {
     AclBinding prefix = onTopic("foo", PatternType.PREFIXED);
     AclBinding all = onTopic("*", PatternType.LITERAL);
     AclBinding other = onTopic("x", PatternType.LITERAL);
-    ClusterImage image = empty.apply(create(empty, prefix, all, other).facts());
+    ClusterImage image = empty.apply(create(empty, prefix, all, other).records());
     Decision<List<DeleteAcls.FilterResult>> decision =
         new DeleteAcls(
                 List.of(
@@ -127,13 +128,13 @@ class AclCommandsTest {
     assertThat(decision.answer().get(2))
         .isEqualTo(new DeleteAcls.FilterResult(Errors.NONE, Optional.empty(), List.of()));
     assertThat(decision.answer().get(3).error()).isEqualTo(Errors.INVALID_REQUEST);
-    assertThat(image.apply(decision.facts()).security().acls().values()).containsExactly(other);
+    assertThat(image.apply(decision.records()).security().acls().values()).containsExactly(other);
   }
 
   @Test
   void filtersCannotRepeatLongAclsWithoutBound() {
     AclBinding longest = onTopic("t".repeat(Short.MAX_VALUE), PatternType.LITERAL);
-    ClusterImage image = empty.apply(create(empty, longest).facts());
+    ClusterImage image = empty.apply(create(empty, longest).records());
     DeleteAcls few = new DeleteAcls(Collections.nCopies(10, AclBindingFilter.ANY));
     assertThat(few.decide(image, 0).answer())
         .flatExtracting(DeleteAcls.FilterResult::removed)

@@ -86,12 +86,12 @@ class AlterClientQuotasTest {
     EntityResult result = decision.answer().getFirst();
     if (refusal == null) {
       assertThat(result.error()).as(result.toString()).isEqualTo(Errors.NONE);
-      assertThat(decision.facts())
+      assertThat(decision.records())
           .containsExactly(new MetadataRecord.QuotaChanged(entity(parts), key, Optional.of(value)));
     } else {
       assertThat(result.error()).isEqualTo(Errors.INVALID_REQUEST);
       assertThat(result.message()).get().asString().contains(refusal);
-      assertThat(decision.facts()).isEmpty();
+      assertThat(decision.records()).isEmpty();
     }
   }
 
@@ -105,14 +105,14 @@ class AlterClientQuotasTest {
     assertThat(decision.answer())
         .extracting(EntityResult::error)
         .containsExactly(Errors.INVALID_REQUEST, Errors.NONE);
-    assertThat(decision.facts()).hasSize(1);
+    assertThat(decision.records()).hasSize(1);
   }
 
   @Test
   void anEntityNamedTwiceIsRefusedOnce() {
     Decision<List<EntityResult>> decision =
         decide(empty, set("user=a", PRODUCED, 1), set("user=a", "consumer_byte_rate", 1));
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer())
         .singleElement()
         .satisfies(result -> assertThat(result.error()).isEqualTo(Errors.INVALID_REQUEST));
@@ -120,12 +120,12 @@ class AlterClientQuotasTest {
 
   @Test
   void onlyWhatChangesIsAFact() {
-    ClusterImage image = empty.apply(decide(empty, set("user=a", PRODUCED, 1)).facts());
-    assertThat(decide(image, set("user=a", PRODUCED, 1)).facts()).isEmpty();
-    assertThat(decide(image, remove("user=a", "nope")).facts()).isEmpty();
+    ClusterImage image = empty.apply(decide(empty, set("user=a", PRODUCED, 1)).records());
+    assertThat(decide(image, set("user=a", PRODUCED, 1)).records()).isEmpty();
+    assertThat(decide(image, remove("user=a", "nope")).records()).isEmpty();
     assertThat(new AlterClientQuotas(List.of(remove("user=a", PRODUCED)), true).decide(image, 0))
-        .satisfies(asked -> assertThat(asked.facts()).isEmpty());
-    ClusterImage after = image.apply(decide(image, remove("user=a", PRODUCED)).facts());
+        .satisfies(asked -> assertThat(asked.records()).isEmpty());
+    ClusterImage after = image.apply(decide(image, remove("user=a", PRODUCED)).records());
     assertThat(after.security().quotas()).isEmpty();
   }
 
@@ -153,7 +153,7 @@ class AlterClientQuotasTest {
                     set("user=<default>&client-id=<default>", PRODUCED, 4),
                     set("client-id=c", PRODUCED, 5),
                     set("ip=1.2.3.4", "connection_creation_rate", 6))
-                .facts());
+                .records());
     assertThat(ClientQuotas.find(image.security(), filter, strict).keySet())
         .containsExactlyInAnyOrderElementsOf(
             Arrays.stream(expected).map(AlterClientQuotasTest::entity).toList());

@@ -24,7 +24,7 @@ class AlterScramCredentialsTest {
   private static final int ITERATIONS = 4096;
 
   private final ClusterImage image =
-      ClusterImage.empty("cluster").apply(decide(List.of(upsertion("u", 1, ITERATIONS))).facts());
+      ClusterImage.empty("cluster").apply(decide(List.of(upsertion("u", 1, ITERATIONS))).records());
 
   private static ScramUser user(String name, int mechanism) {
     return new ScramUser(name, ScramMechanism.fromType((byte) mechanism));
@@ -47,7 +47,7 @@ class AlterScramCredentialsTest {
   private void assertRefused(
       List<Upsertion> upsertions, List<ScramUser> deletions, Errors error, String message) {
     Decision<List<UserResult>> decision = decide(upsertions, deletions);
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer())
         .singleElement()
         .satisfies(
@@ -104,7 +104,7 @@ class AlterScramCredentialsTest {
             tuple("u", Errors.NONE),
             tuple("v", Errors.NONE),
             tuple("w", Errors.UNACCEPTABLE_CREDENTIAL));
-    assertThat(image.apply(decision.facts()).security().scramCredentials().keySet())
+    assertThat(image.apply(decision.records()).security().scramCredentials().keySet())
         .containsExactly(user("v", 2));
   }
 
@@ -118,7 +118,7 @@ class AlterScramCredentialsTest {
     ScramCredential expected = formatter.generateCredential(SALT, salted, ITERATIONS);
     Upsertion upsertion =
         new Upsertion(user("v", 2), ITERATIONS, new Secret(SALT), new Secret(salted));
-    ClusterImage after = image.apply(decide(List.of(upsertion), List.of()).facts());
+    ClusterImage after = image.apply(decide(List.of(upsertion), List.of()).records());
     StoredScramCredential stored =
         Objects.requireNonNull(after.security().scramCredentials().get(user("v", 2)));
     assertThat(stored)

@@ -56,7 +56,7 @@ class DelegationTokenCommandsTest {
   }
 
   private static ClusterImage after(ClusterImage before, Command<?> command, long nowMs) {
-    return before.apply(command.decide(before, nowMs).facts());
+    return before.apply(command.decide(before, nowMs).records());
   }
 
   private static void assertRefused(ClusterImage on, Command<?> command, long nowMs, Errors error) {
@@ -113,7 +113,7 @@ class DelegationTokenCommandsTest {
   @Test
   void onlyExpiredTokensAreRemoved() {
     ClusterImage two = after(image, create("two", 101, 500), 1_000);
-    assertThat(new RemoveExpiredTokens().decide(two, 1_099).facts()).isEmpty();
+    assertThat(new RemoveExpiredTokens().decide(two, 1_099).records()).isEmpty();
     assertThat(after(two, new RemoveExpiredTokens(), 1_100).security().delegationTokens())
         .containsOnlyKeys("two");
   }
@@ -121,14 +121,14 @@ class DelegationTokenCommandsTest {
   @Test
   void theSizeOfATokenIsLimited() {
     List<String> most = Collections.nCopies(MAX_RENEWERS, "r");
-    assertThat(createBy("u", most).decide(image, 0).facts()).hasSize(1);
+    assertThat(createBy("u", most).decide(image, 0).records()).hasSize(1);
     assertRefused(
         image,
         createBy("u", Collections.nCopies(MAX_RENEWERS + 1, "r")),
         0,
         Errors.INVALID_REQUEST);
     String longest = "ä".repeat(MAX_NAME_BYTES / 2 - 1);
-    assertThat(createBy("u", List.of(longest)).decide(image, 0).facts()).hasSize(1);
+    assertThat(createBy("u", List.of(longest)).decide(image, 0).records()).hasSize(1);
     assertRefused(image, createBy("u", List.of(longest, "r")), 0, Errors.INVALID_REQUEST);
     List<String> ofProtocol = Collections.nCopies(MAX_RENEWERS, "r".repeat(Short.MAX_VALUE));
     assertRefused(image, createBy("u", ofProtocol), 0, Errors.INVALID_REQUEST);
@@ -138,7 +138,7 @@ class DelegationTokenCommandsTest {
   void theNumberOfTokensIsLimitedForARequesterAndForTheCluster() {
     ClusterImage some = founded.apply(allTokensOf("a"));
     assertRefused(some, createBy("a", List.of()), 0, Errors.POLICY_VIOLATION);
-    assertThat(createBy("owner", List.of()).decide(some, 0).facts()).hasSize(1);
+    assertThat(createBy("owner", List.of()).decide(some, 0).records()).hasSize(1);
     for (int i = 1; i < CreateDelegationToken.MAX_TOKENS / MAX_TOKENS_OF_REQUESTER; i++) {
       some = some.apply(allTokensOf(i + "b"));
     }

@@ -35,11 +35,11 @@ class AlterPartitionReassignmentsTest {
     apply(
         new CreateTopics(List.of(topic), false, Clusters.DEFAULTS, Clusters.ids(1))
             .decide(image, 0)
-            .facts());
+            .records());
   }
 
-  private void apply(List<MetadataRecord> facts) {
-    image = image.apply(facts);
+  private void apply(List<MetadataRecord> records) {
+    image = image.apply(records);
   }
 
   private PartitionImage partition() {
@@ -57,7 +57,7 @@ class AlterPartitionReassignmentsTest {
   private List<Result> alter(boolean allowFactorChange, Target... targets) {
     Decision<List<Result>> decision =
         new AlterPartitionReassignments(List.of(targets), allowFactorChange).decide(image, 0);
-    apply(decision.facts());
+    apply(decision.records());
     return decision.answer();
   }
 
@@ -79,7 +79,7 @@ class AlterPartitionReassignmentsTest {
     TopicImage topic = image.topicByName("t").orElseThrow();
     new PartitionChange(new Elections(image), topic, 0)
         .inSync(List.of(brokers))
-        .fact()
+        .record()
         .ifPresent(fact -> apply(List.of(fact)));
   }
 
@@ -280,7 +280,7 @@ class AlterPartitionReassignmentsTest {
     }
     Decision<List<Result>> decision =
         new AlterPartitionReassignments(targets, false).decide(image, 0);
-    assertThat(decision.facts()).hasSize(10_000);
+    assertThat(decision.records()).hasSize(10_000);
     assertThat(decision.answer())
         .filteredOn(result -> result.error() == Errors.POLICY_VIOLATION)
         .hasSize(1);

@@ -39,7 +39,7 @@ class ChangeTopicsTest {
         .containsExactly(
             new TopicResult(Optional.of("a"), idOfA, Errors.NONE, Optional.empty()),
             new TopicResult(Optional.of("b"), idOfB, Errors.NONE, Optional.empty()));
-    assertThat(image.apply(delete(Named.byName("a"), Named.byId(idOfB)).facts()).topicIds())
+    assertThat(image.apply(delete(Named.byName("a"), Named.byId(idOfB)).records()).topicIds())
         .isEmpty();
   }
 
@@ -78,7 +78,7 @@ class ChangeTopicsTest {
   }
 
   private static void isRefused(Decision<List<TopicResult>> decision, String message) {
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer()).hasSize(1);
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_REQUEST);
     assertThat(decision.answer().getFirst().message())
@@ -128,12 +128,12 @@ class ChangeTopicsTest {
     assertThat(decision.answer().getFirst().message())
         .hasValueSatisfying(text -> assertThat(text).contains(message));
     assertThat(decision.answer().getLast().error()).isEqualTo(Errors.NONE);
-    assertThat(decision.facts()).hasSize(1);
+    assertThat(decision.records()).hasSize(1);
   }
 
   @Test
   void newPartitionsGoOnFromTheLast() {
-    ClusterImage grown = image.apply(grow(false, grow("b", 5)).facts());
+    ClusterImage grown = image.apply(grow(false, grow("b", 5)).records());
     TopicImage topic = grown.topicByName("b").orElseThrow();
     assertThat(topic.partitions()).containsOnlyKeys(0, 1, 2, 3, 4);
     int leaderOf2 = leader(topic, 2);
@@ -148,7 +148,7 @@ class ChangeTopicsTest {
   @Test
   void newPartitionsGoWhereTheClientSays() {
     Growth growth = new Growth("a", 4, Optional.of(List.of(List.of(2), List.of(1))));
-    TopicImage topic = image.apply(grow(false, growth).facts()).topicByName("a").orElseThrow();
+    TopicImage topic = image.apply(grow(false, growth).records()).topicByName("a").orElseThrow();
     assertThat(leader(topic, 2)).isEqualTo(2);
     assertThat(leader(topic, 3)).isEqualTo(1);
   }
@@ -156,7 +156,7 @@ class ChangeTopicsTest {
   @Test
   void aTopicGrownTwiceAtOnceDoesNotGrow() {
     Decision<List<CreatePartitions.TopicResult>> decision = grow(false, grow("a", 3), grow("a", 4));
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer())
         .containsExactly(
             new CreatePartitions.TopicResult(
@@ -173,14 +173,14 @@ class ChangeTopicsTest {
                 new MetadataRecord.PartitionAdded(UNKNOWN, 0, partition)));
     Decision<List<CreatePartitions.TopicResult>> decision =
         new CreatePartitions(List.of(grow(TransactionTopic.NAME, 3)), false).decide(used, 0);
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_PARTITIONS);
   }
 
   @Test
   void validatingGrowsNothing() {
     Decision<List<CreatePartitions.TopicResult>> decision = grow(true, grow("a", 3));
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.NONE);
   }
 

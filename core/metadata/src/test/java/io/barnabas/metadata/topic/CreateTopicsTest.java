@@ -111,7 +111,7 @@ class CreateTopicsTest {
     assertThat(refused.id()).isEmpty();
     assertThat(refused.configs()).isEmpty();
     assertThat(decision.answer().getLast().error()).isEqualTo(Errors.NONE);
-    assertThat(image.apply(decision.facts()).topicIds().keySet())
+    assertThat(image.apply(decision.records()).topicIds().keySet())
         .containsExactlyInAnyOrder("taken", "with.dot", "good");
   }
 
@@ -154,7 +154,7 @@ class CreateTopicsTest {
             new TopicSetting("retention.ms", "1234", TopicSetting.Source.NODE),
             new TopicSetting("flush.messages", "1", TopicSetting.Source.DEFAULT))
         .hasSameSizeAs(TopicSettings.names());
-    ClusterImage after = image.apply(decision.facts());
+    ClusterImage after = image.apply(decision.records());
     TopicImage topic = after.topicById(created.id().orElseThrow()).orElseThrow();
     assertThat(topic.name()).isEqualTo("t");
     assertThat(topic.partitions()).containsOnlyKeys(0, 1);
@@ -166,7 +166,7 @@ class CreateTopicsTest {
     NewTopic assigned = new NewTopic("t", -1, -1, List.of(at(1, 3, 1), at(0, 2, 3)), Map.of());
     Decision<List<TopicResult>> decision = create(false, assigned);
     assertThat(decision.answer().getFirst().replicationFactor()).isEqualTo(2);
-    assertThat(image.apply(decision.facts()).topicByName("t").orElseThrow().partitions())
+    assertThat(image.apply(decision.records()).topicByName("t").orElseThrow().partitions())
         .isEqualTo(
             Map.of(
                 0, new PartitionImage(List.of(2, 3), List.of(2, 3), 2, 0, 0),
@@ -198,14 +198,14 @@ class CreateTopicsTest {
               assertThat(decision.answer())
                   .extracting(TopicResult::error)
                   .containsExactly(Errors.NONE, Errors.POLICY_VIOLATION, Errors.NONE);
-              assertThat(decision.facts()).hasSize(10_002);
+              assertThat(decision.records()).hasSize(10_002);
             });
   }
 
   @Test
   void validatingChangesNothing() {
     Decision<List<TopicResult>> decision = create(true, topic("t", 3, 2), topic("taken", 1, 1));
-    assertThat(decision.facts()).isEmpty();
+    assertThat(decision.records()).isEmpty();
     assertThat(decision.answer())
         .extracting(TopicResult::error)
         .containsExactly(Errors.NONE, Errors.TOPIC_ALREADY_EXISTS);

@@ -209,7 +209,7 @@ public final class ClassicJoins {
     boolean same = member.protocols().equals(request.protocols());
     boolean mayStay =
         switch (group.state()) {
-          // The member may have missed the answer.
+          // The member may have missed the response.
           case COMPLETING -> same;
           // A leader joins again because it wants to assign anew.
           case STABLE -> same && !group.isLeader(id);

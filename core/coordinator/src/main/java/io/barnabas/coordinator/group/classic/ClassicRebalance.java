@@ -149,7 +149,7 @@ public final class ClassicRebalance {
     return group;
   }
 
-  /** The answer that tells a member of the generation. */
+  /** The response that tells a member of the generation. */
   static JoinGroupResponseData joined(ClassicGroup group, String memberId) {
     JoinGroupResponseData answer =
         new JoinGroupResponseData()
@@ -189,7 +189,7 @@ public final class ClassicRebalance {
       return;
     }
     Optional<ClassicMember> member = group.member(memberId);
-    // A member that waits for an answer is not silent. But a newcomer may have gone away.
+    // A member that waits for a response is not silent. But a newcomer may have gone away.
     if (member.isPresent()
         && (member.get().isNew() || !(member.get().awaitsJoin() || member.get().awaitsSync()))) {
       remove(step, group, member.get());

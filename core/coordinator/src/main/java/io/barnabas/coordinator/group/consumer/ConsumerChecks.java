@@ -83,7 +83,7 @@ final class ConsumerChecks {
     return Optional.ofNullable(request.subscribedTopicRegex()).filter(text -> !text.isEmpty());
   }
 
-  /** Whether a member sends all its fields, as it does when it has missed an answer. */
+  /** Whether a member sends all its fields, as it does when it has missed a response. */
   static boolean saysAll(ConsumerGroupHeartbeatRequestData request) {
     return request.rebalanceTimeoutMs() != NOT_SAID
         && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)

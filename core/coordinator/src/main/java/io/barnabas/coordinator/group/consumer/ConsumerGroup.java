@@ -41,7 +41,7 @@ public record ConsumerGroup(
     PMap<String, ResolvedRegex> regexes,
     Optional<SeenImage> seenImage)
     implements EpochGroup<ConsumerGroup, ConsumerMember, PartitionId> {
-  /** The type of these groups in requests and answers, and also their protocol type. */
+  /** The type of these groups in requests and responses, and also their protocol type. */
   static final String TYPE = "consumer";
 
   /**
@@ -143,8 +143,8 @@ public record ConsumerGroup(
   }
 
   /**
-   * Whether this leader has compared all names with a regular expression, and the access rules have
-   * not changed since.
+   * Whether this leader has compared all names with a regular expression, and the ACLs have not
+   * changed since.
    */
   boolean isCompared(String regex, ClusterImage now) {
     return regexes.containsKey(regex)

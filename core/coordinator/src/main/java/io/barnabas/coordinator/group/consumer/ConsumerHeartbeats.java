@@ -148,7 +148,7 @@ public final class ConsumerHeartbeats {
             .setMemberId(after.id())
             .setMemberEpoch(after.epoch())
             .setHeartbeatIntervalMs(settings.heartbeatIntervalMs());
-    // A member that sends all its fields may have missed an answer.
+    // A member that sends all its fields may have missed a response.
     boolean saysAll = request.memberEpoch() == EpochMember.JOINS || ConsumerChecks.saysAll(request);
     boolean changed =
         !after.current().assigned().keySet().equals(before.current().assigned().keySet());

@@ -125,12 +125,12 @@ public final class MixedJoins {
     List<Protocol> protocols = protocols(request);
     ClassicSubscription subscription = ClassicSubscription.of(protocols).orElseThrow();
     ConsumerMember says = was.with(metadata(request, command.client(), protocols, subscription));
-    // A classic member matches topics itself, so its rights do not limit the other members.
+    // A classic member matches topics itself, so its ACLs do not limit the other members.
     ConsumerMembership.Seen seen =
         new ConsumerMembership.Seen(image, Optional.empty(), topic -> true);
     ConsumerGroup group = members.update(step, before, was, says, seen);
     group = members.retarget(step, group, ConsumerSettings.of(image, group.id(), consumers), image);
-    // The report counts even if the member has missed an answer. Otherwise the member could never
+    // The report counts even if the member has missed a response. Otherwise the member could never
     // reach its assignment.
     OwnedPartitions ownedPartitions =
         OwnedPartitions.only(ClassicSubscription.ids(subscription.owned(), image));

@@ -8,14 +8,14 @@ import java.util.Set;
  * The partitions that a member of a consumer group is known to own. Lasts as long as the
  * leadership.
  *
- * <p>An answer may be lost, or the member may be busy with an older one, and may still take the
+ * <p>A response may be lost, or the member may be busy with an older one, and may still take the
  * partitions that this one gave it. So the member has given partitions up only in these cases:
  *
  * <ul>
  *   <li>It has heard that it must give them up, which shows in how it reports, and has reported
  *       since then without them.
- *   <li>It has reported in a way after which it takes nothing from earlier answers.
- *   <li>It lacks partitions that it reported before. Only an answer that it has heard can have
+ *   <li>It has reported in a way after which it takes nothing from earlier responses.
+ *   <li>It lacks partitions that it reported before. Only a response that it has heard can have
  *       taken them away.
  * </ul>
  *
@@ -26,7 +26,7 @@ import java.util.Set;
  *     if there was no report since
  * @param had the partitions in the last report before that
  * @param hasHeard whether the member has heard which partitions it must give up
- * @param isFinal whether the member takes nothing from earlier answers
+ * @param isFinal whether the member takes nothing from earlier responses
  */
 public record OwnedPartitions(
     Optional<Set<PartitionId>> owned, Set<PartitionId> had, boolean hasHeard, boolean isFinal) {
@@ -34,12 +34,12 @@ public record OwnedPartitions(
   public static final OwnedPartitions NONE =
       new OwnedPartitions(Optional.empty(), Set.of(), false, false);
 
-  /** The member owns only these partitions, and takes nothing from earlier answers. */
+  /** The member owns only these partitions, and takes nothing from earlier responses. */
   static OwnedPartitions only(Set<PartitionId> owned) {
     return new OwnedPartitions(Optional.of(owned), Set.of(), true, true);
   }
 
-  /** The state after a report. A member leaves out fields if it has heard the last answer. */
+  /** The state after a report. A member leaves out fields if it has heard the last response. */
   OwnedPartitions then(Optional<Set<PartitionId>> says, boolean saysAll) {
     return new OwnedPartitions(says.or(this::owned), had, hasHeard || !saysAll, false);
   }
@@ -67,7 +67,7 @@ public record OwnedPartitions(
     return !hasHeard && lacks(Set.of(partition));
   }
 
-  /** Whether the member owns none of these, and takes none because of earlier answers. */
+  /** Whether the member owns none of these, and takes none because of earlier responses. */
   boolean neverHas(Set<PartitionId> partitions) {
     return isFinal && lacks(partitions);
   }

@@ -140,7 +140,7 @@ public final class RegexSearch {
       } else if (waiting.size() == MAX_WAITING) {
         return CompletableFuture.failedFuture(
             new CoordinatorLoadInProgressException(
-                "Too many new regular expressions are being looked at"));
+                "Too many new regular expressions are being resolved"));
       }
       waiting.add(search);
       if (isRunning) {

@@ -61,7 +61,7 @@ public record ClassicGroup(
     Optional<Gathering> gathering,
     long stateSinceMs)
     implements Group {
-  /** The type of classic groups in requests and answers. */
+  /** The type of classic groups in requests and responses. */
   static final String TYPE = "classic";
 
   /** The states, with the protocol's names. */

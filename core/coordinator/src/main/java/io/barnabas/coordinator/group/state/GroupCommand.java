@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 
 /**
  * The commands for a partition's groups. Requests are as clients send them, with topics by name,
- * and must not be changed any more. The answer to a command is the client's answer.
+ * and must not be changed any more. The response to a command is the client's response.
  */
 public sealed interface GroupCommand {
   /**

@@ -128,7 +128,7 @@ public final class StreamsChecks {
   }
 
   /**
-   * Refuses a member in another epoch than its own. A member that has missed an answer names the
+   * Refuses a member in another epoch than its own. A member that has missed a response names the
    * epoch before, and runs only tasks that it still has.
    */
   static void checkEpoch(StreamsMember member, int said, Optional<Set<Task>> owned) {

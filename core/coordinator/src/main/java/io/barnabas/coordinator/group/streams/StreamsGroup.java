@@ -36,7 +36,7 @@ public record StreamsGroup(
     int endpoints,
     Passing passing)
     implements EpochGroup<StreamsGroup, StreamsMember, Task> {
-  /** The type of these groups in requests and answers, and also their protocol type. */
+  /** The type of these groups in requests and responses, and also their protocol type. */
   static final String TYPE = "streams";
 
   /** Epoch 0 means that a member joins. So members that wait for the first targets have 1. */

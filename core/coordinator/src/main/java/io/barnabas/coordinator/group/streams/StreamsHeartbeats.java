@@ -81,7 +81,7 @@ public final class StreamsHeartbeats {
 
   /**
    * The first member that runs brings the topology. A later one must have the same, or one of a
-   * lower epoch. Then its answers say that this is outdated.
+   * lower epoch. Then its responses say that this is outdated.
    */
   private StreamsGroup withTopology(
       GroupStep step, StreamsGroup before, GroupCommand.StreamsHeartbeat command) {

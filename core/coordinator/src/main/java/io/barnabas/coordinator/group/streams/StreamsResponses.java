@@ -16,7 +16,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TaskIds
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
 /**
- * Makes the answer to a heartbeat of a streams group.
+ * Makes the response to a heartbeat of a streams group.
  *
  * @param group after the heartbeat
  * @param delayMs how long the group still waits before it computes its next targets
@@ -32,7 +32,7 @@ record StreamsResponses(
   private static final long ACCEPTABLE_RECOVERY_LAG = 10_000;
 
   /**
-   * The answer to one request.
+   * The response to one request.
    *
    * @param before the member before the heartbeat
    * @param owned the tasks that the member runs, if the request says so
@@ -57,7 +57,7 @@ record StreamsResponses(
             .setEndpointInformationEpoch(endpointsEpoch());
     boolean joins = request.memberEpoch() == EpochMember.JOINS;
     Set<Task> tasks = member.current().assigned().keySet();
-    // A member that runs other tasks may have missed an answer.
+    // A member that runs other tasks may have missed a response.
     if (joins
         || !tasks.equals(before.current().assigned().keySet())
         || owned.filter(running -> !running.equals(tasks)).isPresent()) {

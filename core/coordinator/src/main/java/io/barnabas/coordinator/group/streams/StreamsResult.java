@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * The outcome of a heartbeat of a streams group.
  *
  * @param response for the member
- * @param toCreate the topics that the group waits for. They are created with the member's rights
+ * @param toCreate the topics that the group waits for. They are created with its permissions
  */
 public record StreamsResult(
     StreamsGroupHeartbeatResponseData response, List<Topology.InternalTopic> toCreate) {
-  /** The answer to a heartbeat that has changed nothing. */
+  /** The response to a heartbeat that has changed nothing. */
   public static StreamsResult refusal(Errors error, @Nullable String sentence) {
     return new StreamsResult(
         new StreamsGroupHeartbeatResponseData()
