@@ -101,6 +101,8 @@ class ClusterSmokeTest {
             "-o",
             "group.initial.rebalance.delay.ms=0",
             "-o",
+            "offsets.topic.num.partitions=3",
+            "-o",
             "log.dirs=" + directory.resolve("node-" + id))
         .redirectError(log(id).toFile())
         .start();

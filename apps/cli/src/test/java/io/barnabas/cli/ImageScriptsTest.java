@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.types.Password;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * The scripts of the container image that make a node's settings, in a folder instead of {@code /}.
  */
+@Tag("slow")
 class ImageScriptsTest {
   private static final String MOUNTED = "mnt/shared/config/server.properties";
   private static final String DATA = "/var/lib/kafka/data";

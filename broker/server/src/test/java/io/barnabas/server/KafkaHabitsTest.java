@@ -11,6 +11,7 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ class KafkaHabitsTest {
   private static final String KEY_STORE = "listener.name.nodes.ssl.keystore.location";
 
   @Test
+  @Tag("slow")
   void theKeyStoreOfAListenerCanBeSetAgainButNotMoved(@TempDir Path directory) throws Exception {
     Certificates certificates = new Certificates(directory);
     Map<String, String> settings = certificates.showing("node");

@@ -13,10 +13,12 @@ import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The managers that Ratis got at its start follow the files. */
+@Tag("slow")
 class QuorumTlsTest {
   private static final String KEYS = "ssl.keystore.location";
   private static final String TRUSTED = "ssl.truststore.location";

@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -63,6 +64,7 @@ class RecreatedTopicTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1, 2, 3})
+  @Tag("slow")
   void noGroupStartsAtAnOldOffsetAndNoNewCommitIsLost(long seed) {
     Death death = Death.values()[(int) (seed % Death.values().length)];
     Map<String, String> settings = Map.of("offsets.topic.num.partitions", "2");

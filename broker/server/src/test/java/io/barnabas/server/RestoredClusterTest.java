@@ -29,6 +29,7 @@ import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -233,6 +234,7 @@ public class RestoredClusterTest {
   /** The nodes need not be in sync when they are copied, and die before and after the restore. */
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14, 15, 16})
+  @Tag("slow")
   void nothingFromBeforeTheFirstCopyIsLostWhateverHappensMeanwhile(long seed) {
     run(seed);
   }

@@ -41,6 +41,7 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which records compaction removes, and which it keeps. */
@@ -111,6 +112,7 @@ class CompactionTest {
 
   /** Else one request that unpacks to very many records could take all of the node's memory. */
   @Test
+  @Tag("slow")
   void aBatchOfWhichTooMuchWouldStayIsLeftAsItIs() {
     int many = 100_000;
     SimpleRecord[] records = new SimpleRecord[many];

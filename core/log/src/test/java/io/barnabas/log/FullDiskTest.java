@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,6 +73,7 @@ class FullDiskTest {
 
   @ParameterizedTest
   @ValueSource(longs = {17, 9, 8, 0})
+  @Tag("slow")
   void aLogIsCutWithWhatWasKeptForThat(long offset) {
     run(
         world -> {
@@ -95,6 +97,7 @@ class FullDiskTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void withoutThatNothingIsCutUntilThereIsRoom(boolean fully) {
     run(
         world -> {

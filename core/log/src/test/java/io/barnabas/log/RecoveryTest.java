@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -283,6 +284,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void aLogThatGrowsFastDoesNotWaitForTheNextCheckpoint() {
     String value = "x".repeat(1_000_000);
     run(

@@ -26,6 +26,7 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,6 +43,7 @@ class ScarceMemoryTest {
       new ConnectionLimits(100, MAX_REQUEST_BYTES, MAX_REQUEST_BYTES, 600_000);
 
   @Test
+  @Tag("slow")
   void noMoreIsTakenThanThereIsAndAllGetTheirTurn() {
     for (long seed : Seeds.atLeast(100)) {
       SimulatedWorld world = new SimulatedWorld(seed, SimulationOptions.defaults());

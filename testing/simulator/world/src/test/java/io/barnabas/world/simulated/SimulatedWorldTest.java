@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulatedWorldTest {
@@ -171,6 +172,7 @@ class SimulatedWorldTest {
   }
 
   @Test
+  @Tag("slow")
   void endlessRunsAndRealWaitsAreRefused() {
     SimulatedWorld spinning = new SimulatedWorld(1, OPTIONS.withMaxSteps(1_000));
     assertThatThrownBy(
