@@ -1,12 +1,31 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.ControllerImage;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
+import io.barnabas.metadata.MetadataRecord.FeatureRange;
+import io.barnabas.metadata.MetadataRecord.FormerDirectory;
+import io.barnabas.metadata.MetadataRecord.LeaderAndIsr;
+import io.barnabas.metadata.MetadataRecord.ScramUser;
+import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Metadata records as bytes, for the quorum. Each record carries its kind, the version of that
@@ -110,18 +129,16 @@ public final class RecordCodec {
         yield TOPIC_CREATED;
       }
       case MetadataRecord.PartitionAdded(Uuid topicId, int partition, PartitionImage state) -> {
-        RecordFields.writePartition(body, topicId, partition, state);
+        writePartition(body, topicId, partition, state);
         yield PARTITION_ADDED;
       }
       case MetadataRecord.PartitionChanged(Uuid topicId, int partition, PartitionImage state) -> {
-        RecordFields.writePartition(body, topicId, partition, state);
+        writePartition(body, topicId, partition, state);
         yield PARTITION_CHANGED;
       }
-      case MetadataRecord.LeadersChanged(
-              Uuid topicId,
-              List<MetadataRecord.LeaderAndIsr> partitions) -> {
+      case MetadataRecord.LeadersChanged(Uuid topicId, List<LeaderAndIsr> partitions) -> {
         body.uuid(topicId);
-        body.list(partitions, RecordFields::writeLeaderAndIsr);
+        body.list(partitions, RecordCodec::writeLeaderAndIsr);
         yield LEADERS_CHANGED;
       }
       case MetadataRecord.TopicDeleted(Uuid id) -> {
@@ -167,8 +184,8 @@ public final class RecordCodec {
 
   private static int writeNode(RecordOutput body, MetadataRecord record, IntUnaryOperator layouts) {
     return switch (record) {
-      case MetadataRecord.BrokerRegistered(MetadataRecord.BrokerImage broker) -> {
-        RecordFields.writeBroker(body, broker, layouts.applyAsInt(BROKER_REGISTERED));
+      case MetadataRecord.BrokerRegistered(BrokerImage broker) -> {
+        writeBroker(body, broker, layouts.applyAsInt(BROKER_REGISTERED));
         yield BROKER_REGISTERED;
       }
       case MetadataRecord.BrokerChanged changed -> {
@@ -190,8 +207,8 @@ public final class RecordCodec {
         body.int64(last);
         yield BROKER_EPOCHS_USED;
       }
-      case MetadataRecord.ControllerRegistered(MetadataRecord.ControllerImage controller) -> {
-        RecordFields.writeController(body, controller);
+      case MetadataRecord.ControllerRegistered(ControllerImage controller) -> {
+        writeController(body, controller);
         yield CONTROLLER_REGISTERED;
       }
       case MetadataRecord.ControllerUnregistered(int id) -> {
@@ -211,7 +228,7 @@ public final class RecordCodec {
     return switch (record) {
       case MetadataRecord.AclAdded(Uuid id, AclBinding binding) -> {
         body.uuid(id);
-        RecordFields.writeAcl(body, binding);
+        writeAcl(body, binding);
         yield ACL_ADDED;
       }
       case MetadataRecord.AclRemoved(Uuid id) -> {
@@ -222,19 +239,19 @@ public final class RecordCodec {
               ClientQuotaEntity entity,
               String key,
               Optional<Double> value) -> {
-        RecordFields.writeQuotaEntity(body, entity);
+        writeQuotaEntity(body, entity);
         body.string(key);
         body.optional(value, (out, each) -> out.int64(Double.doubleToLongBits(each)));
         yield QUOTA_CHANGED;
       }
       case MetadataRecord.ScramCredentialChanged changed -> {
-        RecordFields.writeScramUser(body, changed.user());
-        body.optional(changed.credential(), RecordFields::writeScramCredential);
+        writeScramUser(body, changed.user());
+        body.optional(changed.credential(), RecordCodec::writeScramCredential);
         yield SCRAM_CREDENTIAL_CHANGED;
       }
       case MetadataRecord.DelegationTokenChanged changed -> {
         body.string(changed.id());
-        body.optional(changed.token(), RecordFields::writeDelegationToken);
+        body.optional(changed.token(), RecordCodec::writeDelegationToken);
         yield DELEGATION_TOKEN_CHANGED;
       }
       case MetadataRecord.DelegationTokensUsed _ -> DELEGATION_TOKENS_USED;
@@ -260,41 +277,38 @@ public final class RecordCodec {
     return switch (kind) {
       case TOPIC_CREATED -> new MetadataRecord.TopicCreated(in.string(), in.uuid());
       case PARTITION_ADDED ->
-          new MetadataRecord.PartitionAdded(in.uuid(), in.int32(), RecordFields.readPartition(in));
+          new MetadataRecord.PartitionAdded(in.uuid(), in.int32(), readPartition(in));
       case PARTITION_CHANGED ->
-          new MetadataRecord.PartitionChanged(
-              in.uuid(), in.int32(), RecordFields.readPartition(in));
+          new MetadataRecord.PartitionChanged(in.uuid(), in.int32(), readPartition(in));
       case LEADERS_CHANGED ->
-          new MetadataRecord.LeadersChanged(in.uuid(), in.list(RecordFields::readLeaderAndIsr));
+          new MetadataRecord.LeadersChanged(in.uuid(), in.list(RecordCodec::readLeaderAndIsr));
       case TOPIC_DELETED -> new MetadataRecord.TopicDeleted(in.uuid());
       case CONFIG_CHANGED ->
           new MetadataRecord.ConfigChanged(readResource(in), in.string(), in.optionalString());
-      case BROKER_REGISTERED ->
-          new MetadataRecord.BrokerRegistered(RecordFields.readBroker(in, layout));
+      case BROKER_REGISTERED -> new MetadataRecord.BrokerRegistered(readBroker(in, layout));
       case BROKER_CHANGED ->
           new MetadataRecord.BrokerChanged(
               in.int32(), in.int64(), in.bool(), in.bool(), layout > 0 && in.bool());
       case BROKER_UNREGISTERED -> new MetadataRecord.BrokerUnregistered(in.int32(), in.int64());
       case BROKER_EPOCHS_USED -> new MetadataRecord.BrokerEpochsUsed(in.int64());
-      case CONTROLLER_REGISTERED ->
-          new MetadataRecord.ControllerRegistered(RecordFields.readController(in));
+      case CONTROLLER_REGISTERED -> new MetadataRecord.ControllerRegistered(readController(in));
       case CONTROLLER_UNREGISTERED -> new MetadataRecord.ControllerUnregistered(in.int32());
       case CONTROLLER_ACTIVATED -> new MetadataRecord.ControllerActivated(in.int32(), in.int32());
       case FEATURE_LEVEL_SET -> new MetadataRecord.FeatureLevelSet(in.string(), (short) in.int32());
       case PRODUCER_IDS_ALLOCATED -> new MetadataRecord.ProducerIdsAllocated(in.int64());
-      case ACL_ADDED -> new MetadataRecord.AclAdded(in.uuid(), RecordFields.readAcl(in));
+      case ACL_ADDED -> new MetadataRecord.AclAdded(in.uuid(), readAcl(in));
       case ACL_REMOVED -> new MetadataRecord.AclRemoved(in.uuid());
       case QUOTA_CHANGED ->
           new MetadataRecord.QuotaChanged(
-              RecordFields.readQuotaEntity(in),
+              readQuotaEntity(in),
               in.string(),
               in.optional(each -> Double.longBitsToDouble(each.int64())));
       case SCRAM_CREDENTIAL_CHANGED ->
           new MetadataRecord.ScramCredentialChanged(
-              RecordFields.readScramUser(in), in.optional(RecordFields::readScramCredential));
+              readScramUser(in), in.optional(RecordCodec::readScramCredential));
       case DELEGATION_TOKEN_CHANGED ->
           new MetadataRecord.DelegationTokenChanged(
-              in.string(), in.optional(RecordFields::readDelegationToken));
+              in.string(), in.optional(RecordCodec::readDelegationToken));
       case DELEGATION_TOKENS_USED -> new MetadataRecord.DelegationTokensUsed();
       default -> throw new IllegalStateException("Kind " + kind);
     };
@@ -307,5 +321,240 @@ public final class RecordCodec {
       throw new IllegalArgumentException("A resource of type " + type);
     }
     return new ConfigResource(ConfigResource.Type.forId((byte) type), in.string());
+  }
+
+  // --- the larger values within records
+
+  private static void writePartition(
+      RecordOutput out, Uuid topicId, int partition, PartitionImage state) {
+    out.uuid(topicId);
+    out.int32(partition);
+    writeBrokers(out, state.replicas());
+    out.list(state.directories(), RecordOutput::uuid);
+    writeBrokers(out, state.isr());
+    writeBrokers(out, state.elr());
+    writeBrokers(out, state.lastKnownElr());
+    writeBrokers(out, state.addingReplicas());
+    writeBrokers(out, state.removingReplicas());
+    out.count(state.leader() + 1);
+    out.int32(state.leaderEpoch());
+    out.int32(state.partitionEpoch());
+    out.bool(state.doubted());
+  }
+
+  private static PartitionImage readPartition(RecordInput in) {
+    return new PartitionImage(
+        readBrokers(in),
+        in.list(RecordInput::uuid),
+        readBrokers(in),
+        readBrokers(in),
+        readBrokers(in),
+        readBrokers(in),
+        readBrokers(in),
+        in.count() - 1,
+        in.int32(),
+        in.int32(),
+        in.bool());
+  }
+
+  private static void writeLeaderAndIsr(RecordOutput out, LeaderAndIsr state) {
+    out.count(state.partition());
+    out.count(state.leader() + 1);
+    writeBrokers(out, state.isr());
+    writeBrokers(out, state.elr());
+    out.count(state.leaderEpoch());
+    out.count(state.partitionEpoch());
+    out.bool(state.doubted());
+  }
+
+  private static LeaderAndIsr readLeaderAndIsr(RecordInput in) {
+    return new LeaderAndIsr(
+        in.count(),
+        in.count() - 1,
+        readBrokers(in),
+        readBrokers(in),
+        in.count(),
+        in.count(),
+        in.bool());
+  }
+
+  private static void writeBrokers(RecordOutput out, List<Integer> ids) {
+    out.list(ids, RecordOutput::count);
+  }
+
+  private static List<Integer> readBrokers(RecordInput in) {
+    return in.list(RecordInput::count);
+  }
+
+  private static void writeBroker(RecordOutput out, BrokerImage broker, int layout) {
+    out.int32(broker.id());
+    out.int64(broker.epoch());
+    out.uuid(broker.incarnation());
+    out.optionalString(broker.rack());
+    writeEndpoints(out, broker.endpoints());
+    out.list(broker.directories(), RecordOutput::uuid);
+    if (layout > 0) {
+      out.list(
+          broker.former(),
+          (each, directory) -> {
+            each.uuid(directory.id());
+            each.int64(directory.epoch());
+          });
+    }
+    writeFeatures(out, broker.features());
+    out.bool(broker.fenced());
+    out.bool(broker.inControlledShutdown());
+    if (layout > 0) {
+      out.bool(broker.hangs());
+    }
+    if (layout > 1) {
+      out.list(broker.cordoned(), RecordOutput::uuid);
+    }
+    if (layout > 2) {
+      out.list(broker.full(), RecordOutput::uuid);
+    }
+  }
+
+  private static BrokerImage readBroker(RecordInput in, int layout) {
+    return new BrokerImage(
+        in.int32(),
+        in.int64(),
+        in.uuid(),
+        in.optionalString(),
+        readEndpoints(in),
+        in.list(RecordInput::uuid),
+        layout == 0 ? List.of() : in.list(each -> new FormerDirectory(each.uuid(), each.int64())),
+        readFeatures(in),
+        in.bool(),
+        in.bool(),
+        layout > 0 && in.bool(),
+        layout > 1 ? in.list(RecordInput::uuid) : List.of(),
+        layout > 2 ? in.list(RecordInput::uuid) : List.of());
+  }
+
+  private static void writeController(RecordOutput out, ControllerImage controller) {
+    out.int32(controller.id());
+    out.uuid(controller.incarnation());
+    writeEndpoints(out, controller.endpoints());
+    writeFeatures(out, controller.features());
+  }
+
+  private static ControllerImage readController(RecordInput in) {
+    return new ControllerImage(in.int32(), in.uuid(), readEndpoints(in), readFeatures(in));
+  }
+
+  private static void writeEndpoints(RecordOutput out, List<Endpoint> endpoints) {
+    out.list(
+        endpoints,
+        (each, endpoint) -> {
+          each.string(endpoint.listener());
+          each.string(endpoint.securityProtocol());
+          each.string(endpoint.host());
+          each.int32(endpoint.port());
+        });
+  }
+
+  private static List<Endpoint> readEndpoints(RecordInput in) {
+    return in.list(each -> new Endpoint(each.string(), each.string(), each.string(), each.int32()));
+  }
+
+  private static void writeFeatures(RecordOutput out, List<FeatureRange> features) {
+    out.list(
+        features,
+        (each, feature) -> {
+          each.string(feature.name());
+          each.int32(feature.minLevel());
+          each.int32(feature.maxLevel());
+        });
+  }
+
+  private static List<FeatureRange> readFeatures(RecordInput in) {
+    return in.list(
+        each -> new FeatureRange(each.string(), (short) each.int32(), (short) each.int32()));
+  }
+
+  private static void writeAcl(RecordOutput out, AclBinding binding) {
+    out.count(binding.pattern().resourceType().code());
+    out.string(binding.pattern().name());
+    out.count(binding.pattern().patternType().code());
+    out.string(binding.entry().principal());
+    out.string(binding.entry().host());
+    out.count(binding.entry().operation().code());
+    out.count(binding.entry().permissionType().code());
+  }
+
+  private static AclBinding readAcl(RecordInput in) {
+    ResourcePattern pattern =
+        new ResourcePattern(
+            ResourceType.fromCode((byte) in.count()),
+            in.string(),
+            PatternType.fromCode((byte) in.count()));
+    return new AclBinding(
+        pattern,
+        new AccessControlEntry(
+            in.string(),
+            in.string(),
+            AclOperation.fromCode((byte) in.count()),
+            AclPermissionType.fromCode((byte) in.count())));
+  }
+
+  private static void writeDelegationToken(RecordOutput out, DelegationTokenImage token) {
+    out.string(token.owner());
+    out.string(token.requester());
+    out.list(token.renewers(), RecordOutput::string);
+    out.int64(token.issuedMs());
+    out.int64(token.expiryMs());
+    out.int64(token.maxMs());
+  }
+
+  private static DelegationTokenImage readDelegationToken(RecordInput in) {
+    return new DelegationTokenImage(
+        in.string(), in.string(), in.list(RecordInput::string), in.int64(), in.int64(), in.int64());
+  }
+
+  private static void writeQuotaEntity(RecordOutput out, ClientQuotaEntity entity) {
+    List<Map.Entry<String, String>> parts =
+        new ArrayList<>(new TreeMap<>(entity.entries()).entrySet());
+    out.list(
+        parts,
+        (each, part) -> {
+          each.string(part.getKey());
+          each.optionalString(Optional.ofNullable(part.getValue()));
+        });
+  }
+
+  private static ClientQuotaEntity readQuotaEntity(RecordInput in) {
+    // A name that is null stands for the default of its kind.
+    Map<String, String> parts = new HashMap<>();
+    int count = in.count();
+    for (int i = 0; i < count; i++) {
+      parts.put(in.string(), in.optionalString().orElse(null));
+    }
+    return new ClientQuotaEntity(parts);
+  }
+
+  private static void writeScramUser(RecordOutput out, ScramUser user) {
+    out.string(user.name());
+    out.count(user.mechanism().type());
+  }
+
+  private static ScramUser readScramUser(RecordInput in) {
+    String name = in.string();
+    ScramMechanism mechanism = ScramMechanism.fromType((byte) in.count());
+    if (mechanism == ScramMechanism.UNKNOWN) {
+      throw new IllegalArgumentException("An unknown SCRAM mechanism");
+    }
+    return new ScramUser(name, mechanism);
+  }
+
+  private static void writeScramCredential(RecordOutput out, StoredScramCredential credential) {
+    out.blob(credential.salt());
+    out.blob(credential.storedKey());
+    out.blob(credential.serverKey());
+    out.int32(credential.iterations());
+  }
+
+  private static StoredScramCredential readScramCredential(RecordInput in) {
+    return new StoredScramCredential(in.blob(), in.blob(), in.blob(), in.int32());
   }
 }

@@ -317,11 +317,11 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setRack(self.rack().orElse(null))
             .setLogDirs(self.directories())
             .setPreviousBrokerEpoch(previousEpoch);
-    UsedEpoch.in(request, files.usedWithEpoch(), files.begunRegistrations());
-    UnflushedTopics.in(request, files.unforcedTopics());
+    TaggedFields.addUsedEpoch(request, files.usedWithEpoch(), files.begunRegistrations());
+    files.unforcedTopics().ifPresent(topics -> TaggedFields.addUnflushedTopics(request, topics));
     StaleDirectories.in(request, files.usedEarlier());
     if (files.restored().isAny()) {
-      RestoredFlag.in(request);
+      TaggedFields.addRestored(request);
     }
     return request;
   }
@@ -340,12 +340,12 @@ public final class BrokerLifecycle implements AutoCloseable {
             .setWantShutDown(wantShutDown)
             .setOfflineLogDirs(now.offlineDirectories())
             .setCordonedLogDirs(cordoned);
-    FullDirectories.in(report, now.fullDirectories());
+    TaggedFields.addFullDirectories(report, now.fullDirectories());
     if (knowsOfRegistration()) {
       files.restored().see(controller.image(), self.id());
     }
     if (files.restored().isAny()) {
-      RestoredFlag.in(report);
+      TaggedFields.addRestored(report);
     }
     Optional<BrokerHeartbeatResponseData> answer = ask(report, BrokerHeartbeatResponseData.class);
     Errors error = answer.map(a -> Errors.forCode(a.errorCode())).orElse(Errors.NOT_CONTROLLER);

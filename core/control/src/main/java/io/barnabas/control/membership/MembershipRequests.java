@@ -169,7 +169,7 @@ public final class MembershipRequests {
             .toList(),
         files,
         old(request, before, files),
-        UnflushedTopics.of(request),
+        TaggedFields.unflushedTopics(request),
         before
             .filter(known -> sessions.isAlive(known.id(), known.epoch()))
             .filter(
@@ -188,7 +188,9 @@ public final class MembershipRequests {
       RegisterBroker.Files files) {
     Map<Uuid, Long> old = new HashMap<>();
     if (files == RegisterBroker.Files.OLD) {
-      request.logDirs().forEach(each -> old.put(each, UsedEpoch.of(request).orElse(UNUSED)));
+      request
+          .logDirs()
+          .forEach(each -> old.put(each, TaggedFields.usedEpoch(request).orElse(UNUSED)));
     }
     before.ifPresent(known -> old.putAll(StaleDirectories.before(request, known)));
     return old;
@@ -202,7 +204,7 @@ public final class MembershipRequests {
    */
   static boolean isSuccessor(
       BrokerRegistrationRequestData request, MetadataRecord.BrokerImage before) {
-    return (UsedEpoch.areOf(request, before) || RestoredFlag.isIn(request))
+    return (TaggedFields.hasFilesOf(request, before) || TaggedFields.isRestored(request))
         && !before.directories().isEmpty()
         && before.directories().equals(request.logDirs())
         && before.endpoints().equals(endpoints(request));
@@ -216,7 +218,7 @@ public final class MembershipRequests {
     if (command.files() != RegisterBroker.Files.OLD) {
       return;
     }
-    if (RestoredFlag.isIn(request)) {
+    if (TaggedFields.isRestored(request)) {
       LOG.info(
           "Broker {} starts with files that were restored from a backup. They are compared with"
               + " the files of the other brokers before the broker leads with them",
@@ -229,7 +231,7 @@ public final class MembershipRequests {
             + " leader until an unclean election. If newer files do not exist any more, stop it,"
             + " run \"barnabas restore\" with its data directories, and start it",
         command.id(),
-        UsedEpoch.of(request).orElse(UNUSED),
+        TaggedFields.usedEpoch(request).orElse(UNUSED),
         before
             .map(known -> "the broker had epoch %s since".formatted(known.epoch()))
             .orElse("the broker was unregistered, so that they cannot be told from old ones"));
@@ -246,8 +248,11 @@ public final class MembershipRequests {
     // A cluster that was re-bootstrapped from one node's metadata may lack the last registrations.
     boolean newer =
         RebootstrappedBrokers.isGivenUp(before)
-            && UsedEpoch.of(request).orElse(UNUSED) > before.epoch();
-    return again || newer || UsedEpoch.of(request).isEmpty() || UsedEpoch.areOf(request, before)
+            && TaggedFields.usedEpoch(request).orElse(UNUSED) > before.epoch();
+    return again
+            || newer
+            || TaggedFields.usedEpoch(request).isEmpty()
+            || TaggedFields.hasFilesOf(request, before)
         ? RegisterBroker.Files.CRASHED
         : RegisterBroker.Files.OLD;
   }
@@ -257,7 +262,7 @@ public final class MembershipRequests {
    * may rely on its records, and these files may be older than those.
    */
   private static RegisterBroker.Files unknownFiles(BrokerRegistrationRequestData request) {
-    return UsedEpoch.of(request).orElse(UNUSED) == UNUSED
+    return TaggedFields.usedEpoch(request).orElse(UNUSED) == UNUSED
         ? RegisterBroker.Files.CRASHED
         : RegisterBroker.Files.OLD;
   }
@@ -325,14 +330,14 @@ public final class MembershipRequests {
             request.wantShutDown(),
             request.offlineLogDirs(),
             Optional.ofNullable(request.cordonedLogDirs()),
-            FullDirectories.of(request));
+            TaggedFields.fullDirectories(request));
     return unchanged(command, image)
         .map(CompletableFuture::completedFuture)
         .orElseGet(() -> controller.submit(command));
   }
 
   private void noteRestored(BrokerHeartbeatRequestData request) {
-    if (!RestoredFlag.isIn(request)) {
+    if (!TaggedFields.isRestored(request)) {
       restored.remove(request.brokerId());
     } else if (!Objects.equals(
         restored.put(request.brokerId(), request.brokerEpoch()), request.brokerEpoch())) {

@@ -17,8 +17,6 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * others. Such a directory was missing for a while or is an old copy.
  */
 final class StaleDirectories {
-  /** A tag that only Barnabas uses. */
-  private static final int TAG = 10_003;
 
   private static final int ID_BYTES = 2 * Long.BYTES;
   private static final int HEAD_BYTES = ID_BYTES + Long.BYTES + Integer.BYTES;
@@ -37,7 +35,9 @@ final class StaleDirectories {
             put(bytes, directory).putLong(use.epoch()).putInt(use.begun().size());
             use.begun().forEach(each -> put(bytes, each));
           });
-      request.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
+      request
+          .unknownTaggedFields()
+          .add(new RawTaggedField(TaggedFields.STALE_DIRECTORIES, bytes.array()));
     }
     return request;
   }
@@ -67,7 +67,7 @@ final class StaleDirectories {
   private static Map<Uuid, DirectoryUse> all(BrokerRegistrationRequestData request) {
     Map<Uuid, DirectoryUse> uses = new HashMap<>();
     for (RawTaggedField field : request.unknownTaggedFields()) {
-      if (field.tag() == TAG) {
+      if (field.tag() == TaggedFields.STALE_DIRECTORIES) {
         try {
           read(ByteBuffer.wrap(field.data()), uses);
         } catch (BufferUnderflowException e) {

@@ -23,7 +23,7 @@ class MembershipRequestsTest {
 
   private static BrokerRegistrationRequestData request(
       Uuid incarnation, long previous, long used, Set<Uuid> begun) {
-    return UsedEpoch.in(
+    return TaggedFields.addUsedEpoch(
         new BrokerRegistrationRequestData()
             .setIncarnationId(incarnation)
             .setPreviousBrokerEpoch(previous),

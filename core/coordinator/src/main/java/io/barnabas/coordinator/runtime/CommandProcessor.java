@@ -131,8 +131,7 @@ final class CommandProcessor<S, C, T> {
   }
 
   /**
-   * Sends the responses whose records are replicated now, and gives up answers that waited too
-   * long.
+   * Sends the responses whose records are replicated now, and gives up those that waited too long.
    *
    * @param image the newest
    */

@@ -1,5 +1,17 @@
 package io.barnabas.metadata.settings;
 
+import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
+import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
+import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
+import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
+import static org.apache.kafka.common.config.ConfigDef.Type.BOOLEAN;
+import static org.apache.kafka.common.config.ConfigDef.Type.DOUBLE;
+import static org.apache.kafka.common.config.ConfigDef.Type.INT;
+import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
+import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
+import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
+import static org.apache.kafka.common.config.ConfigDef.ValidString.in;
+
 import io.barnabas.metadata.TransactionTopic;
 import java.util.HashMap;
 import java.util.List;
@@ -7,19 +19,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.internals.Topic;
 
 /**
  * The settings that a topic can have of its own, under Kafka's names. The list has only settings
- * that are honoured. {@link TopicSettingDefinitions} defines them.
+ * that are honoured.
  */
 public final class TopicSettings {
+  private static final int MIB = 1024 * 1024;
+  private static final long HOUR_MS = 3_600_000;
+  private static final long DAY_MS = 24 * HOUR_MS;
+  private static final long WEEK_MS = 7 * DAY_MS;
+
+  private static final Pattern THROTTLED_REPLICA = Pattern.compile("[0-9]{1,10}:[0-9]{1,10}");
+
   private static final String FLUSH_MESSAGES = "flush.messages";
-  private static final ConfigDef DEFINITIONS = TopicSettingDefinitions.all();
+  private static final ConfigDef DEFINITIONS = all();
 
   private TopicSettings() {}
 
@@ -182,5 +203,302 @@ public final class TopicSettings {
       throw new IllegalStateException("The topic setting " + key.name + " has no default");
     }
     return text;
+  }
+
+  private static ConfigDef all() {
+    ConfigDef definitions = new ConfigDef();
+    durability(definitions);
+    retention(definitions);
+    compaction(definitions);
+    records(definitions);
+    segments(definitions);
+    throttles(definitions);
+    compressionLevels(definitions);
+    tiers(definitions);
+    return definitions;
+  }
+
+  private static void durability(ConfigDef d) {
+    d.define(
+        "min.insync.replicas",
+        INT,
+        1,
+        atLeast(1),
+        MEDIUM,
+        "The minimum size of the ISR at which a write with acks=all is accepted.");
+    d.define(
+        "flush.messages",
+        LONG,
+        1L,
+        atLeast(1),
+        HIGH,
+        "1: a record is acknowledged after fsync; one fsync covers all waiting records."
+            + " N: up to N-1 records of a partition may be acknowledged before fsync."
+            + " 9223372036854775807: the operating system decides when to flush, and a power"
+            + " loss loses what is only in the page cache.");
+    d.define(
+        "flush.ms",
+        LONG,
+        Long.MAX_VALUE,
+        atLeast(0),
+        MEDIUM,
+        "How long an acknowledged record may wait for fsync, where flush.messages is more"
+            + " than 1.");
+    d.define(
+        "unclean.leader.election.enable",
+        BOOLEAN,
+        false,
+        MEDIUM,
+        "Whether a replica outside the ISR may become leader if no other is left. The"
+            + " partition becomes available, and acknowledged records may be lost.");
+  }
+
+  private static ConfigDef.Validator only(Object value, String reason) {
+    return LambdaValidator.with(
+        (name, given) -> {
+          if (!value.equals(given)) {
+            throw new ConfigException(name, given, "The only value is " + value + ": " + reason);
+          }
+        },
+        () -> "[" + value + "]");
+  }
+
+  private static void retention(ConfigDef d) {
+    d.define(
+        "retention.ms",
+        LONG,
+        WEEK_MS,
+        atLeast(-1),
+        MEDIUM,
+        "How long records are kept, where cleanup.policy has delete; -1 means no limit.");
+    d.define(
+        "retention.bytes",
+        LONG,
+        -1L,
+        atLeast(-1),
+        MEDIUM,
+        "How much of each partition is kept, where cleanup.policy has delete; -1 means no"
+            + " limit.");
+    d.define(
+        "file.delete.delay.ms",
+        LONG,
+        60_000L,
+        atLeast(0),
+        LOW,
+        "How long files stay on disk after they were deleted.");
+  }
+
+  private static void compaction(ConfigDef d) {
+    d.define(
+        "cleanup.policy",
+        LIST,
+        "delete",
+        ConfigDef.ValidList.in("compact", "delete"),
+        MEDIUM,
+        "What is done with old records: delete removes them by age and size; compact"
+            + " keeps the newest of each key, and rejects records without a key; or both.");
+    d.define(
+        "delete.retention.ms",
+        LONG,
+        DAY_MS,
+        atLeast(0),
+        LOW,
+        "How long a tombstone is kept in a compacted topic.");
+    d.define(
+        "min.cleanable.dirty.ratio",
+        DOUBLE,
+        0.5,
+        DecimalRange.between(0, 1),
+        LOW,
+        "The dirty ratio at which a partition is compacted.");
+    d.define(
+        "min.compaction.lag.ms",
+        LONG,
+        0L,
+        atLeast(0),
+        LOW,
+        "How old a record must be before it may be compacted away.");
+    d.define(
+        "max.compaction.lag.ms",
+        LONG,
+        Long.MAX_VALUE,
+        atLeast(1),
+        LOW,
+        "How old a record may get before its partition must be compacted.");
+  }
+
+  private static void records(ConfigDef d) {
+    d.define(
+        "max.message.bytes",
+        INT,
+        MIB + 12,
+        atLeast(0),
+        MEDIUM,
+        "The maximum size of a record batch.");
+    d.define(
+        "max.decompressed.message.bytes",
+        INT,
+        100 * MIB,
+        atLeast(1),
+        LOW,
+        "The maximum decompressed size of a batch; a larger one is rejected.");
+    d.define(
+        "compression.type",
+        STRING,
+        "producer",
+        in("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
+        MEDIUM,
+        "How records are compressed on disk; producer: as the producer sent them.");
+    d.define(
+        "message.timestamp.type",
+        STRING,
+        "CreateTime",
+        in("CreateTime", "LogAppendTime"),
+        MEDIUM,
+        "Whether a record has the producer's timestamp or the broker's append time.");
+    d.define(
+        "message.timestamp.before.max.ms",
+        LONG,
+        Long.MAX_VALUE,
+        atLeast(0),
+        MEDIUM,
+        "How far a producer's timestamp may lie in the past.");
+    d.define(
+        "message.timestamp.after.max.ms",
+        LONG,
+        HOUR_MS,
+        atLeast(0),
+        MEDIUM,
+        "How far a producer's timestamp may lie in the future.");
+  }
+
+  private static void segments(ConfigDef d) {
+    d.define(
+        "segment.bytes",
+        INT,
+        1024 * MIB,
+        atLeast(MIB),
+        MEDIUM,
+        "The size at which a partition's log rolls a new segment.");
+    d.define(
+        "segment.ms",
+        LONG,
+        WEEK_MS,
+        atLeast(1),
+        MEDIUM,
+        "The age at which a partition's log rolls a new segment.");
+    d.define(
+        "segment.jitter.ms",
+        LONG,
+        0L,
+        atLeast(0),
+        LOW,
+        "How much earlier than segment.ms a partition's log may roll a new segment, so"
+            + " that not all partitions roll at once.");
+    d.define(
+        "segment.index.bytes",
+        INT,
+        10 * MIB,
+        atLeast(4),
+        LOW,
+        "The size of an index at which a partition's log rolls a new segment.");
+    d.define(
+        "index.interval.bytes",
+        INT,
+        4096,
+        atLeast(0),
+        LOW,
+        "The distance between two entries of an offset index.");
+    d.define(
+        "preallocate",
+        BOOLEAN,
+        false,
+        only(false, "files grow as records come"),
+        LOW,
+        "Whether segment files are preallocated: never.");
+  }
+
+  private static void throttles(ConfigDef d) {
+    d.define(
+        "leader.replication.throttled.replicas",
+        LIST,
+        "",
+        throttledReplicas(),
+        MEDIUM,
+        "The replicas whose traffic to followers counts for"
+            + " leader.replication.throttled.rate of their brokers:"
+            + " partition:broker,partition:broker,... or * for all.");
+    d.define(
+        "follower.replication.throttled.replicas",
+        LIST,
+        "",
+        throttledReplicas(),
+        MEDIUM,
+        "The replicas whose fetching counts for follower.replication.throttled.rate of their"
+            + " brokers: partition:broker,partition:broker,... or * for all.");
+  }
+
+  private static void compressionLevels(ConfigDef d) {
+    compressionLevel(d, "gzip", -1);
+    compressionLevel(d, "lz4", 9);
+    compressionLevel(d, "zstd", 3);
+  }
+
+  private static void compressionLevel(ConfigDef d, String type, int level) {
+    d.define(
+        "compression.%s.level".formatted(type),
+        INT,
+        level,
+        only(level, "records are compressed at the default level"),
+        LOW,
+        "The level of %s where compression.type is that: always the default level."
+            .formatted(type));
+  }
+
+  /** Programs set these settings to the values that hold without tiered storage. */
+  private static void tiers(ConfigDef d) {
+    noTiers(d, "remote.storage.enable", false);
+    noTiers(d, "remote.log.copy.disable", false);
+    noTiers(d, "remote.log.delete.on.disable", false);
+    noTiers(d, "remote.copy.lag.ms", 0L);
+    noTiers(d, "remote.copy.lag.bytes", -1L);
+    noTiers(d, "local.retention.ms", -2L);
+    noTiers(d, "local.retention.bytes", -2L);
+    d.define(
+        "errors.deadletterqueue.group.enable",
+        BOOLEAN,
+        false,
+        only(false, "there are no share groups yet"),
+        LOW,
+        "Whether share groups may use this topic for dead letters: never.");
+  }
+
+  private static void noTiers(ConfigDef d, String name, Object value) {
+    d.define(
+        name,
+        value instanceof Boolean ? BOOLEAN : LONG,
+        value,
+        only(value, "there is no tiered storage"),
+        LOW,
+        "A setting of tiered storage, which is not supported.");
+  }
+
+  private static ConfigDef.Validator throttledReplicas() {
+    return LambdaValidator.with(
+        (name, value) -> {
+          boolean valid =
+              value instanceof List<?> replicas
+                  && (replicas.equals(List.of("*"))
+                      || replicas.stream()
+                          .allMatch(r -> THROTTLED_REPLICA.matcher(String.valueOf(r)).matches()));
+          if (!valid) {
+            throw new ConfigException(
+                name,
+                value,
+                "Must be the literal '*' or a list of replicas in the following format:"
+                    + " [partitionId]:[brokerId],[partitionId]:[brokerId],...");
+          }
+        },
+        () -> "[partitionId]:[brokerId],[partitionId]:[brokerId],...");
   }
 }

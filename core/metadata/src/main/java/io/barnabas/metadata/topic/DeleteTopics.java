@@ -3,9 +3,22 @@ package io.barnabas.metadata.topic;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -23,12 +36,6 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
   /** For a client without a quota. */
   public DeleteTopics(List<Named> topics) {
     this(topics, PartitionQuota.UNLIMITED);
-  }
-
-  /** One result for each topic that the request names. */
-  @Override
-  public Decision<List<TopicResult>> decide(ClusterImage image, long nowMs) {
-    return TopicDeletion.decide(image, topics, quota);
   }
 
   /**
@@ -57,4 +64,85 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
    */
   public record TopicResult(
       Optional<String> name, Uuid id, Errors error, Optional<String> message) {}
+
+  /** One result for each topic that the request names. */
+  @Override
+  public Decision<List<TopicResult>> decide(ClusterImage image, long nowMs) {
+    quota.begin();
+    Set<Named> repeated = repeated(topics);
+    List<TopicResult> results = new ArrayList<>();
+    Map<TopicImage, Integer> mentions = new LinkedHashMap<>();
+    for (Named topic : new LinkedHashSet<>(topics)) {
+      try {
+        mentions.merge(find(image, topic, repeated.contains(topic)), 1, Integer::sum);
+      } catch (ApiException e) {
+        results.add(refused(topic.name(), topic.id(), e));
+      }
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    mentions.forEach(
+        (topic, count) -> {
+          Optional<String> name = Optional.of(topic.name());
+          try {
+            checkMentions(count);
+            quota.take(topic.partitions().size());
+            records.add(new MetadataRecord.TopicDeleted(topic.id()));
+            results.add(new TopicResult(name, topic.id(), Errors.NONE, Optional.empty()));
+          } catch (ApiException e) {
+            results.add(refused(name, topic.id(), e));
+          }
+        });
+    return new Decision<>(records, results);
+  }
+
+  /** A topic named in two ways is not deleted: the client is confused about which it means. */
+  private static void checkMentions(int mentions) {
+    if (mentions > 1) {
+      throw new InvalidRequestException(
+          "The provided topic name maps to an ID that was already supplied.");
+    }
+  }
+
+  private static TopicResult refused(Optional<String> name, Uuid id, ApiException reason) {
+    return new TopicResult(
+        name,
+        id,
+        Errors.forException(reason),
+        Optional.ofNullable(ErrorMessages.messageOf(reason)));
+  }
+
+  private static Set<Named> repeated(List<Named> topics) {
+    Set<Named> seen = new HashSet<>();
+    Set<Named> repeated = new HashSet<>();
+    for (Named topic : topics) {
+      if (!seen.add(topic)) {
+        repeated.add(topic);
+      }
+    }
+    return repeated;
+  }
+
+  private static TopicImage find(ClusterImage image, Named topic, boolean repeated) {
+    boolean byId = !topic.id().equals(Uuid.ZERO_UUID);
+    if (topic.name().isPresent() && byId) {
+      throw new InvalidRequestException("You may not specify both topic name and topic id.");
+    }
+    if (topic.name().isEmpty() && !byId) {
+      throw new InvalidRequestException("Neither topic name nor id were specified.");
+    }
+    if (repeated) {
+      throw new InvalidRequestException(byId ? "Duplicate topic id." : "Duplicate topic name.");
+    }
+    if (byId) {
+      return image
+          .topicById(topic.id())
+          .orElseThrow(() -> new UnknownTopicIdException(Errors.UNKNOWN_TOPIC_ID.message()));
+    }
+    return topic
+        .name()
+        .flatMap(image::topicByName)
+        .orElseThrow(
+            () ->
+                new UnknownTopicOrPartitionException(Errors.UNKNOWN_TOPIC_OR_PARTITION.message()));
+  }
 }
