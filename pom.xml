@@ -22,6 +22,12 @@
     <module>core/net</module>
     <module>core/control</module>
     <module>broker/settings</module>
+    <module>broker/api</module>
+    <module>testing/simulator/api</module>
+    <module>broker/records</module>
+    <module>broker/groups</module>
+    <module>broker/transactions</module>
+    <module>broker/cluster</module>
     <module>broker/server</module>
     <module>apps/admin</module>
     <module>apps/console</module>
@@ -129,6 +135,36 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-settings</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-api-simulated</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-records</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-groups</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-transactions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,5 +1,7 @@
 package io.barnabas.server;
 
+import io.barnabas.api.audit.AuditRecord;
+import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.metadata.security.Authorizer;
@@ -8,8 +10,6 @@ import io.barnabas.metadata.security.Authorizer.Verdict;
 import io.barnabas.net.Access;
 import io.barnabas.net.Admission;
 import io.barnabas.net.Client;
-import io.barnabas.server.audit.AuditRecord;
-import io.barnabas.server.audit.AuditTrail;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Memo;
 import io.barnabas.world.World;

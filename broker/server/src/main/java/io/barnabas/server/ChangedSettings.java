@@ -1,10 +1,11 @@
 package io.barnabas.server;
 
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.quotas.HostRates;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.net.server.ClientServer;
-import io.barnabas.server.api.Lifecycle;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;

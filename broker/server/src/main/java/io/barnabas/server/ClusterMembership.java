@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.Lifecycle;
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
 import io.barnabas.control.membership.BrokerLifecycle;
@@ -14,7 +15,6 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
-import io.barnabas.server.api.Lifecycle;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.world.World;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.Lifecycle;
 import io.barnabas.control.identity.DirectoryFormat;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.identity.ForeignDirectoryException;
@@ -7,7 +8,6 @@ import io.barnabas.log.DirectoryInUseException;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.server.api.Lifecycle;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;

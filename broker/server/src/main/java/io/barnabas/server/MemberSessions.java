@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.Lifecycle;
 import io.barnabas.control.Controller;
 import io.barnabas.control.membership.BrokerSessions;
 import io.barnabas.control.membership.MembershipRequests;
@@ -7,7 +8,6 @@ import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.control.membership.ReplicaEndOffsets;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
-import io.barnabas.server.api.Lifecycle;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.world.World;
 

@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.quotas.Quotas;
 import io.barnabas.control.Controller;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupsState;
@@ -7,7 +8,6 @@ import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.server.quotas.Quotas;
 
 /**
  * The parts of a running node that its console reads.

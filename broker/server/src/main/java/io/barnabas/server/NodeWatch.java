@@ -1,6 +1,6 @@
 package io.barnabas.server;
 
-import io.barnabas.server.telemetry.ClientMetricsReceiver;
+import io.barnabas.cluster.telemetry.ClientMetricsReceiver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;

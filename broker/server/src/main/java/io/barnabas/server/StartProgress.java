@@ -1,15 +1,15 @@
 package io.barnabas.server;
 
+import io.barnabas.cluster.quorum.LeaderlessQuorum;
+import io.barnabas.cluster.quorum.LeaderlessQuorum.Known;
+import io.barnabas.cluster.quorum.StartingQuorumHandler;
 import io.barnabas.net.Admission;
 import io.barnabas.net.ConnectionLimits;
 import io.barnabas.net.server.BoundListeners;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.net.server.EarlyHandlers;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.server.api.LeaderlessQuorum;
-import io.barnabas.server.api.LeaderlessQuorum.Known;
 import io.barnabas.server.api.LoginApis;
-import io.barnabas.server.api.StartingQuorumHandler;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.quotas.HostRates;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
 import io.barnabas.settings.NodeSettings;

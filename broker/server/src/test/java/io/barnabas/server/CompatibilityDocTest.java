@@ -68,7 +68,7 @@ class CompatibilityDocTest {
         Barnabas speaks the protocol of Apache Kafka 4.4.0. These are the APIs, and the versions of
         each, that a node advertises to clients, beside those that a broker of Apache Kafka 4.4.0
         does. What each version changed, and where the answers differ from Kafka's, is at the head
-        of the API's handler in `broker/server/src/main/java/io/barnabas/server/api`.
+        of the API's handler, in its feature's module under `broker/`.
 
         A test makes this page from what a running node answers; do not edit it.
 

@@ -1,6 +1,6 @@
 package io.barnabas.cli.logging;
 
-import io.barnabas.server.api.LoggerLevels;
+import io.barnabas.cluster.configs.LoggerLevels;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

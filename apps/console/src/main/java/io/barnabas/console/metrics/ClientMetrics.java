@@ -1,8 +1,8 @@
 package io.barnabas.console.metrics;
 
+import io.barnabas.cluster.telemetry.ClientMetricsReceiver;
+import io.barnabas.cluster.telemetry.PushingClient;
 import io.barnabas.console.otlp.OtlpMetrics;
-import io.barnabas.server.telemetry.ClientMetricsReceiver;
-import io.barnabas.server.telemetry.PushingClient;
 import io.barnabas.world.Clock;
 import io.barnabas.world.HeapShare;
 import java.io.IOException;

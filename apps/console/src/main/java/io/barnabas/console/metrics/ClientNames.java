@@ -1,6 +1,6 @@
 package io.barnabas.console.metrics;
 
-import io.barnabas.server.telemetry.PushingClient;
+import io.barnabas.cluster.telemetry.PushingClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

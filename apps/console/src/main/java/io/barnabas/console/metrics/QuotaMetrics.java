@@ -1,9 +1,9 @@
 package io.barnabas.console.metrics;
 
+import io.barnabas.api.quotas.QuotaKind;
+import io.barnabas.api.quotas.Quotas.Usage;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.server.NodeParts;
-import io.barnabas.server.quotas.QuotaKind;
-import io.barnabas.server.quotas.Quotas.Usage;
 import io.barnabas.world.Clock;
 import io.barnabas.world.TokenBucket;
 import java.io.IOException;

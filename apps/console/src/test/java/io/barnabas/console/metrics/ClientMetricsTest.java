@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.cluster.telemetry.PushingClient;
 import io.barnabas.net.ClientSoftware;
-import io.barnabas.server.telemetry.PushingClient;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.ByteArrayOutputStream;

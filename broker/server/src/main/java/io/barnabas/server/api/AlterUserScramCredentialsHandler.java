@@ -1,5 +1,8 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.api.MetadataWriter;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
 import io.barnabas.metadata.security.AlterScramCredentials;
 import io.barnabas.metadata.security.AlterScramCredentials.Secret;
@@ -34,7 +37,7 @@ final class AlterUserScramCredentialsHandler extends Handler<AlterUserScramCrede
         request.upsertions().stream().map(AlterUserScramCredentialsHandler::upsertion).toList();
     List<ScramUser> deletions =
         request.deletions().stream().map(d -> user(d.name(), d.mechanism())).toList();
-    Later.answer(
+    Futures.answer(
         call,
         writer.submit(new AlterScramCredentials(upsertions, deletions)),
         AlterUserScramCredentialsHandler::answer,

@@ -1,5 +1,8 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.api.MetadataWriter;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.metadata.security.CreateAcls;
 import io.barnabas.net.Call;
@@ -58,7 +61,7 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
             Optional.of(new CreateAcls.Result(Errors.INVALID_REQUEST, Optional.of(reason))));
       }
     }
-    Later.answerWithReason(
+    Futures.answerWithReason(
         call,
         writer.submit(new CreateAcls(bindings, this::newId)),
         results -> answer(refused, results),

@@ -1,5 +1,8 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Futures;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.audit.Change;
 import io.barnabas.control.identity.NewIds;
 import io.barnabas.metadata.security.CreateDelegationToken;
 import io.barnabas.net.Call;
@@ -71,7 +74,7 @@ final class CreateDelegationTokenHandler
 
   private void create(CreateDelegationTokenRequestData request, Call call, KafkaPrincipal owner) {
     String id = NewIds.draw(randomness).toString();
-    Later.answer(
+    Futures.answer(
         call,
         writer.submit(
             new CreateDelegationToken(

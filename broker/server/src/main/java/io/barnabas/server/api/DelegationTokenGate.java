@@ -1,5 +1,9 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Handler;
+import io.barnabas.api.InterceptedCall;
+import io.barnabas.api.audit.AuditLog;
+import io.barnabas.api.audit.Change;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.security.CreateDelegationToken;
 import io.barnabas.net.ApiHandler;
@@ -58,7 +62,7 @@ final class DelegationTokenGate<Q extends ApiMessage> extends Handler<Q> {
     Function<ApiMessage, List<Change>> changes = handler.changes(request, call.client());
     next.handle(
         request,
-        new AnsweringCall(
+        new InterceptedCall(
             call,
             answer -> {
               audit.answered(call.client(), api(), changes.apply(answer));

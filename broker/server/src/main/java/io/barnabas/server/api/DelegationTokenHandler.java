@@ -1,5 +1,8 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Handler;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.audit.Change;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.Command;
 import io.barnabas.net.Call;

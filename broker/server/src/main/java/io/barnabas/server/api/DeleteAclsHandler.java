@@ -1,5 +1,8 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.api.MetadataWriter;
 import io.barnabas.metadata.security.DeleteAcls;
 import io.barnabas.metadata.security.DeleteAcls.FilterResult;
 import io.barnabas.net.Call;
@@ -34,7 +37,7 @@ final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
   public void handle(DeleteAclsRequestData request, Call call) {
     List<AclBindingFilter> filters =
         request.filters().stream().map(DeleteAclsHandler::filter).toList();
-    Later.answerWithReason(
+    Futures.answerWithReason(
         call,
         writer.submit(new DeleteAcls(filters)),
         DeleteAclsHandler::answer,

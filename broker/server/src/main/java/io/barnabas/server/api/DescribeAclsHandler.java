@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Handler;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.net.Call;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.audit.Change;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
 import io.barnabas.net.Access;

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Handler;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.security.ExpireDelegationToken;
 import io.barnabas.metadata.security.UserRole;

@@ -1,5 +1,8 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Futures;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.audit.Change;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.security.ExpireDelegationToken;
 import io.barnabas.net.Call;
@@ -45,7 +48,7 @@ final class ExpireDelegationTokenHandler
         call.clientId().equals(ExpireDelegationToken.OPERATOR_CLIENT_ID)
             && call.access().allowsOnCluster(AclOperation.ALTER);
     long periodMs = request.expiryTimePeriodMs();
-    Later.answer(
+    Futures.answer(
         call,
         alter(
             controller,

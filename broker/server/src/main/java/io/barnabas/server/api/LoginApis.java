@@ -1,7 +1,8 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.pipeline.ApiVersionsHandler;
+import io.barnabas.api.pipeline.ApiVersionsHandler.Served;
 import io.barnabas.net.ApiHandler;
-import io.barnabas.server.api.ApiVersionsHandler.Served;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;

@@ -1,5 +1,8 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Futures;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.audit.Change;
 import io.barnabas.control.Controller;
 import io.barnabas.metadata.security.RenewDelegationToken;
 import io.barnabas.net.Call;
@@ -40,7 +43,7 @@ final class RenewDelegationTokenHandler
   void carryOut(RenewDelegationTokenRequestData request, Call call) {
     String user = call.client().principal().getName();
     long periodMs = tokens().settings().periodMs(request.renewPeriodMs());
-    Later.answer(
+    Futures.answer(
         call,
         alter(
             controller, writer, request.hmac(), id -> new RenewDelegationToken(id, user, periodMs)),

@@ -1,5 +1,6 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Handler;
 import io.barnabas.net.Call;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;

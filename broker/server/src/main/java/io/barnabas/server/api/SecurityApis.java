@@ -1,5 +1,11 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.Feature;
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.Route;
+import io.barnabas.api.audit.AuditLog;
+import io.barnabas.api.audit.Auditor;
 import io.barnabas.control.Controller;
 import io.barnabas.control.TokenExpiry;
 import io.barnabas.settings.DelegationTokenSettings;

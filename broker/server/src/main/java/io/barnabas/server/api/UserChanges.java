@@ -1,7 +1,9 @@
 package io.barnabas.server.api;
 
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.audit.Change;
+import io.barnabas.api.audit.Change.Deed;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.server.api.Change.Deed;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,7 +1,4 @@
-/**
- * Records of the changes that clients have made and of refused requests, on their way to the
- * audit's topic. Start at {@link io.barnabas.server.audit.AuditTrail}.
- */
+/** Owns the writing of the audit topic. Start at {@link io.barnabas.server.audit.AuditFeature}. */
 @NullMarked
 package io.barnabas.server.audit;
 

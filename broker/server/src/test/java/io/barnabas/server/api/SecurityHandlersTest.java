@@ -1,7 +1,7 @@
 package io.barnabas.server.api;
 
-import static io.barnabas.server.api.ControlNode.ask;
-import static io.barnabas.server.api.ControlNode.run;
+import static io.barnabas.api.simulated.ControlNode.ask;
+import static io.barnabas.api.simulated.ControlNode.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;

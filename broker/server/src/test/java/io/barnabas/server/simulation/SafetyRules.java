@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  */
 final class SafetyRules {
   private static final String REPLICA = "io.barnabas.replica.";
-  private static final String API = "io.barnabas.server.api.";
+  private static final String VERIFIED = "io.barnabas.records.produce.VerifiedBatches";
   private static final String PRODUCERS = "io.barnabas.log.producer.ProducerStates";
   private static final String LOG_PRODUCERS = "io.barnabas.log.partition.LogProducers";
 
@@ -363,12 +363,12 @@ final class SafetyRules {
 
   /** The coordinator is only asked if it is to add the partitions. */
   private static Mutation unaskedCoordinator() {
-    ClassDesc batches = ClassDesc.of(API + "VerifiedBatches");
-    ClassDesc told = ClassDesc.of(API + "UnconfirmedTransactions");
+    ClassDesc batches = ClassDesc.of(VERIFIED);
+    ClassDesc told = ClassDesc.of("io.barnabas.api.verification.VerificationErrors");
     ClassDesc map = ClassDesc.of("java.util.IdentityHashMap");
     MethodTypeDesc toBoolean = MethodTypeDesc.of(ConstantDescs.CD_boolean);
     return Mutation.call(
-        API + "VerifiedBatches",
+        VERIFIED,
         "ask",
         map,
         "isEmpty",

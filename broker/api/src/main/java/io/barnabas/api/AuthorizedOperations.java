@@ -1,0 +1,70 @@
+package io.barnabas.api;
+
+import io.barnabas.net.Access;
+import java.util.List;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** The operations that a client may do on a resource, as bits. */
+public final class AuthorizedOperations {
+  /** The client did not ask. */
+  public static final int NOT_ASKED = Integer.MIN_VALUE;
+
+  private static final List<AclOperation> ON_TOPIC =
+      List.of(
+          AclOperation.READ,
+          AclOperation.WRITE,
+          AclOperation.CREATE,
+          AclOperation.DELETE,
+          AclOperation.ALTER,
+          AclOperation.DESCRIBE,
+          AclOperation.DESCRIBE_CONFIGS,
+          AclOperation.ALTER_CONFIGS);
+
+  private static final List<AclOperation> ON_CLUSTER =
+      List.of(
+          AclOperation.CREATE,
+          AclOperation.ALTER,
+          AclOperation.DESCRIBE,
+          AclOperation.CLUSTER_ACTION,
+          AclOperation.DESCRIBE_CONFIGS,
+          AclOperation.ALTER_CONFIGS,
+          AclOperation.IDEMPOTENT_WRITE);
+
+  private static final List<AclOperation> ON_GROUP =
+      List.of(
+          AclOperation.READ,
+          AclOperation.DELETE,
+          AclOperation.DESCRIBE,
+          AclOperation.DESCRIBE_CONFIGS,
+          AclOperation.ALTER_CONFIGS);
+
+  private AuthorizedOperations() {}
+
+  public static int onTopic(Access access, String topic) {
+    return bits(access, ON_TOPIC, ResourceType.TOPIC, topic);
+  }
+
+  public static int onGroup(Access access, String group) {
+    return bits(access, ON_GROUP, ResourceType.GROUP, group);
+  }
+
+  /** None if the client may not describe the cluster. */
+  public static int onCluster(Access access) {
+    return access.allowsOnCluster(AclOperation.DESCRIBE)
+        ? bits(access, ON_CLUSTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+        : 0;
+  }
+
+  private static int bits(
+      Access access, List<AclOperation> operations, ResourceType type, String name) {
+    int bits = 0;
+    for (AclOperation operation : operations) {
+      if (access.shows(operation, type, name)) {
+        bits |= 1 << operation.code();
+      }
+    }
+    return bits;
+  }
+}

@@ -1,0 +1,115 @@
+package io.barnabas.api;
+
+import io.barnabas.control.FutureFailures;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.net.Call;
+import io.barnabas.world.Clock;
+import io.barnabas.world.World;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers calls when futures complete, and gives futures a time limit. */
+public final class Futures {
+  private static final Logger LOG = LoggerFactory.getLogger(Futures.class);
+
+  private Futures() {}
+
+  /**
+   * The same outcome, or a {@link TimeoutException} if it takes longer. The work itself goes on.
+   *
+   * @param timeoutMs zero or less means at once
+   */
+  public static <A> CompletableFuture<A> within(
+      World world, int timeoutMs, CompletableFuture<A> slow) {
+    if (slow.isDone()) {
+      return slow;
+    }
+    CompletableFuture<A> limited = new CompletableFuture<>();
+    Clock.Timer timer =
+        world
+            .clock()
+            .schedule(
+                TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMs)),
+                () ->
+                    limited.completeExceptionally(
+                        new TimeoutException("It took longer than %s ms".formatted(timeoutMs))));
+    CompletableFuture<A> _ =
+        slow.whenComplete(
+            (result, failure) -> {
+              timer.cancel();
+              if (failure == null) {
+                limited.complete(result);
+              } else {
+                limited.completeExceptionally(failure);
+              }
+            });
+    return limited;
+  }
+
+  /** Answers a call with the future's result, or with the error for its failure. */
+  public static <A> void answer(
+      Call call,
+      CompletableFuture<A> future,
+      Function<A, ApiMessage> answer,
+      Function<Errors, ApiMessage> refusal) {
+    answerOrFail(call, future, answer, failure -> refusal.apply(FutureFailures.error(failure)));
+  }
+
+  /** The same for the controller's decisions, where a refusal by policy has its own sentence. */
+  public static <A> void answerWithReason(
+      Call call,
+      CompletableFuture<A> future,
+      Function<A, ApiMessage> answer,
+      BiFunction<Errors, String, ApiMessage> refusal) {
+    answerOrFail(
+        call,
+        future,
+        answer,
+        failure -> {
+          Errors error = FutureFailures.error(failure);
+          return refusal.apply(
+              error,
+              FutureFailures.cause(failure) instanceof PolicyViolationException violation
+                  ? ErrorMessages.messageOf(violation)
+                  : error.message());
+        });
+  }
+
+  private static <A> void answerOrFail(
+      Call call,
+      CompletableFuture<A> future,
+      Function<A, ApiMessage> answer,
+      Function<Throwable, ApiMessage> refusal) {
+    CompletableFuture<A> _ =
+        future.whenComplete(
+            (result, failure) -> {
+              try {
+                call.answer(failure == null ? answer.apply(result) : refusal.apply(failure));
+              } catch (RuntimeException | LinkageError | StackOverflowError e) {
+                LOG.error("A defect: an answer could not be made", e);
+                call.close("The answer could not be made");
+              }
+            });
+  }
+
+  /** Answers a call with a message that is made elsewhere; a failure is a defect. */
+  public static void answer(Call call, CompletableFuture<? extends ApiMessage> message) {
+    var _ =
+        message
+            .thenAccept(call::answer)
+            .exceptionally(
+                failure -> {
+                  LOG.error("A defect: an answer could not be made", failure);
+                  call.close("The answer could not be made");
+                  return null;
+                });
+  }
+}

@@ -1,0 +1,45 @@
+package io.barnabas.api;
+
+import io.barnabas.net.ApiHandler;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** The base of all handlers. Holds the API and the versions that a handler serves. */
+public abstract class Handler<Q extends ApiMessage> implements ApiHandler<Q> {
+  private final ApiKeys api;
+  private final short oldestVersion;
+  private final short newestVersion;
+
+  /** Serves these versions, which the protocol must have. */
+  protected Handler(ApiKeys api, int oldestVersion, int newestVersion) {
+    if (oldestVersion < api.oldestVersion()
+        || newestVersion > api.latestVersion()
+        || oldestVersion > newestVersion) {
+      throw new IllegalArgumentException(
+          "%s has no versions %s to %s".formatted(api, oldestVersion, newestVersion));
+    }
+    this.api = api;
+    this.oldestVersion = (short) oldestVersion;
+    this.newestVersion = (short) newestVersion;
+  }
+
+  /** For a handler that wraps another one, and serves the same versions. */
+  protected Handler(ApiHandler<Q> next) {
+    this(next.api(), next.oldestVersion(), next.newestVersion());
+  }
+
+  @Override
+  public final ApiKeys api() {
+    return api;
+  }
+
+  @Override
+  public final short oldestVersion() {
+    return oldestVersion;
+  }
+
+  @Override
+  public final short newestVersion() {
+    return newestVersion;
+  }
+}

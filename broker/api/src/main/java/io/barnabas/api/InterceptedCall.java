@@ -1,0 +1,82 @@
+package io.barnabas.api;
+
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import io.barnabas.net.Client;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Wraps a call. Its answer goes to {@code completing}, which may change the answer and must send
+ * it.
+ *
+ * @param waiting hears of the handler's waits
+ */
+public record InterceptedCall(Call call, Consumer<ApiMessage> completing, LongConsumer waiting)
+    implements Call {
+  public InterceptedCall(Call call, Consumer<ApiMessage> completing) {
+    this(call, completing, call::waited);
+  }
+
+  @Override
+  public void waited(long nanos) {
+    waiting.accept(nanos);
+  }
+
+  @Override
+  public short version() {
+    return call.version();
+  }
+
+  @Override
+  public String clientId() {
+    return call.clientId();
+  }
+
+  @Override
+  public Client client() {
+    return call.client();
+  }
+
+  @Override
+  public Access access() {
+    return call.access();
+  }
+
+  @Override
+  public void holdUntil(CompletionStage<?> done) {
+    call.holdUntil(done);
+  }
+
+  @Override
+  public void holdFor(long nanos) {
+    call.holdFor(nanos);
+  }
+
+  @Override
+  public void answer(ApiMessage response) {
+    completing.accept(response);
+  }
+
+  @Override
+  public void answerNothing() {
+    call.answerNothing();
+  }
+
+  @Override
+  public void close(String reason) {
+    call.close(reason);
+  }
+
+  @Override
+  public void onDisconnect(Runnable action) {
+    call.onDisconnect(action);
+  }
+
+  @Override
+  public void onDrain(Runnable action) {
+    call.onDrain(action);
+  }
+}

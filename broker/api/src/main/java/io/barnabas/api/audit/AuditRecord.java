@@ -1,0 +1,48 @@
+package io.barnabas.api.audit;
+
+import io.barnabas.net.Client;
+import io.barnabas.world.Printable;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * One thing that a client did, or could not do.
+ *
+ * @param operation such as CREATE or READ
+ * @param resource its kind and name, such as "topic orders"
+ * @param outcome {@link #DONE}, {@link #DENIED} or the name of a Kafka error
+ * @param detail more words for a person; may be empty
+ */
+public record AuditRecord(
+    Client client, ApiKeys api, String operation, String resource, String outcome, String detail) {
+  /** The outcome of a request that was carried out. */
+  public static final String DONE = "DONE";
+
+  /** The outcome of a request that an access rule or a failed login has stopped. */
+  public static final String DENIED = "DENIED";
+
+  /** Names and reasons may be as long as a request. */
+  private static final int MAX_LENGTH = 500;
+
+  /** The principal and its address, because all failed logins have the same principal. */
+  String source() {
+    return Printable.shortened(client.principal().toString(), MAX_LENGTH) + " " + client.host();
+  }
+
+  /** The fields as JSON, without the braces around them. */
+  String fields() {
+    Map<String, String> fields = new LinkedHashMap<>();
+    fields.put("principal", client.principal().toString());
+    fields.put("address", client.host());
+    fields.put("api", api.name);
+    fields.put("operation", operation);
+    fields.put("resource", resource);
+    fields.put("outcome", outcome);
+    if (!detail.isEmpty()) {
+      fields.put("detail", detail);
+    }
+    fields.replaceAll((_, value) -> Printable.shortened(value, MAX_LENGTH));
+    return AuditJson.fields(fields);
+  }
+}

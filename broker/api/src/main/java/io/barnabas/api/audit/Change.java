@@ -1,0 +1,112 @@
+package io.barnabas.api.audit;
+
+import io.barnabas.world.Printable;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * One change that a client asked for, with its outcome.
+ *
+ * @param what its kind and name, such as "topic orders"
+ * @param detail continues the sentence about it, such as " to 6 partitions"; may be empty
+ * @param error NONE if it was changed
+ */
+public record Change(Deed deed, String what, String detail, Errors error) {
+  private static final int MAX_NAME_LENGTH = 249;
+
+  /** The kinds of changes. */
+  public enum Deed {
+    /** Creates a topic, an access rule or a delegation token. */
+    CREATE("create the", "created the"),
+    /** Deletes a topic, a group or an access rule. */
+    DELETE("delete the", "deleted the"),
+    /** Deletes the oldest records of a partition. */
+    DELETE_RECORDS("delete the records of the", "deleted the records of the"),
+    /** Deletes an offset that a group has committed. */
+    DELETE_OFFSET("delete the offset of the", "deleted the offset of the"),
+    /** Sets a group's committed offset from outside the group. */
+    RESET_OFFSET("reset the offset of the", "reset the offset of the"),
+    /** Gives a topic more partitions. */
+    EXTEND("extend the", "extended the"),
+    /** Changes settings. */
+    CONFIGURE("change settings of the", "changed settings of the"),
+    /** Begins to move a partition. The brokers copy the data later. */
+    MOVE("order the move of the", "ordered the move of the"),
+    /** Ends a move before the data is copied. */
+    CANCEL_MOVE("cancel the move of the", "cancelled the move of the"),
+    /** Gives a partition another leader. */
+    ELECT_LEADER("elect a leader of the", "elected a leader of the"),
+    /** Sets the level of a feature. */
+    SET_FEATURE("set the", "set the"),
+    /** Changes the quotas of a user or a client. */
+    CHANGE_QUOTAS("change the quotas of the", "changed the quotas of the"),
+    /** Sets a password of a new or an existing user. */
+    SET_PASSWORD("set a password of the", "set a password of the"),
+    /** Deletes one password. The user may have another one. */
+    DELETE_PASSWORD("delete a password of the", "deleted a password of the"),
+    /** Lets a delegation token count longer. */
+    RENEW("renew the", "renewed the"),
+    /** Ends a delegation token, at once or later. */
+    EXPIRE("set the end of the", "set the end of the"),
+    /** Aborts an open transaction. */
+    ABORT("abort the transaction of the", "aborted the transaction of the"),
+    /** Commits an open transaction in one partition, past its coordinator. */
+    COMMIT("commit the transaction of the", "committed the transaction of the"),
+    /** Adds a voter. */
+    ADD("add the", "added the"),
+    /** Removes a voter or a broker. */
+    REMOVE("remove the", "removed the");
+
+    private final String toDo;
+    private final String done;
+
+    Deed(String toDo, String done) {
+      this.toDo = toDo;
+      this.done = done;
+    }
+  }
+
+  /** A change without a detail. */
+  public Change(Deed deed, String what, short errorCode) {
+    this(deed, what, "", Errors.forCode(errorCode));
+  }
+
+  /** Whether the change was certainly not made. */
+  public boolean isRefused() {
+    return error != Errors.NONE && !isUnknown();
+  }
+
+  /** Whether the answer came before the outcome. The change may still be made. */
+  boolean isUnknown() {
+    return switch (error) {
+      case REQUEST_TIMED_OUT,
+          UNKNOWN_SERVER_ERROR,
+          NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+          COORDINATOR_NOT_AVAILABLE ->
+          true;
+      // The leader may have deleted the records, and lost its role before it could answer.
+      case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> deed == Deed.DELETE_RECORDS;
+      default -> false;
+    };
+  }
+
+  /** Names a partition. */
+  public static String partition(String topic, int number) {
+    return "partition " + shortened(topic) + "-" + number;
+  }
+
+  /** Cuts a client's text that is copied for each partition. No topic has a longer name. */
+  public static String shortened(String text) {
+    return Printable.shortened(text, MAX_NAME_LENGTH);
+  }
+
+  /** The change and its outcome, in words that follow the client's name. */
+  @Override
+  public String toString() {
+    if (error == Errors.NONE) {
+      return "%s %s%s".formatted(deed.done, what, detail);
+    }
+    return isUnknown()
+        ? "may have %s %s%s (%s)".formatted(deed.done, what, detail, error)
+        : "could not %s %s%s (%s)".formatted(deed.toDo, what, detail, error);
+  }
+}

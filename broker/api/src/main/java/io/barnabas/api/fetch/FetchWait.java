@@ -1,0 +1,174 @@
+package io.barnabas.api.fetch;
+
+import io.barnabas.world.Clock;
+import io.barnabas.world.World;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A fetch that waits until there is enough to read, or its time is up. Holds no files meanwhile.
+ * Replicas and the clock only wake it. It reads on a thread of its own, one read at a time, and
+ * hands over the last result once.
+ */
+public final class FetchWait<R extends FetchSource.Result> {
+  private static final Logger LOG = LoggerFactory.getLogger(FetchWait.class);
+
+  private static final long PAUSE_NANOS = 5_000_000;
+
+  private enum State {
+    WAITING,
+    READING,
+    /** Reading, and woken again meanwhile. */
+    READ_AGAIN,
+    ENDED
+  }
+
+  private final World world;
+  private final FetchSource<R> source;
+  private final int minBytes;
+  private final DelayedWatermark delayedWatermark;
+  private final Consumer<R> answer;
+  private final Consumer<String> close;
+  private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
+  private volatile long deadlineNanos;
+  private volatile boolean expired;
+  private volatile Clock.@Nullable Timer timer;
+
+  /**
+   * Does not wait yet.
+   *
+   * @param source has been read once
+   * @param answer takes the result over; not called if the client has gone away
+   * @param close ends the client's connection with a reason, if a defect leaves no answer
+   */
+  public FetchWait(
+      World world,
+      FetchSource<R> source,
+      int minBytes,
+      DelayedWatermark delayedWatermark,
+      Consumer<R> answer,
+      Consumer<String> close) {
+    this.world = world;
+    this.source = source;
+    this.minBytes = minBytes;
+    this.delayedWatermark = delayedWatermark;
+    this.answer = answer;
+    this.close = close;
+  }
+
+  /**
+   * Begins to wait. Wakes at once if a replica has changed since the last read.
+   *
+   * @param hasNews whether that read found news for a follower, which is sent after a short delay
+   */
+  public void start(int maxWaitMs, boolean hasNews) {
+    long waitNanos = TimeUnit.MILLISECONDS.toNanos(maxWaitMs);
+    deadlineNanos = world.clock().nanoTime() + waitNanos;
+    timer = world.clock().schedule(waitNanos, this::expire);
+    source.listen(this::wake);
+    if (hasNews) {
+      delayedWatermark.tell(this::expire);
+    }
+    if (state.get() == State.ENDED) {
+      release();
+    }
+  }
+
+  /** The client has gone away. */
+  public void abandon() {
+    state.set(State.ENDED);
+    release();
+  }
+
+  /** The time is up. */
+  public void expire() {
+    expired = true;
+    wake();
+  }
+
+  private void wake() {
+    while (true) {
+      State now = state.get();
+      switch (now) {
+        case WAITING -> {
+          if (state.compareAndSet(now, State.READING)) {
+            world.threads().startVirtual("barnabas-fetch", this::read);
+            return;
+          }
+        }
+        case READING -> {
+          if (state.compareAndSet(now, State.READ_AGAIN)) {
+            return;
+          }
+        }
+        case READ_AGAIN, ENDED -> {
+          return;
+        }
+      }
+    }
+  }
+
+  private void read() {
+    try {
+      readUntilEnough();
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      LOG.error("A defect: a fetch that waited could not be answered", e);
+      abandon();
+      close.accept("The answer could not be made");
+    }
+  }
+
+  private void readUntilEnough() {
+    while (true) {
+      boolean last = expired;
+      R result = source.read();
+      if (last || result.isEnough(minBytes)) {
+        end(result);
+        return;
+      }
+      result.close();
+      if (result.hasNews()) {
+        delayedWatermark.tell(this::expire);
+      }
+      pause();
+      if (state.compareAndSet(State.READING, State.WAITING)) {
+        return;
+      }
+      if (!state.compareAndSet(State.READ_AGAIN, State.READING)) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * Pauses a fetch that waits for many bytes, so that it does not read again after every record.
+   */
+  private void pause() {
+    long left = deadlineNanos - world.clock().nanoTime();
+    if (minBytes > 1 && left > 0) {
+      world.threads().sleep(Math.min(left, PAUSE_NANOS));
+    }
+  }
+
+  private void end(R result) {
+    State before = state.getAndSet(State.ENDED);
+    release();
+    if (before == State.ENDED) {
+      result.close();
+    } else {
+      answer.accept(result);
+    }
+  }
+
+  private void release() {
+    Clock.Timer set = timer;
+    if (set != null) {
+      set.cancel();
+    }
+    source.ignore();
+  }
+}

@@ -1,0 +1,85 @@
+package io.barnabas.api.forwarding;
+
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import io.barnabas.net.Client;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * A call whose answer goes to the forwarding code instead of the client. It goes on even if the
+ * client's connection ends.
+ */
+final class CapturedCall implements Call {
+  private final short version;
+  private final String clientId;
+  private final Client client;
+  private final Access access;
+  private final CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+
+  CapturedCall(short version, String clientId, Client client, Access access) {
+    this.version = version;
+    this.clientId = clientId;
+    this.client = client;
+    this.access = access;
+  }
+
+  /** The answer; fails with an {@link IOException} if there is none. */
+  CompletableFuture<ApiMessage> answer() {
+    return answer;
+  }
+
+  @Override
+  public short version() {
+    return version;
+  }
+
+  @Override
+  public String clientId() {
+    return clientId;
+  }
+
+  @Override
+  public Client client() {
+    return client;
+  }
+
+  @Override
+  public Access access() {
+    return access;
+  }
+
+  /** Not supported: the connection from another node carries the requests of many clients. */
+  @Override
+  public void holdUntil(CompletionStage<?> done) {
+    throw new UnsupportedOperationException("The node that has the client's connection holds it");
+  }
+
+  @Override
+  public void holdFor(long nanos) {
+    throw new UnsupportedOperationException("The node that has the client's connection holds it");
+  }
+
+  @Override
+  public void answer(ApiMessage response) {
+    answer.complete(response);
+  }
+
+  @Override
+  public void answerNothing() {
+    close("the request has no answer");
+  }
+
+  @Override
+  public void close(String reason) {
+    answer.completeExceptionally(new IOException(reason));
+  }
+
+  @Override
+  public void onDisconnect(Runnable action) {}
+
+  @Override
+  public void onDrain(Runnable action) {}
+}

@@ -1,0 +1,173 @@
+package io.barnabas.api.forwarding;
+
+import io.barnabas.api.Handler;
+import io.barnabas.control.Controller;
+import io.barnabas.metadata.SecurityImage;
+import io.barnabas.net.Admission;
+import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Call;
+import io.barnabas.net.Client;
+import io.barnabas.net.server.EnclosedRequest;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out clients' requests that other nodes forward in an Envelope (version 0), while this
+ * node is the active controller. Answers NOT_CONTROLLER if it is not and nothing has changed. The
+ * answer carries the version of the image that it was made from. One connection carries the
+ * requests of many clients, so it is never closed because of one of them. This handler trusts the
+ * client's identity in the Envelope, so it must only be served on listeners for nodes.
+ */
+public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
+  private static final Logger LOG = LoggerFactory.getLogger(EnvelopeHandler.class);
+
+  private final Controller controller;
+  private final Admission admission;
+  private final Map<ApiKeys, ApiHandler<?>> handlers = new EnumMap<>(ApiKeys.class);
+
+  /**
+   * Serves the APIs of these handlers.
+   *
+   * @param admission the rights of the clients whose requests are forwarded
+   */
+  public EnvelopeHandler(
+      Controller controller, Admission admission, Collection<? extends ApiHandler<?>> handlers) {
+    super(ApiKeys.ENVELOPE, 0, 0);
+    this.controller = controller;
+    this.admission = admission;
+    for (ApiHandler<?> handler : handlers) {
+      this.handlers.put(handler.api(), handler);
+    }
+  }
+
+  @Override
+  public void handle(EnvelopeRequestData envelope, Call call) {
+    EnclosedRequest request;
+    Client client;
+    try {
+      client = client(envelope, call.client());
+      request = EnclosedRequest.read(envelope.requestData());
+    } catch (SerializationException e) {
+      refuse(call, Errors.PRINCIPAL_DESERIALIZATION_FAILURE);
+      return;
+    } catch (RuntimeException | UnknownHostException e) {
+      LOG.warn("{} sent an envelope that cannot be read: {}", call.client().remoteAddress(), e);
+      refuse(call, Errors.INVALID_REQUEST);
+      return;
+    }
+    ApiHandler<?> handler = handlers.get(request.api());
+    if (handler == null) {
+      refuse(call, Errors.INVALID_REQUEST);
+    } else if (request.version() < handler.oldestVersion()
+        || request.version() > handler.newestVersion()) {
+      refuse(call, Errors.UNSUPPORTED_VERSION);
+    } else {
+      SecurityImage acls = controller.image().security();
+      Errors error = admission.admit(client, request.clientId(), request.api());
+      if (error == Errors.NONE) {
+        carryOut(handler, request, client, acls, call);
+      } else {
+        answer(request, EnvelopeResponses.refusal(request, error), acls, call);
+      }
+    }
+  }
+
+  /** The original client, as the forwarding node describes it. */
+  private static Client client(EnvelopeRequestData envelope, Client node)
+      throws UnknownHostException {
+    KafkaPrincipal principal = Principals.read(envelope.requestPrincipal());
+    if (node.principal().tokenAuthenticated()) {
+      // No node logs in with a delegation token. An Envelope must not hide such a login.
+      principal.tokenAuthenticated(true);
+    }
+    return new Client(
+        node.connectionId(),
+        node.listenerName(),
+        node.localAddress(),
+        Principals.readAddress(envelope.clientHostAddress()),
+        principal);
+  }
+
+  private static void refuse(Call call, Errors error) {
+    call.answer(new EnvelopeResponseData().setErrorCode(error.code()));
+  }
+
+  private void carryOut(
+      ApiHandler<?> handler,
+      EnclosedRequest request,
+      Client client,
+      SecurityImage acls,
+      Call call) {
+    CompletableFuture<ApiMessage> _ =
+        Forwarder.here(handler, request, client, admission.access(client, request.api()))
+            .whenComplete(
+                (answer, failure) -> {
+                  if (answer == null) {
+                    LOG.error("A defect: {} could not be answered", request.api(), failure);
+                    refuse(call, Errors.UNKNOWN_SERVER_ERROR);
+                  } else {
+                    answer(request, answer, acls, call);
+                  }
+                });
+  }
+
+  /**
+   * The quorum confirms each change, but no refusal by ACLs. So this node confirms that the ACLs
+   * were the newest: it may be deposed, or not have applied the last leader's entries yet.
+   *
+   * @param acls what this node knew before it checked the request
+   */
+  private void answer(EnclosedRequest request, ApiMessage answer, SecurityImage acls, Call call) {
+    try {
+      Set<Errors> errors = EnvelopeResponses.errors(answer, request.api(), request.version());
+      if (errors.contains(Errors.NOT_CONTROLLER)) {
+        refuse(call, Errors.NOT_CONTROLLER);
+        return;
+      }
+      EnvelopeResponseData enclosed =
+          EnvelopeResponses.enclose(request, answer, controller.image().version());
+      if (errors.isEmpty() || !errors.stream().allMatch(EnvelopeHandler::isByAcls)) {
+        call.answer(enclosed);
+      } else if (controller.isActive()) {
+        answerIfNewest(enclosed, acls, call);
+      } else {
+        refuse(call, Errors.NOT_CONTROLLER);
+      }
+    } catch (RuntimeException e) {
+      LOG.error("A defect: the answer to {} could not be enclosed", request.api(), e);
+      refuse(call, Errors.UNKNOWN_SERVER_ERROR);
+    }
+  }
+
+  private static boolean isByAcls(Errors error) {
+    return error.exception() instanceof AuthorizationException;
+  }
+
+  private void answerIfNewest(EnvelopeResponseData refusal, SecurityImage acls, Call call) {
+    CompletableFuture<Void> _ =
+        controller
+            .readBarrier()
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure == null && controller.image().security().acls() == acls.acls()) {
+                    call.answer(refusal);
+                  } else {
+                    refuse(call, Errors.NOT_CONTROLLER);
+                  }
+                });
+  }
+}

@@ -1,0 +1,93 @@
+package io.barnabas.api.forwarding;
+
+import io.barnabas.net.server.EnclosedRequest;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ResponseHeader;
+
+/** Translates answers to and from the bytes in an Envelope. */
+final class EnvelopeResponses {
+  /** A tag that only Barnabas uses, for the version of the image that the answer was made from. */
+  private static final int VERSION_TAG = 10_000;
+
+  private EnvelopeResponses() {}
+
+  /** Puts an answer into an Envelope. */
+  static EnvelopeResponseData enclose(
+      EnclosedRequest request, ApiMessage answer, long imageVersion) {
+    short version = request.version();
+    ResponseHeader header =
+        new ResponseHeader(request.correlationId(), request.api().responseHeaderVersion(version));
+    ObjectSerializationCache cache = new ObjectSerializationCache();
+    int size = header.data().size(cache, header.headerVersion()) + answer.size(cache, version);
+    ByteBuffer bytes = ByteBuffer.allocate(size);
+    ByteBufferAccessor out = new ByteBufferAccessor(bytes);
+    header.data().write(out, cache, header.headerVersion());
+    answer.write(out, cache, version);
+    EnvelopeResponseData envelope = new EnvelopeResponseData().setResponseData(bytes.flip());
+    byte[] tagged = ByteBuffer.allocate(Long.BYTES).putLong(imageVersion).array();
+    envelope.unknownTaggedFields().add(new RawTaggedField(VERSION_TAG, tagged));
+    return envelope;
+  }
+
+  /**
+   * Parses the answer in an Envelope.
+   *
+   * @throws RuntimeException if it cannot be parsed
+   */
+  static ApiMessage disclose(EnvelopeResponseData envelope, ApiKeys api, short version) {
+    ByteBuffer bytes = envelope.responseData().duplicate();
+    ResponseHeader.parse(bytes, api.responseHeaderVersion(version));
+    ApiMessage answer = api.messageType.newResponse();
+    answer.read(new ByteBufferAccessor(bytes), version);
+    return answer;
+  }
+
+  /** The version of the image that the answer was made from; empty if another program sent it. */
+  static OptionalLong imageVersion(EnvelopeResponseData envelope) {
+    List<RawTaggedField> fields = envelope.unknownTaggedFields();
+    return fields.stream()
+        .filter(field -> field.tag() == VERSION_TAG && field.size() == Long.BYTES)
+        .mapToLong(field -> ByteBuffer.wrap(field.data()).getLong())
+        .findFirst();
+  }
+
+  /** Whether an answer contains NOT_CONTROLLER. The node that gave it has changed nothing then. */
+  static boolean saysNotController(ApiMessage answer, ApiKeys api, short version) {
+    return errors(answer, api, version).contains(Errors.NOT_CONTROLLER);
+  }
+
+  /**
+   * The errors in a response, with NONE for what has succeeded. Each API keeps its errors in other
+   * fields. Only Kafka's response classes know those fields, and their one factory for all APIs
+   * takes bytes.
+   */
+  static Set<Errors> errors(ApiMessage answer, ApiKeys api, short version) {
+    return AbstractResponse.parseResponse(
+            api, MessageUtil.toByteBufferAccessor(answer, version), version)
+        .errorCounts()
+        .keySet();
+  }
+
+  /** An answer with this error for everything that the request asks for. */
+  static ApiMessage refusal(EnclosedRequest request, Errors error) {
+    short version = request.version();
+    return AbstractRequest.parseRequest(
+            request.api(), version, MessageUtil.toByteBufferAccessor(request.message(), version))
+        .request
+        .getErrorResponse(0, error.exception())
+        .data();
+  }
+}

@@ -1,0 +1,288 @@
+package io.barnabas.api.forwarding;
+
+import io.barnabas.api.forwarding.Forwarder.Way;
+import io.barnabas.control.ActiveController.Destination;
+import io.barnabas.control.FutureFailures;
+import io.barnabas.net.Access;
+import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Client;
+import io.barnabas.net.peers.NotSentException;
+import io.barnabas.net.peers.PeerVersions;
+import io.barnabas.net.peers.Peers;
+import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.world.Clock;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One request on its way to the active controller. It makes one try at a time. */
+final class ForwardedRequest {
+  private static final Logger LOG = LoggerFactory.getLogger(ForwardedRequest.class);
+
+  private static final short ENVELOPE_VERSION = 0;
+
+  /** The pause between two tries. */
+  private static final long PAUSE_NANOS = 50_000_000;
+
+  private final Forwarder forwarder;
+  private final ApiHandler<?> handler;
+  private final EnclosedRequest request;
+  private final Client client;
+  private final Access access;
+  private final Way way;
+  private final long deadlineNanos;
+  private final CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+  private @Nullable ByteBuffer enclosed;
+  private short enclosedVersion;
+
+  ForwardedRequest(
+      Forwarder forwarder,
+      ApiHandler<?> handler,
+      EnclosedRequest request,
+      Client client,
+      Access access,
+      Way way) {
+    this.forwarder = forwarder;
+    this.handler = handler;
+    this.request = request;
+    this.client = client;
+    this.access = access;
+    this.way = way;
+    deadlineNanos =
+        forwarder.world().clock().nanoTime()
+            + TimeUnit.MILLISECONDS.toNanos(Timeouts.of(request.message()));
+  }
+
+  /** The answer to the request. */
+  CompletableFuture<ApiMessage> answer() {
+    return answer;
+  }
+
+  void start() {
+    tryIt(true);
+  }
+
+  private void tryIt(boolean first) {
+    if (!first && TimeUnit.NANOSECONDS.toMillis(leftNanos()) <= 0) {
+      refuse(Errors.REQUEST_TIMED_OUT);
+      return;
+    }
+    try {
+      switch (forwarder.destination()) {
+        case Destination.Here() -> here();
+        case Destination.There(InetSocketAddress address) -> there(address);
+        case Destination.Unknown() -> later();
+      }
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      // A defect. The connection is closed, as after an exception of a handler.
+      answer.completeExceptionally(e);
+    }
+  }
+
+  private long leftNanos() {
+    return deadlineNanos - forwarder.world().clock().nanoTime();
+  }
+
+  private void later() {
+    Clock.Timer _ =
+        forwarder
+            .world()
+            .clock()
+            .schedule(
+                Math.clamp(leftNanos(), 0, PAUSE_NANOS),
+                // On a thread of its own, because a handler may take long and would delay all
+                // timers of the node.
+                () ->
+                    forwarder
+                        .world()
+                        .threads()
+                        .startVirtual("barnabas-forward", () -> tryIt(false)));
+  }
+
+  private void refuse(Errors error) {
+    try {
+      answer.complete(EnvelopeResponses.refusal(request, error));
+    } catch (IllegalArgumentException | KafkaException e) {
+      // Kafka's library has no refusal for a request with invalid values. The connection is closed.
+      answer.completeExceptionally(e);
+    }
+  }
+
+  private void here() {
+    CompletableFuture<ApiMessage> _ =
+        Forwarder.here(handler, request, client, access)
+            .whenComplete(
+                (message, failure) ->
+                    settling(
+                        () -> {
+                          if (message == null) {
+                            answer.completeExceptionally(failure);
+                          } else {
+                            finishUnlessNotController(message);
+                          }
+                        }));
+  }
+
+  /**
+   * Logs exceptions, which the future would swallow. They are defects of this node or the other
+   * one.
+   */
+  private void settling(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      LOG.error("The active controller's answer to {} cannot be used", request.api(), e);
+      refuse(Errors.UNKNOWN_SERVER_ERROR);
+    }
+  }
+
+  private void finishUnlessNotController(ApiMessage message) {
+    if (leftNanos() > 0
+        && EnvelopeResponses.saysNotController(message, request.api(), request.version())) {
+      later();
+    } else {
+      answer.complete(message);
+    }
+  }
+
+  private void there(InetSocketAddress address) {
+    Peers peers = forwarder.peers(request.api());
+    CompletableFuture<ApiMessage> reply =
+        way == Way.DIRECT
+            ? peers.send(address, request.api(), request.version(), request.message(), leftMs())
+            : inTime(peers.versions(address))
+                .thenCompose(
+                    versions ->
+                        peers.send(
+                            address,
+                            ApiKeys.ENVELOPE,
+                            ENVELOPE_VERSION,
+                            envelope(versions),
+                            leftMs()));
+    CompletableFuture<ApiMessage> _ =
+        reply.whenComplete(
+            (message, failure) ->
+                settling(
+                    () -> {
+                      if (message instanceof EnvelopeResponseData opened) {
+                        disclose(opened);
+                      } else if (message != null) {
+                        finishUnlessNotController(message);
+                      } else {
+                        failed(failure);
+                      }
+                    }));
+  }
+
+  /** The same result, or a failure once the request's time is up. */
+  private <T> CompletableFuture<T> inTime(CompletableFuture<T> other) {
+    CompletableFuture<T> limited = new CompletableFuture<>();
+    Clock.Timer timer =
+        forwarder
+            .world()
+            .clock()
+            .schedule(
+                Math.max(0, leftNanos()),
+                () ->
+                    limited.completeExceptionally(
+                        new NotSentException("The active controller did not answer in time")));
+    var _ =
+        other.whenComplete(
+            (result, failure) -> {
+              timer.cancel();
+              if (failure == null) {
+                limited.complete(result);
+              } else {
+                limited.completeExceptionally(failure);
+              }
+            });
+    return limited;
+  }
+
+  private int leftMs() {
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(leftNanos());
+    return Math.toIntExact(Math.clamp(leftMs, 1, Integer.MAX_VALUE));
+  }
+
+  /**
+   * Writes the request in the newest version that the active controller also knows, because its
+   * release may differ from this node's.
+   *
+   * @throws UnsupportedVersionException if no common version can express the request
+   */
+  private EnvelopeRequestData envelope(PeerVersions versions) {
+    short known = versions.newest(request.api(), request.version());
+    ByteBuffer bytes = enclosed;
+    if (bytes == null || known != enclosedVersion) {
+      bytes = EnclosedRequest.write(request.api(), known, request.clientId(), request.message());
+      enclosed = bytes;
+      enclosedVersion = known;
+    }
+    return new EnvelopeRequestData()
+        .setRequestData(bytes.duplicate())
+        .setRequestPrincipal(Principals.write(client.principal()))
+        .setClientHostAddress(Principals.address(client.remoteAddress()));
+  }
+
+  private void failed(Throwable failure) {
+    Throwable cause = FutureFailures.cause(failure);
+    if (cause instanceof NotSentException) {
+      later();
+    } else if (cause instanceof UnsupportedVersionException) {
+      LOG.warn("A client's {} cannot be forwarded: {}", request.api(), cause.getMessage());
+      refuse(Errors.UNSUPPORTED_VERSION);
+    } else {
+      LOG.debug("The outcome of a request to the active controller is unknown", cause);
+      refuse(Errors.REQUEST_TIMED_OUT);
+    }
+  }
+
+  private void disclose(EnvelopeResponseData envelope) {
+    Errors error = Errors.forCode(envelope.errorCode());
+    if (error == Errors.NOT_CONTROLLER) {
+      later();
+    } else if (error != Errors.NONE) {
+      LOG.warn("The active controller refused a client's {}: {}", request.api(), error);
+      refuse(Errors.UNKNOWN_SERVER_ERROR);
+    } else {
+      ApiMessage message = EnvelopeResponses.disclose(envelope, request.api(), enclosedVersion);
+      finishWhenSeen(message, EnvelopeResponses.imageVersion(envelope).orElse(0));
+    }
+  }
+
+  /**
+   * Answers once this node has the image with the change, so that the client sees its own change
+   * here.
+   */
+  private void finishWhenSeen(ApiMessage message, long imageVersion) {
+    Clock.Timer timer =
+        forwarder
+            .world()
+            .clock()
+            .schedule(Math.max(0, leftNanos()), () -> refuse(Errors.REQUEST_TIMED_OUT));
+    CompletableFuture<Void> _ =
+        forwarder
+            .controller()
+            .awaitVersion(imageVersion)
+            .whenComplete(
+                (seen, failure) -> {
+                  timer.cancel();
+                  if (failure == null) {
+                    answer.complete(message);
+                  } else {
+                    refuse(Errors.REQUEST_TIMED_OUT);
+                  }
+                });
+  }
+}

@@ -1,0 +1,129 @@
+package io.barnabas.api.pipeline;
+
+import io.barnabas.api.forwarding.Forwarder;
+import io.barnabas.control.ControllerEndpoints;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import io.barnabas.net.Client;
+import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.net.peers.Peers;
+import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * Sends the requests that a node makes itself, to the same handlers as those of clients.
+ * Thread-safe; never waits.
+ */
+public final class InternalClient {
+  private static final InetSocketAddress NO_CONNECTION =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final Client SELF = new Client(-1, "", NO_CONNECTION, NO_CONNECTION);
+
+  private final World amongNodes;
+  private final int nodeId;
+  private final String peerListener;
+  private final RequestPipeline pipeline;
+
+  /**
+   * Sends nothing before the pipeline has its routes.
+   *
+   * @param amongNodes the world whose network connects to other nodes
+   * @param peerListener inter.broker.listener.name
+   */
+  public InternalClient(
+      World amongNodes, int nodeId, String peerListener, RequestPipeline pipeline) {
+    this.amongNodes = amongNodes;
+    this.nodeId = nodeId;
+    this.peerListener = peerListener;
+    this.pipeline = pipeline;
+  }
+
+  /**
+   * Sends a request to the active controller. The audit names this node as its principal.
+   *
+   * @return the response, which has an error if no controller is active
+   */
+  public CompletableFuture<ApiMessage> sendToController(ApiMessage request) {
+    EnclosedRequest enclosed = inNewestVersion("node-" + nodeId, request);
+    Client node =
+        new Client(-1, "", NO_CONNECTION, NO_CONNECTION, new KafkaPrincipal("Node", "" + nodeId));
+    return pipeline.audit(enclosed, node, pipeline.forwardOwn(enclosed, SELF));
+  }
+
+  /**
+   * Sends a request to the active controller for a client: with its ACLs and quotas, and audited.
+   */
+  public CompletableFuture<ApiMessage> sendToControllerFor(Call call, ApiMessage request) {
+    EnclosedRequest enclosed = inNewestVersion(call.clientId(), request);
+    return pipeline.audit(enclosed, call.client(), pipeline.forward(enclosed, call.client()));
+  }
+
+  private EnclosedRequest inNewestVersion(String clientId, ApiMessage request) {
+    ApiKeys api = ApiKeys.forId(request.apiKey());
+    return new EnclosedRequest(
+        api, pipeline.route(api).handler().newestVersion(), 0, clientId, request);
+  }
+
+  /** A creator with limits of its own, so that one user's requests do not crowd out another's. */
+  public TopicCreator newTopicCreator() {
+    return new TopicCreator(amongNodes.clock(), this, pipeline);
+  }
+
+  /**
+   * Connections to brokers for one purpose. None is opened before the first request.
+   *
+   * @param clientId the node's id is appended to it
+   */
+  public Brokers toBrokers(String clientId, PeerLimits limits) {
+    return new Brokers(
+        pipeline.isLoneNode()
+            ? Optional.empty()
+            : Optional.of(new Peers(amongNodes, clientId + nodeId, limits)));
+  }
+
+  /** Sends requests to brokers, among them this node. */
+  public final class Brokers implements AutoCloseable {
+    private final Optional<Peers> peers;
+
+    private Brokers(Optional<Peers> peers) {
+      this.peers = peers;
+    }
+
+    /** The response of a broker; fails if there is none. This node's handler runs on the caller. */
+    public CompletableFuture<ApiMessage> send(
+        int broker, ApiKeys api, short version, ApiMessage request, int timeoutMs) {
+      if (broker == nodeId) {
+        return Forwarder.here(
+            pipeline.route(api).handler(),
+            new EnclosedRequest(api, version, 0, "node-" + nodeId, request),
+            SELF,
+            Access.UNLIMITED);
+      }
+      Optional<InetSocketAddress> address =
+          ControllerEndpoints.ofBroker(pipeline.image(), broker, peerListener);
+      if (peers.isEmpty() || address.isEmpty()) {
+        return CompletableFuture.failedFuture(
+            new IOException("The address of node %s is not known".formatted(broker)));
+      }
+      try {
+        return peers.get().send(address.get(), api, version, request, timeoutMs);
+      } catch (UnsupportedVersionException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+
+    @Override
+    public void close() {
+      peers.ifPresent(Peers::close);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.barnabas.api.pipeline;
+
+import io.barnabas.api.Handler;
+import io.barnabas.api.InterceptedCall;
+import io.barnabas.api.quotas.Quota;
+import io.barnabas.api.quotas.QuotaKind;
+import io.barnabas.api.quotas.Quotas;
+import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Call;
+import io.barnabas.world.Clock;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.FetchRequest;
+
+/**
+ * Slows clients down to their share of this node's threads, request_percentage. A request is
+ * carried out at once. If its client owes time for earlier ones, its next request waits.
+ *
+ * <p>Also pauses the clients to which the active controller has given a throttle time, because only
+ * this node has their connections.
+ */
+public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
+  private static final int NO_REPLICA = -1;
+  private static final double NANOS_TO_PERCENT = 100.0 / TimeUnit.SECONDS.toNanos(1);
+
+  /** The APIs whose throttle times come from the active controller. */
+  private static final Set<ApiKeys> OF_CONTROLLER =
+      EnumSet.of(ApiKeys.CREATE_TOPICS, ApiKeys.CREATE_PARTITIONS, ApiKeys.DELETE_TOPICS);
+
+  /** The longest pause on account of the controller: Kafka's clients give up after 30 s. */
+  private static final int MAX_PAUSE_MS = 10_000;
+
+  private final Clock clock;
+  private final Quotas quotas;
+  private final ApiHandler<Q> handler;
+
+  /** The handler carries the requests out. */
+  public QuotaInterceptor(Clock clock, Quotas quotas, ApiHandler<Q> handler) {
+    super(handler);
+    this.clock = clock;
+    this.quotas = quotas;
+    this.handler = handler;
+  }
+
+  @Override
+  public void handle(Q request, Call call) {
+    Call pausing = OF_CONTROLLER.contains(api()) ? pausingByAnswer(call) : call;
+    Optional<Quota> quota =
+        isOfNode(request) && call.access().mayBeNode()
+            ? Optional.empty()
+            : quotas.find(QuotaKind.REQUEST, call);
+    if (quota.isEmpty()) {
+      handler.handle(request, pausing);
+      return;
+    }
+    long pauseNanos = quota.get().pause(quota.get().owedNanos());
+    long workNanos = workNanos(request, pauseNanos > 0 ? pausing(pausing, pauseNanos) : pausing);
+    long _ = quota.get().take(workNanos * NANOS_TO_PERCENT);
+  }
+
+  /** Carries out a request, and returns the time that this took without its waits. */
+  private long workNanos(Q request, Call call) {
+    long begin = clock.nanoTime();
+    if (api() != ApiKeys.OFFSET_FETCH) {
+      handler.handle(request, call);
+      return clock.nanoTime() - begin;
+    }
+    AtomicLong waitedNanos = new AtomicLong();
+    handler.handle(request, new InterceptedCall(call, call::answer, waitedNanos::addAndGet));
+    return clock.nanoTime() - begin - waitedNanos.get();
+  }
+
+  /** Whether a request says that a node sends it. Other nodes must not wait for clients. */
+  private static boolean isOfNode(ApiMessage request) {
+    return switch (request) {
+      case FetchRequestData fetch -> FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch));
+      case ListOffsetsRequestData offsets -> offsets.replicaId() != NO_REPLICA;
+      case OffsetForLeaderEpochRequestData epochs -> epochs.replicaId() >= 0;
+      case AddPartitionsToTxnRequestData partitions -> !partitions.transactions().isEmpty();
+      case WriteTxnMarkersRequestData _ -> true;
+      default -> false;
+    };
+  }
+
+  private Call pausing(Call call, long pauseNanos) {
+    call.holdFor(pauseNanos);
+    int pauseMs = (int) TimeUnit.NANOSECONDS.toMillis(pauseNanos);
+    return new InterceptedCall(
+        call,
+        answer -> {
+          ThrottleTime.of(answer).ifPresent(field -> field.raise(answer, pauseMs));
+          call.answer(answer);
+        });
+  }
+
+  private Call pausingByAnswer(Call call) {
+    return new InterceptedCall(
+        call,
+        answer -> {
+          int pauseMs = ThrottleTime.of(answer).map(field -> field.get(answer)).orElse(0);
+          if (pauseMs > 0) {
+            call.holdFor(TimeUnit.MILLISECONDS.toNanos(Math.min(pauseMs, MAX_PAUSE_MS)));
+          }
+          call.answer(answer);
+        });
+  }
+}

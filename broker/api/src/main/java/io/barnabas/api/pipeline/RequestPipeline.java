@@ -1,0 +1,235 @@
+package io.barnabas.api.pipeline;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.InternalTopic;
+import io.barnabas.api.Route;
+import io.barnabas.api.Route.Scope;
+import io.barnabas.api.audit.AuditLog;
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.audit.Change;
+import io.barnabas.api.forwarding.EnvelopeHandler;
+import io.barnabas.api.forwarding.ForwardInterceptor;
+import io.barnabas.api.forwarding.Forwarder;
+import io.barnabas.api.quotas.Quotas;
+import io.barnabas.control.Controller;
+import io.barnabas.control.ControllerEndpoints;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.net.Access;
+import io.barnabas.net.Admission;
+import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Client;
+import io.barnabas.net.server.EnclosedRequest;
+import io.barnabas.world.Clock;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.message.ApiMessageType.ListenerType;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * Takes each request to its feature's handler, through one chain: authorize, quota, audit, forward.
+ * The connection runs the first step, {@link Admission}, before it looks up a handler. Thread-safe.
+ */
+public final class RequestPipeline {
+  /** The only APIs at a lone node's controller listener. Earlier releases left that port closed. */
+  private static final Set<ApiKeys> OF_LONE_CONTROLLER =
+      Set.of(ApiKeys.DESCRIBE_QUORUM, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
+
+  private final Clock clock;
+  private final Controller controller;
+  private final Admission admission;
+  private final Quotas quotas;
+  private final AuditLog audit;
+  private final Optional<Forwarder> forwarder;
+  private volatile List<Route<?>> routes = List.of();
+  private volatile Map<ApiKeys, Route<?>> routesByApi = Map.of();
+  private volatile Map<String, InternalTopic> topics = Map.of();
+
+  /**
+   * Has no routes until {@link #install}, because features need the pipeline to be built.
+   *
+   * @param forwarder empty on a lone node, which is always the active controller
+   */
+  public RequestPipeline(
+      Clock clock,
+      Controller controller,
+      Admission admission,
+      Quotas quotas,
+      AuditLog audit,
+      Optional<Forwarder> forwarder) {
+    this.clock = clock;
+    this.controller = controller;
+    this.admission = admission;
+    this.quotas = quotas;
+    this.audit = audit;
+    this.forwarder = forwarder;
+  }
+
+  /**
+   * Takes the routes and topics of all features. Called once, before they start.
+   *
+   * @throws IllegalArgumentException if two features serve the same API
+   */
+  public void install(List<Feature> features) {
+    List<Route<?>> all = new ArrayList<>();
+    Map<String, InternalTopic> byName = new HashMap<>();
+    for (Feature feature : features) {
+      all.addAll(feature.routes());
+      feature.topics().forEach(topic -> byName.put(topic.name(), topic));
+    }
+    Map<ApiKeys, Route<?>> byApi = new EnumMap<>(ApiKeys.class);
+    for (Route<?> route : all) {
+      ApiKeys api = route.handler().api();
+      if (route.scope() != Scope.CONTROLLER_LISTENER && byApi.put(api, route) != null) {
+        throw new IllegalArgumentException("Two features serve " + api);
+      }
+    }
+    routes = all;
+    routesByApi = byApi;
+    topics = byName;
+  }
+
+  /**
+   * Builds the chains, and gives those of a listener by its name.
+   *
+   * @param listenersForNodes the listeners that also serve the APIs between nodes
+   */
+  public Function<String, Map<ApiKeys, ? extends ApiHandler<?>>> byListener(
+      int nodeId, Set<String> listenersForNodes, String controllerListener) {
+    List<ApiHandler<?>> forClients = chains(Scope.LOCAL);
+    forClients.addAll(chains(Scope.FORWARDED));
+    List<ApiHandler<?>> forNodes = new ArrayList<>(forClients);
+    if (forwarder.isPresent()) {
+      forNodes.addAll(handlers(Scope.BETWEEN_NODES));
+      forNodes.add(new EnvelopeHandler(controller, admission, handlers(Scope.FORWARDED)));
+    }
+    Map<String, Map<ApiKeys, ApiHandler<?>>> byName = new HashMap<>();
+    Map<ApiKeys, ApiHandler<?>> ofNodes = byApi(forNodes, metered(versions(forNodes, nodeId)));
+    listenersForNodes.forEach(listener -> byName.put(listener, ofNodes));
+    byName.put(ControllerEndpoints.REVERSE_LISTENER, ofNodes);
+    List<ApiHandler<?>> ofController = ofController(forNodes);
+    byName.put(controllerListener, byApi(ofController, versions(ofController, nodeId)));
+    Map<ApiKeys, ApiHandler<?>> others = byApi(forClients, metered(versions(forClients, nodeId)));
+    return listener -> byName.getOrDefault(listener, others);
+  }
+
+  /** Wraps a handler from the inside out. */
+  private <Q extends ApiMessage> ApiHandler<Q> chain(Route<Q> route) {
+    ApiHandler<Q> next = route.handler();
+    if (route.scope() == Scope.FORWARDED && forwarder.isPresent()) {
+      next = new ForwardInterceptor<>(forwarder.get(), next);
+    }
+    next = route.arrival().apply(next);
+    if (route.auditor().isPresent()) {
+      next = new AuditInterceptor<>(route.auditor().get(), audit, controller::image, next);
+    }
+    return metered(next);
+  }
+
+  private <Q extends ApiMessage> ApiHandler<Q> metered(ApiHandler<Q> next) {
+    return new QuotaInterceptor<>(clock, quotas, next);
+  }
+
+  private List<ApiHandler<?>> chains(Scope scope) {
+    List<ApiHandler<?>> chains = new ArrayList<>();
+    routes.stream()
+        .filter(route -> route.scope() == scope)
+        .forEach(route -> chains.add(chain(route)));
+    return chains;
+  }
+
+  private List<ApiHandler<?>> handlers(Scope scope) {
+    return routes.stream()
+        .filter(route -> route.scope() == scope)
+        .<ApiHandler<?>>map(Route::handler)
+        .toList();
+  }
+
+  /**
+   * The APIs that Kafka serves at a controller listener, without the Fetch of its quorum. Clients
+   * see from the lack of Metadata that this is no broker.
+   */
+  private List<ApiHandler<?>> ofController(List<ApiHandler<?>> all) {
+    Map<ApiKeys, ApiHandler<?>> served = new EnumMap<>(ApiKeys.class);
+    all.stream()
+        .filter(each -> each.api().inScope(ListenerType.CONTROLLER) && each.api() != ApiKeys.FETCH)
+        .filter(each -> forwarder.isPresent() || OF_LONE_CONTROLLER.contains(each.api()))
+        .forEach(each -> served.put(each.api(), each));
+    chains(Scope.CONTROLLER_LISTENER).forEach(each -> served.put(each.api(), each));
+    return List.copyOf(served.values());
+  }
+
+  private ApiVersionsHandler versions(List<ApiHandler<?>> handlers, int nodeId) {
+    return ApiVersionsHandler.of(handlers, controller::image, nodeId);
+  }
+
+  private static Map<ApiKeys, ApiHandler<?>> byApi(
+      List<ApiHandler<?>> handlers, ApiHandler<?> versions) {
+    Map<ApiKeys, ApiHandler<?>> byApi = new EnumMap<>(ApiKeys.class);
+    handlers.forEach(handler -> byApi.put(handler.api(), handler));
+    byApi.put(versions.api(), versions);
+    return byApi;
+  }
+
+  /** The route of an API that a feature of this node must serve. */
+  Route<?> route(ApiKeys api) {
+    return Objects.requireNonNull(routesByApi.get(api), () -> "No feature serves " + api);
+  }
+
+  Optional<InternalTopic> topic(String name) {
+    return Optional.ofNullable(topics.get(name));
+  }
+
+  ClusterImage image() {
+    return controller.image();
+  }
+
+  boolean isLoneNode() {
+    return forwarder.isEmpty();
+  }
+
+  /** Has the active controller carry out a request with the ACLs and quotas of a client. */
+  CompletableFuture<ApiMessage> forward(EnclosedRequest request, Client client) {
+    ApiHandler<?> handler = route(request.api()).handler();
+    return forwarder
+        .map(present -> present.forward(handler, request, client))
+        .orElseGet(
+            () ->
+                Forwarder.here(handler, request, client, admission.access(client, request.api())));
+  }
+
+  /** Has the active controller carry out a request of this node itself. */
+  CompletableFuture<ApiMessage> forwardOwn(EnclosedRequest request, Client self) {
+    ApiHandler<?> handler = route(request.api()).handler();
+    return forwarder
+        .map(present -> present.ask(handler, request, self))
+        .orElseGet(() -> Forwarder.here(handler, request, self, Access.UNLIMITED));
+  }
+
+  /** Leaves out refusals: clients ask again all the time, and several nodes may ask at once. */
+  CompletableFuture<ApiMessage> audit(
+      EnclosedRequest request, Client client, CompletableFuture<ApiMessage> response) {
+    Optional<Auditor> auditor = route(request.api()).auditor();
+    if (auditor.isEmpty()) {
+      return response;
+    }
+    ClusterImage before = image();
+    return response.thenApply(
+        message -> {
+          List<Change> changes = auditor.get().list(request.message(), message, before);
+          audit.answered(
+              client,
+              request.api(),
+              changes.stream().filter(change -> !change.isRefused()).toList());
+          return message;
+        });
+  }
+}

@@ -1,0 +1,64 @@
+package io.barnabas.api.pipeline;
+
+import static java.lang.invoke.MethodType.methodType;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/**
+ * The field of an API's answers that tells clients for how long they should pause. Nearly all
+ * answers have it, but their generated classes share no type with it.
+ */
+record ThrottleTime(MethodHandle getter, MethodHandle setter) {
+  /** Looks a field up when it is first needed. For all APIs that would take a tenth of a start. */
+  private static final ClassValue<Optional<ThrottleTime>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected Optional<ThrottleTime> computeValue(Class<?> answer) {
+          return find(answer);
+        }
+      };
+
+  /** The field in an answer; empty if it has none. */
+  static Optional<ThrottleTime> of(ApiMessage answer) {
+    return FIELDS.get(answer.getClass());
+  }
+
+  private static Optional<ThrottleTime> find(Class<?> answer) {
+    MethodHandles.Lookup lookup = MethodHandles.publicLookup();
+    try {
+      return Optional.of(
+          new ThrottleTime(
+              lookup
+                  .findVirtual(answer, "throttleTimeMs", methodType(int.class))
+                  .asType(methodType(int.class, ApiMessage.class)),
+              lookup
+                  .findVirtual(answer, "setThrottleTimeMs", methodType(answer, int.class))
+                  .asType(methodType(void.class, ApiMessage.class, int.class))));
+    } catch (NoSuchMethodException | IllegalAccessException e) {
+      return Optional.empty();
+    }
+  }
+
+  int get(ApiMessage answer) {
+    try {
+      return (int) getter.invokeExact(answer);
+    } catch (Throwable e) {
+      throw new IllegalStateException("A generated method failed", e);
+    }
+  }
+
+  /** Sets the time, unless the answer has a longer one. */
+  void raise(ApiMessage answer, int milliseconds) {
+    if (get(answer) >= milliseconds) {
+      return;
+    }
+    try {
+      setter.invokeExact(answer, milliseconds);
+    } catch (Throwable e) {
+      throw new IllegalStateException("A generated method failed", e);
+    }
+  }
+}

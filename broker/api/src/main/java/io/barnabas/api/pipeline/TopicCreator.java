@@ -1,0 +1,148 @@
+package io.barnabas.api.pipeline;
+
+import io.barnabas.api.InternalTopic;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Call;
+import io.barnabas.world.Clock;
+import io.barnabas.world.RareLog;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates topics on demand: a feature's as it declares them, others with the defaults. Thread-safe.
+ */
+public final class TopicCreator {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicCreator.class);
+
+  /** The most topics that are being created on demand at a time. */
+  private static final int MAX_UNDER_WAY = 1000;
+
+  private static final int TIMEOUT_MS = 30_000;
+  private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final int DEFAULT = -1;
+
+  private final InternalClient client;
+  private final RequestPipeline pipeline;
+  private final RareLog reminders;
+  private final Map<String, CompletableFuture<Void>> underWay = new ConcurrentHashMap<>();
+
+  TopicCreator(Clock clock, InternalClient client, RequestPipeline pipeline) {
+    this.client = client;
+    this.pipeline = pipeline;
+    reminders = new RareLog(clock, REMINDER_NANOS, MAX_UNDER_WAY);
+  }
+
+  /** Begins to create a topic because a client asked for it; the client will ask again. */
+  public void begin(String name, Call call) {
+    begin(name, Optional.of(call));
+  }
+
+  /** Begins to create a topic that this node itself needs. */
+  public void begin(String name) {
+    begin(name, Optional.empty());
+  }
+
+  /**
+   * Creates a topic that this node itself needs.
+   *
+   * @return completes when it was created, or refused
+   */
+  public CompletableFuture<Void> create(String name) {
+    begin(name);
+    return underWay.getOrDefault(name, CompletableFuture.completedFuture(null));
+  }
+
+  private void begin(String name, Optional<Call> call) {
+    if (underWay.size() >= MAX_UNDER_WAY
+        || underWay.putIfAbsent(name, new CompletableFuture<>()) != null) {
+      return;
+    }
+    ClusterImage image = pipeline.image();
+    Optional<InternalTopic> internal = pipeline.topic(name);
+    if (internal.isPresent() && internal.get().lacksCompaction().test(image)) {
+      delete(image.topicByName(name).orElseThrow());
+      return;
+    }
+    CreatableTopic topic =
+        new CreatableTopic()
+            .setName(name)
+            .setNumPartitions(DEFAULT)
+            .setReplicationFactor((short) DEFAULT);
+    internal.ifPresent(declared -> describe(declared, image, topic));
+    CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
+    request.topics().add(topic);
+    CompletableFuture<ApiMessage> _ =
+        call.map(asker -> client.sendToControllerFor(asker, request))
+            .orElseGet(() -> client.sendToController(request))
+            .whenComplete(
+                (answer, failure) -> ended(name, (CreateTopicsResponseData) answer, failure));
+  }
+
+  private static void describe(InternalTopic declared, ClusterImage image, CreatableTopic topic) {
+    topic
+        .setNumPartitions(declared.partitions())
+        .setReplicationFactor((short) declared.replicationFactor().applyAsInt(image));
+    new TreeMap<>(declared.configs())
+        .forEach(
+            (config, value) ->
+                topic.configs().add(new CreatableTopicConfig().setName(config).setValue(value)));
+  }
+
+  /** The next request for the topic creates it as it is declared. */
+  private void delete(TopicImage topic) {
+    LOG.info(
+        "Topic {} is replaced: an earlier release created it without cleanup.policy=compact",
+        topic.name());
+    DeleteTopicsRequestData request =
+        new DeleteTopicsRequestData()
+            .setTimeoutMs(TIMEOUT_MS)
+            .setTopics(List.of(new DeleteTopicState().setName(null).setTopicId(topic.id())));
+    CompletableFuture<ApiMessage> _ =
+        client.sendToController(request).whenComplete((_, _) -> end(topic.name()));
+  }
+
+  private void end(String name) {
+    CompletableFuture<Void> ended = underWay.remove(name);
+    if (ended != null) {
+      ended.complete(null);
+    }
+  }
+
+  private void ended(
+      String name, @Nullable CreateTopicsResponseData answer, @Nullable Throwable failure) {
+    end(name);
+    List<CreatableTopicResult> refusals =
+        answer == null
+            ? List.of()
+            : answer.topics().stream().filter(topic -> topic.errorCode() != 0).toList();
+    boolean refused = answer == null || !refusals.isEmpty();
+    // Clients ask again many times a second, and each time it is refused again.
+    if (!refused || !reminders.isDue(name)) {
+      return;
+    }
+    if (answer == null) {
+      LOG.warn("Topic {} is not created for a client that asked for it: {}", name, failure);
+    } else {
+      refusals.forEach(
+          topic ->
+              LOG.info("Topic {} is not created for a client: {}", name, topic.errorMessage()));
+    }
+  }
+}

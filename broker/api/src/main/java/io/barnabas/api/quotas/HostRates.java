@@ -1,0 +1,82 @@
+package io.barnabas.api.quotas;
+
+import io.barnabas.metadata.SecurityImage;
+import io.barnabas.net.ConnectionRateLimits;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many connections the clients' hosts may open in a second, by the quotas that the cluster
+ * keeps for addresses. The names of hosts are not looked up: that could take long, and each node
+ * could find something else.
+ *
+ * @param ofOthers for hosts without a quota of their own
+ * @param byHost by the addresses in digits
+ */
+public record HostRates(int ofOthers, Map<String, Integer> byHost) {
+  static final HostRates NONE = new HostRates(Integer.MAX_VALUE, Map.of());
+
+  private static final String KEY = "connection_creation_rate";
+
+  public static HostRates of(SecurityImage security) {
+    Map<String, Integer> byHost = new HashMap<>();
+    int ofOthers = Integer.MAX_VALUE;
+    for (Map.Entry<Optional<String>, Integer> each : given(security).entrySet()) {
+      if (each.getKey().isEmpty()) {
+        ofOthers = each.getValue();
+      } else {
+        address(each.getKey().get()).ifPresent(host -> byHost.put(host, each.getValue()));
+      }
+    }
+    return byHost.isEmpty() && ofOthers == Integer.MAX_VALUE
+        ? NONE
+        : new HostRates(ofOthers, Map.copyOf(byHost));
+  }
+
+  /** The hosts whose quota does not hold, because it is for a name. */
+  public static List<String> unknown(SecurityImage security) {
+    return given(security).keySet().stream()
+        .flatMap(Optional::stream)
+        .filter(host -> address(host).isEmpty())
+        .sorted()
+        .toList();
+  }
+
+  /** The quotas by host; that of the default has none. */
+  private static Map<Optional<String>, Integer> given(SecurityImage security) {
+    Map<Optional<String>, Integer> given = new HashMap<>();
+    security
+        .quotas()
+        .forEach(
+            (entity, quotas) -> {
+              Double rate = quotas.get(KEY);
+              if (rate != null) {
+                @Nullable String host = entity.entries().get(ClientQuotaEntity.IP);
+                given.put(Optional.ofNullable(host), rate.intValue());
+              }
+            });
+    return given;
+  }
+
+  private static Optional<String> address(String host) {
+    try {
+      return Optional.of(InetAddress.ofLiteral(host).getHostAddress());
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The same limits with these rates. */
+  public ConnectionRateLimits addTo(ConnectionRateLimits limits) {
+    return new ConnectionRateLimits(
+        limits.perSecond(),
+        limits.ofListeners(),
+        new ConnectionRateLimits.OfHosts(
+            limits.ofHosts().most(), limits.ofHosts().mostOf(), ofOthers, byHost));
+  }
+}

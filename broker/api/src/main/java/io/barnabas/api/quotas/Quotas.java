@@ -1,0 +1,140 @@
+package io.barnabas.api.quotas;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.SecurityImage;
+import io.barnabas.metadata.security.AppliedQuota;
+import io.barnabas.net.Call;
+import io.barnabas.world.Clock;
+import io.barnabas.world.Memo;
+import io.barnabas.world.TokenBuckets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+
+/**
+ * Finds the quotas of clients in the newest metadata. All connections to this node under one quota
+ * share its token bucket. Thread-safe.
+ */
+public final class Quotas {
+  /** Clients choose their ids, and may choose many. Clients that come later share one bucket. */
+  private static final int MAX_BUCKETS = 10_000;
+
+  private static final int MAX_NAME_CHARACTERS = 200;
+
+  private final Clock clock;
+  private final Supplier<ClusterImage> images;
+  private final TokenBuckets<Holder> buckets;
+  private final FetchTurns turns = new FetchTurns();
+  private final Memo<SecurityImage, Question, Optional<Limit>> limits =
+      new Memo<>(Quotas::search, Question::characters);
+  private volatile InUse inUse = new InUse(Map.of(), Set.of());
+
+  /** The clients that share a bucket. */
+  private record Holder(QuotaKind kind, Optional<String> user, Optional<String> clientId) {
+    static Holder of(QuotaKind kind, AppliedQuota quota) {
+      return new Holder(kind, shortened(quota.user()), shortened(quota.clientId()));
+    }
+
+    private static Optional<String> shortened(Optional<String> name) {
+      return name.map(all -> all.substring(0, Math.min(all.length(), MAX_NAME_CHARACTERS)));
+    }
+  }
+
+  /** Each request asks for its client's quotas, and a search tries up to nine entities. */
+  private record Question(QuotaKind kind, String user, String clientId)
+      implements Comparable<Question> {
+    /** Clients choose their ids. A map stays quick with equal hash codes if it can sort them. */
+    @Override
+    public int compareTo(Question other) {
+      return clientId.compareTo(other.clientId);
+    }
+
+    int characters() {
+      return user.length() + clientId.length();
+    }
+  }
+
+  private record Limit(Holder holder, double perSecond) {}
+
+  /** The kinds of quotas that an image uses. Requests skip the search for all other kinds. */
+  private record InUse(Map<ClientQuotaEntity, ?> quotas, Set<QuotaKind> kinds) {}
+
+  /**
+   * The use of one quota in the last seconds.
+   *
+   * @param user empty if the quota is for all users together
+   * @param clientId empty if the quota is for all client ids together
+   * @param perSecond in the unit of the quota
+   * @param averagePauseMs the average of the clients' pauses; 0 if there were none
+   */
+  public record Usage(
+      QuotaKind kind, String user, String clientId, double perSecond, double averagePauseMs) {}
+
+  /** Nothing is taken yet. */
+  public Quotas(Clock clock, Supplier<ClusterImage> images) {
+    this.clock = clock;
+    this.images = images;
+    buckets =
+        new TokenBuckets<>(
+            clock,
+            MAX_BUCKETS,
+            holder -> holder.kind().terms(),
+            holder -> new Holder(holder.kind(), Optional.empty(), Optional.empty()));
+  }
+
+  /** The quota that the client of a call has to keep, if there is one. */
+  public Optional<Quota> find(QuotaKind kind, Call call) {
+    SecurityImage security = images.get().security();
+    if (!kindsInUse(security).contains(kind)) {
+      return Optional.empty();
+    }
+    return limits
+        .get(security, new Question(kind, call.client().principal().getName(), call.clientId()))
+        .map(limit -> new Quota(clock, kind, buckets.of(limit.holder()), limit.perSecond(), turns));
+  }
+
+  private static Optional<Limit> search(SecurityImage security, Question asked) {
+    return AppliedQuota.find(security, asked.kind().key(), asked.user(), asked.clientId())
+        .map(found -> new Limit(Holder.of(asked.kind(), found), found.value()));
+  }
+
+  private Set<QuotaKind> kindsInUse(SecurityImage security) {
+    InUse known = inUse;
+    if (known.quotas() != security.quotas()) {
+      Set<QuotaKind> kinds = EnumSet.noneOf(QuotaKind.class);
+      for (Map<String, Double> each : security.quotas().values()) {
+        for (QuotaKind kind : QuotaKind.values()) {
+          if (each.containsKey(kind.key())) {
+            kinds.add(kind);
+          }
+        }
+      }
+      known = new InUse(security.quotas(), kinds);
+      inUse = known;
+    }
+    return known.kinds();
+  }
+
+  /** The use of each quota that clients have used lately. */
+  public List<Usage> usages() {
+    long now = clock.nanoTime();
+    List<Usage> usages = new ArrayList<>();
+    buckets
+        .inUse()
+        .forEach(
+            (holder, bucket) ->
+                usages.add(
+                    new Usage(
+                        holder.kind(),
+                        holder.user().orElse(""),
+                        holder.clientId().orElse(""),
+                        bucket.perSecond(now),
+                        bucket.averagePauseMs(now))));
+    return usages;
+  }
+}

@@ -1,0 +1,35 @@
+package io.barnabas.api.verification;
+
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Chooses the error for a client if the coordinator of its transaction does not confirm a
+ * partition.
+ *
+ * @param adds whether the coordinator adds partitions for this client
+ * @param knowsAbortable whether the client knows TRANSACTION_ABORTABLE
+ * @param again the error after which this client repeats its request at the same node
+ */
+public record VerificationErrors(boolean adds, boolean knowsAbortable, Errors again) {
+  /** Translates the coordinator's error for the client, and adds a sentence. */
+  public ApiException reason(Errors answered) {
+    Errors told =
+        switch (answered) {
+          case NETWORK_EXCEPTION,
+              COORDINATOR_LOAD_IN_PROGRESS,
+              COORDINATOR_NOT_AVAILABLE,
+              NOT_COORDINATOR,
+              // The coordinator did not know another partition of the same request yet.
+              OPERATION_NOT_ATTEMPTED ->
+              again;
+          case CONCURRENT_TRANSACTIONS -> adds ? answered : again;
+          case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
+          case TRANSACTION_ABORTABLE -> knowsAbortable ? answered : Errors.INVALID_TXN_STATE;
+          case CLUSTER_AUTHORIZATION_FAILED -> Errors.INVALID_TXN_STATE;
+          default -> answered;
+        };
+    return told.exception(
+        "The coordinator of the transaction did not confirm the partition: " + answered);
+  }
+}

@@ -1,0 +1,148 @@
+package io.barnabas.api.verification;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The questions to one node. A coordinator keeps a question while the producer's last transaction
+ * ends, so several requests may be under way. Further questions wait, and go together in the next
+ * request. Each connection of a client has one question at most, so they are few.
+ */
+final class VerificationQueue {
+  private static final Logger LOG = LoggerFactory.getLogger(VerificationQueue.class);
+
+  /** The most questions in one request. Each must have another transactional id. */
+  private static final int MOST_IN_REQUEST = 1_000;
+
+  /** Half of the requests that a node reads from a connection before it has answered one. */
+  private static final int MOST_UNDER_WAY = 16;
+
+  private record Asked(
+      VerificationRequest question, CompletableFuture<Map<TopicPartition, Errors>> answer) {}
+
+  private final int node;
+  private final CoordinatorLink link;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  private final List<Asked> waiting = new ArrayList<>();
+  private int underWay;
+
+  VerificationQueue(int node, CoordinatorLink link) {
+    this.node = node;
+    this.link = link;
+  }
+
+  /** Returns the errors of the partitions that are not confirmed. Never fails. */
+  CompletableFuture<Map<TopicPartition, Errors>> ask(VerificationRequest question) {
+    Asked asked = new Asked(question, new CompletableFuture<>());
+    lock.lock();
+    try {
+      waiting.add(asked);
+    } finally {
+      lock.unlock();
+    }
+    sendNext(false);
+    return asked.answer();
+  }
+
+  /**
+   * Sends the questions that wait, unless too many requests are under way.
+   *
+   * @param done whether a request has ended
+   */
+  private void sendNext(boolean done) {
+    Map<String, Asked> next = new LinkedHashMap<>();
+    lock.lock();
+    try {
+      underWay -= done ? 1 : 0;
+      if (underWay == MOST_UNDER_WAY || waiting.isEmpty()) {
+        return;
+      }
+      underWay++;
+      for (Iterator<Asked> each = waiting.iterator();
+          each.hasNext() && next.size() < MOST_IN_REQUEST; ) {
+        Asked asked = each.next();
+        if (next.putIfAbsent(asked.question().transactionalId(), asked) == null) {
+          each.remove();
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+    send(next);
+  }
+
+  private void send(Map<String, Asked> asked) {
+    AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection transactions =
+        new AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection(asked.size());
+    asked.values().forEach(each -> transactions.add(each.question().inRequest()));
+    CompletableFuture<AddPartitionsToTxnResponseData> _ =
+        ask(new AddPartitionsToTxnRequestData().setTransactions(transactions))
+            .whenComplete(
+                (reply, failure) -> {
+                  try {
+                    asked.values().forEach(each -> answer(each, reply, failure));
+                  } finally {
+                    sendNext(true);
+                  }
+                });
+  }
+
+  /** A defect costs these questions, and not those after them. */
+  private CompletableFuture<AddPartitionsToTxnResponseData> ask(
+      AddPartitionsToTxnRequestData request) {
+    try {
+      return link.ask(node, request);
+    } catch (RuntimeException e) {
+      LOG.error("A defect: node {} cannot be asked about transactions", node, e);
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private void answer(
+      Asked asked, @Nullable AddPartitionsToTxnResponseData reply, @Nullable Throwable failure) {
+    VerificationRequest question = asked.question();
+    Map<TopicPartition, Errors> errors = question.all(Errors.NETWORK_EXCEPTION);
+    if (reply == null) {
+      LOG.debug("Node {} did not answer {}", node, question, failure);
+    } else if (reply.errorCode() != Errors.NONE.code()) {
+      errors = question.all(Errors.forCode(reply.errorCode()));
+    } else {
+      AddPartitionsToTxnResult result =
+          reply.resultsByTransaction().find(question.transactionalId());
+      errors = result == null ? errors : errors(result);
+    }
+    asked.answer().complete(errors);
+  }
+
+  private static Map<TopicPartition, Errors> errors(AddPartitionsToTxnResult result) {
+    Map<TopicPartition, Errors> errors = new HashMap<>();
+    for (AddPartitionsToTxnTopicResult topic : result.topicResults()) {
+      for (AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult partition :
+          topic.resultsByPartition()) {
+        if (partition.partitionErrorCode() != Errors.NONE.code()) {
+          errors.put(
+              new TopicPartition(topic.name(), partition.partitionIndex()),
+              Errors.forCode(partition.partitionErrorCode()));
+        }
+      }
+    }
+    return errors;
+  }
+}

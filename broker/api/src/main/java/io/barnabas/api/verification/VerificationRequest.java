@@ -1,0 +1,54 @@
+package io.barnabas.api.verification;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Whether partitions are in a producer's open transaction.
+ *
+ * @param adds whether the coordinator adds them if they are not
+ */
+public record VerificationRequest(
+    String transactionalId,
+    long producerId,
+    short producerEpoch,
+    Set<TopicPartition> partitions,
+    boolean adds) {
+  /** Copies the set. */
+  public VerificationRequest {
+    partitions = Set.copyOf(partitions);
+  }
+
+  /** The same error for all partitions. */
+  Map<TopicPartition, Errors> all(Errors error) {
+    Map<TopicPartition, Errors> errors = new HashMap<>();
+    partitions.forEach(partition -> errors.put(partition, error));
+    return errors;
+  }
+
+  /** The part of a request that asks this. */
+  AddPartitionsToTxnTransaction inRequest() {
+    AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection topics =
+        new AddPartitionsToTxnRequestData.AddPartitionsToTxnTopicCollection();
+    for (TopicPartition partition : partitions) {
+      AddPartitionsToTxnTopic topic = topics.find(partition.topic());
+      if (topic == null) {
+        topic = new AddPartitionsToTxnTopic().setName(partition.topic());
+        topics.add(topic);
+      }
+      topic.partitions().add(partition.partition());
+    }
+    return new AddPartitionsToTxnTransaction()
+        .setTransactionalId(transactionalId)
+        .setProducerId(producerId)
+        .setProducerEpoch(producerEpoch)
+        .setVerifyOnly(!adds)
+        .setTopics(topics);
+  }
+}

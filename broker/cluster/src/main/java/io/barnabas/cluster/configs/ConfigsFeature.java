@@ -1,0 +1,47 @@
+package io.barnabas.cluster.configs;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.Route;
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.net.ApiHandler;
+import io.barnabas.settings.LiveSettings;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+
+/**
+ * Describes and changes settings, the levels of loggers and client quotas.
+ *
+ * @param hasTlsValue whether a TLS setting of this node already has a value
+ */
+public record ConfigsFeature(
+    LiveSettings settings,
+    Supplier<ClusterImage> images,
+    MetadataWriter writer,
+    BiPredicate<String, String> hasTlsValue)
+    implements Feature {
+  @Override
+  public List<Route<?>> routes() {
+    Auditor auditor = new SettingChanges(images, settings.atStart());
+    return List.of(
+        Route.local(new DescribeConfigsHandler(images, settings)),
+        Route.local(new ListConfigResourcesHandler(images)),
+        Route.forwarded(new AlterConfigsHandler(images, writer, settings)).audited(auditor),
+        Route.forwarded(new IncrementalAlterConfigsHandler(images, writer, settings))
+            .audited(auditor)
+            .onArrival(this::ofThisNode),
+        Route.local(new DescribeClientQuotasHandler(images)),
+        Route.forwarded(new AlterClientQuotasHandler(writer)).audited(new QuotaChanges()));
+  }
+
+  /** The levels of loggers and the paths of key stores are each node's own. */
+  private ApiHandler<IncrementalAlterConfigsRequestData> ofThisNode(
+      ApiHandler<IncrementalAlterConfigsRequestData> next) {
+    int nodeId = settings.atStart().nodeId();
+    return new LoggerLevelsHandler(
+        new KeyStoreReloadHandler(next, nodeId, hasTlsValue), nodeId, LoggerLevels.ofProgram());
+  }
+}

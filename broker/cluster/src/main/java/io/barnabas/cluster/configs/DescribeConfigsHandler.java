@@ -1,0 +1,204 @@
+package io.barnabas.cluster.configs;
+
+import io.barnabas.api.Handler;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import io.barnabas.settings.LiveSettings;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The settings of topics, of this node, of its loggers, of groups and of subscriptions to clients'
+ * metrics. The answer omits the values of secrets.
+ *
+ * <p>A resource that is named more than once is answered once. Kafka answers each mention, so a
+ * small request can get a huge answer. For the same reason node 1 refuses the name 01, which Kafka
+ * accepts.
+ *
+ * <p>Versions 1 to 4. Version 2 changed nothing on the wire; 3 has types and documentation; 4 has
+ * tagged fields.
+ */
+final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
+  /** Resources of these kinds are described under any name, even if they do not exist. */
+  private static final Set<Byte> OF_ANY_NAME =
+      Set.of(ConfigResource.Type.GROUP.id(), ConfigResource.Type.CLIENT_METRICS.id());
+
+  /** The most such resources in one request. */
+  private static final int MAX_OF_ANY_NAME = 10_000;
+
+  private static final String TOO_MANY =
+      "At most %s groups and subscriptions to clients' metrics can be described at once."
+          .formatted(MAX_OF_ANY_NAME);
+
+  private final Supplier<ClusterImage> images;
+  private final LiveSettings settings;
+
+  /** Answers from the settings and the controller's image. */
+  DescribeConfigsHandler(Supplier<ClusterImage> images, LiveSettings settings) {
+    super(ApiKeys.DESCRIBE_CONFIGS, 1, 4);
+    this.images = images;
+    this.settings = settings;
+  }
+
+  @Override
+  public void handle(DescribeConfigsRequestData request, Call call) {
+    DescribeConfigsResponseData answer = new DescribeConfigsResponseData();
+    Map<Key, DescribeConfigsResource> resources = new LinkedHashMap<>();
+    request
+        .resources()
+        .forEach(r -> resources.putIfAbsent(new Key(r.resourceType(), r.resourceName()), r));
+    ClusterImage image = images.get();
+    ConfigDescriber describer = new ConfigDescriber(settings, image);
+    boolean tooMany =
+        resources.keySet().stream().filter(key -> OF_ANY_NAME.contains(key.type())).count()
+            > MAX_OF_ANY_NAME;
+    for (DescribeConfigsResource resource : resources.values()) {
+      answer
+          .results()
+          .add(
+              tooMany && OF_ANY_NAME.contains(resource.resourceType())
+                  ? tooMany(resource)
+                  : forbidden(resource, call.access())
+                      .orElseGet(() -> describe(resource, image, describer, request)));
+    }
+    call.answer(answer);
+  }
+
+  private static Optional<DescribeConfigsResult> forbidden(
+      DescribeConfigsResource resource, Access access) {
+    Errors error =
+        AlteredConfigs.forbidden(
+            access,
+            AclOperation.DESCRIBE_CONFIGS,
+            resource.resourceType(),
+            resource.resourceName());
+    return error == Errors.NONE
+        ? Optional.empty()
+        : Optional.of(of(resource).setErrorCode(error.code()).setErrorMessage(error.message()));
+  }
+
+  /** Identifies a resource. */
+  private record Key(byte type, String name) {}
+
+  private static DescribeConfigsResult of(DescribeConfigsResource resource) {
+    return new DescribeConfigsResult()
+        .setResourceType(resource.resourceType())
+        .setResourceName(resource.resourceName());
+  }
+
+  private static DescribeConfigsResult tooMany(DescribeConfigsResource resource) {
+    return of(resource).setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(TOO_MANY);
+  }
+
+  private DescribeConfigsResult describe(
+      DescribeConfigsResource resource,
+      ClusterImage image,
+      ConfigDescriber describer,
+      DescribeConfigsRequestData request) {
+    DescribeConfigsResult result = of(resource);
+    try {
+      List<DescribeConfigsResourceResult> all = all(resource, image, describer);
+      return result.setConfigs(wanted(all, resource, request));
+    } catch (ApiException e) {
+      return result
+          .setErrorCode(Errors.forException(e).code())
+          .setErrorMessage(ErrorMessages.messageOf(e));
+    }
+  }
+
+  private List<DescribeConfigsResourceResult> all(
+      DescribeConfigsResource resource, ClusterImage image, ConfigDescriber describer) {
+    String name = resource.resourceName();
+    ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
+    return switch (type) {
+      case TOPIC -> {
+        Topic.validate(name);
+        if (image.topicByName(name).isEmpty()) {
+          throw new UnknownTopicOrPartitionException(Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
+        }
+        yield describer.topic(name);
+      }
+      case BROKER -> {
+        if (name.isEmpty()) {
+          yield describer.allNodes();
+        }
+        requireThisNode(name, " or empty string,");
+        yield describer.node();
+      }
+      case BROKER_LOGGER -> {
+        if (name.isEmpty()) {
+          throw new InvalidRequestException("Broker id must not be empty");
+        }
+        requireThisNode(name, "");
+        yield ConfigDescriber.loggers(LoggerLevels.ofProgram());
+      }
+      case GROUP -> {
+        if (name.isEmpty()) {
+          throw new InvalidRequestException("Group name must not be empty");
+        }
+        yield describer.group(name);
+      }
+      case CLIENT_METRICS -> {
+        if (name.isEmpty()) {
+          throw new InvalidRequestException("Client metrics subscription name must not be empty");
+        }
+        yield describer.clientMetrics(name);
+      }
+      default -> throw new InvalidRequestException("Unsupported resource type: " + type);
+    };
+  }
+
+  private void requireThisNode(String name, String orElse) {
+    int id;
+    try {
+      id = Integer.parseInt(name);
+    } catch (NumberFormatException e) {
+      throw new InvalidRequestException("Broker id must be an integer, but it is: " + name);
+    }
+    if (id != settings.atStart().nodeId() || !Integer.toString(id).equals(name)) {
+      throw new InvalidRequestException(
+          "Unexpected broker id, expected %s%s but received %s"
+              .formatted(settings.atStart().nodeId(), orElse, name));
+    }
+  }
+
+  private static List<DescribeConfigsResourceResult> wanted(
+      List<DescribeConfigsResourceResult> all,
+      DescribeConfigsResource resource,
+      DescribeConfigsRequestData request) {
+    List<String> names = resource.configurationKeys();
+    // An empty list means all settings, like null. Kafka does the same.
+    Set<String> keys = names == null ? Set.of() : new HashSet<>(names);
+    List<DescribeConfigsResourceResult> wanted =
+        all.stream().filter(c -> keys.isEmpty() || keys.contains(c.name())).toList();
+    for (DescribeConfigsResourceResult config : wanted) {
+      if (!request.includeSynonyms()) {
+        config.setSynonyms(List.of());
+      }
+      if (!request.includeDocumentation()) {
+        config.setDocumentation(null);
+      }
+    }
+    return wanted;
+  }
+}

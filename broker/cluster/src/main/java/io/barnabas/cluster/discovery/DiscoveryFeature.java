@@ -1,0 +1,28 @@
+package io.barnabas.cluster.discovery;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.Route;
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.NodeSettings;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Tells clients the brokers, the leaders of partitions and their coordinators. */
+public record DiscoveryFeature(
+    NodeSettings settings, Supplier<ClusterImage> images, Replicas replicas, InternalClient client)
+    implements Feature {
+  @Override
+  public List<Route<?>> routes() {
+    // A node that stands aside as a leader hides itself. Otherwise its clients would keep asking
+    // it, and it is the last to learn of new leaders.
+    ListenerView.Source views =
+        listener -> new ListenerView(images.get(), listener, replicas::standsAside);
+    return List.of(
+        Route.local(new MetadataHandler(views, settings, client.newTopicCreator())),
+        Route.local(new DescribeTopicPartitionsHandler(views)),
+        Route.local(new DescribeClusterHandler(views, settings.nodeId())),
+        Route.local(new FindCoordinatorHandler(images, views, client.newTopicCreator())));
+  }
+}

@@ -1,0 +1,152 @@
+package io.barnabas.cluster.discovery;
+
+import io.barnabas.api.Handler;
+import io.barnabas.api.pipeline.TopicCreator;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.TransactionTopic;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * FindCoordinator, versions 0 to 6: the broker that coordinates a group or the transactions of a
+ * producer. The first request creates the topic of these coordinators. Until it exists the answer
+ * is COORDINATOR_NOT_AVAILABLE, and clients ask again.
+ *
+ * <ul>
+ *   <li>1: asks for coordinators of transactions, too; an error message and a throttle time
+ *   <li>2: no change on the wire
+ *   <li>3: compact encoding
+ *   <li>4: many keys in one request
+ *   <li>5: TRANSACTION_ABORTABLE may be answered
+ *   <li>6: asks for coordinators of share groups, too
+ * </ul>
+ *
+ * There are no share groups yet. Clients that ask for their coordinators get UNSUPPORTED_VERSION,
+ * which ends their search. So do producers with transactions while nodes of the first release may
+ * be in the cluster.
+ */
+final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
+  private static final int FIRST_WITH_MANY = 4;
+  private static final int NONE = -1;
+
+  private final Supplier<ClusterImage> images;
+  private final ListenerView.Source views;
+  private final TopicCreator creator;
+
+  FindCoordinatorHandler(
+      Supplier<ClusterImage> images, ListenerView.Source views, TopicCreator creator) {
+    super(ApiKeys.FIND_COORDINATOR, 0, 6);
+    this.images = images;
+    this.views = views;
+    this.creator = creator;
+  }
+
+  /** The answer for one key. */
+  private record Found(Errors error, String message, int node, String host, int port) {
+    static Found none(Errors error, String message) {
+      return new Found(error, message, NONE, "", NONE);
+    }
+  }
+
+  @Override
+  public void handle(FindCoordinatorRequestData request, Call call) {
+    FindCoordinatorResponseData answer = new FindCoordinatorResponseData();
+    if (call.version() < FIRST_WITH_MANY) {
+      Found found = find(request.keyType(), request.key(), call);
+      answer
+          .setErrorCode(found.error().code())
+          .setErrorMessage(found.message())
+          .setNodeId(found.node())
+          .setHost(found.host())
+          .setPort(found.port());
+    } else {
+      for (String key : request.coordinatorKeys()) {
+        Found found = find(request.keyType(), key, call);
+        answer
+            .coordinators()
+            .add(
+                new FindCoordinatorResponseData.Coordinator()
+                    .setKey(key)
+                    .setErrorCode(found.error().code())
+                    .setErrorMessage(found.message())
+                    .setNodeId(found.node())
+                    .setHost(found.host())
+                    .setPort(found.port()));
+      }
+    }
+    call.answer(answer);
+  }
+
+  private Found find(byte keyType, String key, Call call) {
+    Errors forbidden = forbidden(keyType, key, call.access());
+    if (forbidden != Errors.NONE) {
+      return Found.none(forbidden, forbidden.message());
+    }
+    ClusterImage image = images.get();
+    if (keyType == CoordinatorType.GROUP.id()) {
+      String name = Topic.GROUP_METADATA_TOPIC_NAME;
+      return find(name, image.topicByName(name), key, call);
+    } else if (keyType == CoordinatorType.TRANSACTION.id()) {
+      return TransactionTopic.mayBeUsed(image)
+          ? find(TransactionTopic.NAME, TransactionTopic.find(image), key, call)
+          : Found.none(
+              Errors.UNSUPPORTED_VERSION,
+              "Transactions begin when the upgrade is finished: the cluster is at %s 0"
+                  .formatted(Features.RELEASE));
+    }
+    return keyType == CoordinatorType.SHARE.id()
+        ? Found.none(Errors.UNSUPPORTED_VERSION, "Share groups are not served yet")
+        : Found.none(Errors.INVALID_REQUEST, "There is no coordinator of type " + keyType);
+  }
+
+  private Found find(String name, Optional<TopicImage> topic, String key, Call call) {
+    if (topic.isEmpty()) {
+      creator.begin(name);
+      return notAvailable();
+    }
+    int number = Coordinator.partitionOf(key, topic.get().partitions().size());
+    PartitionImage partition = topic.get().partitions().get(number);
+    ListenerView view = views.of(call.client().listenerName());
+    if (partition == null || !view.brokers().containsKey(partition.leader())) {
+      return notAvailable();
+    }
+    MetadataRecord.Endpoint where = view.brokers().get(partition.leader()).endpoint();
+    return new Found(Errors.NONE, "", partition.leader(), where.host(), where.port());
+  }
+
+  private static Errors forbidden(byte keyType, String key, Access access) {
+    if (keyType == CoordinatorType.GROUP.id()) {
+      return access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, key)
+          ? Errors.NONE
+          : Errors.GROUP_AUTHORIZATION_FAILED;
+    }
+    if (keyType == CoordinatorType.TRANSACTION.id()) {
+      return access.allows(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, key)
+          ? Errors.NONE
+          : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+    }
+    return keyType != CoordinatorType.SHARE.id()
+            || access.allowsOnCluster(AclOperation.CLUSTER_ACTION)
+        ? Errors.NONE
+        : Errors.CLUSTER_AUTHORIZATION_FAILED;
+  }
+
+  private static Found notAvailable() {
+    return Found.none(Errors.COORDINATOR_NOT_AVAILABLE, Errors.COORDINATOR_NOT_AVAILABLE.message());
+  }
+}

@@ -1,0 +1,213 @@
+package io.barnabas.cluster.discovery;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.api.AuthorizedOperations;
+import io.barnabas.api.Handler;
+import io.barnabas.api.pipeline.TopicCreator;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import io.barnabas.settings.NodeSettings;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists brokers, topics and the leaders of their partitions.
+ *
+ * <p>Versions 0 to 13. In version 0 no topics means all, from 1 on null means all; 1 has racks, the
+ * controller and internal topics; 2 the cluster's id; 3 a throttle time; 4 lets the client forbid
+ * the creation of missing topics; 5 has offline replicas; 6 has LISTENER_NOT_FOUND; 7 has leader
+ * epochs; 8 has authorized operations; 9 has tagged fields; 10 has topic ids; 11 drops the
+ * authorized operations of the cluster; 12 can ask by topic id; 13 has an error for the whole.
+ */
+final class MetadataHandler extends Handler<MetadataRequestData> {
+  private final ListenerView.Source views;
+  private final NodeSettings settings;
+  private final TopicCreator creator;
+
+  /** Answers from the controller's image. */
+  MetadataHandler(ListenerView.Source views, NodeSettings settings, TopicCreator creator) {
+    super(ApiKeys.METADATA, 0, 13);
+    this.views = views;
+    this.settings = settings;
+    this.creator = creator;
+  }
+
+  @Override
+  public void handle(MetadataRequestData request, Call call) {
+    if (asksByIdTooEarly(request, call.version())) {
+      call.answer(
+          new MetadataRequest(request, call.version())
+              .getErrorResponse(0, Errors.INVALID_REQUEST.exception())
+              .data());
+      return;
+    }
+    ListenerView view = views.of(call.client().listenerName());
+    MetadataResponseData answer =
+        new MetadataResponseData()
+            .setClusterId(view.image().clusterId())
+            .setControllerId(view.controllerId(settings.nodeId()))
+            .setClusterAuthorizedOperations(
+                request.includeClusterAuthorizedOperations()
+                    ? AuthorizedOperations.onCluster(call.access())
+                    : AuthorizedOperations.NOT_ASKED);
+    view.brokers()
+        .forEach(
+            (id, broker) ->
+                answer
+                    .brokers()
+                    .add(
+                        new MetadataResponseBroker()
+                            .setNodeId(id)
+                            .setHost(broker.endpoint().host())
+                            .setPort(broker.endpoint().port())
+                            .setRack(broker.rack().orElse(null))));
+    Shown shown = new Shown(view, call.access(), request.includeTopicAuthorizedOperations());
+    addTopics(answer.topics(), request, shown, call);
+    LegacyMetadata.adapt(answer, call.version());
+    call.answer(answer);
+  }
+
+  private static boolean asksByIdTooEarly(MetadataRequestData request, short version) {
+    return version < 12
+        && request.topics() != null
+        && request.topics().stream()
+            .anyMatch(topic -> topic.name() == null || !topic.topicId().equals(Uuid.ZERO_UUID));
+  }
+
+  /**
+   * The sources of the topics in an answer.
+   *
+   * @param operations whether the client asks for its rights on each topic
+   */
+  private record Shown(ListenerView view, Access access, boolean operations) {
+    int operationsOn(String topic) {
+      return operations
+          ? AuthorizedOperations.onTopic(access, topic)
+          : AuthorizedOperations.NOT_ASKED;
+    }
+
+    boolean mayDescribe(String topic) {
+      return access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
+    }
+
+    boolean mayCreate(String topic) {
+      return access.shows(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+          || access.allows(AclOperation.CREATE, ResourceType.TOPIC, topic);
+    }
+  }
+
+  private void addTopics(
+      MetadataResponseTopicCollection answer, MetadataRequestData request, Shown shown, Call call) {
+    List<MetadataRequestTopic> asked = request.topics();
+    if (asked == null || (call.version() == 0 && asked.isEmpty())) {
+      shown.view().image().topics().values().stream()
+          .filter(topic -> AccessChecks.showsTopic(shown.access(), topic.name()))
+          .forEach(topic -> answer.mustAdd(found(topic, shown)));
+      return;
+    }
+    boolean creates = request.allowAutoTopicCreation() && settings.createsTopicsWhenAsked();
+    for (Object key : keys(asked)) {
+      answer.mustAdd(
+          key instanceof Uuid id ? byId(id, shown) : byName((String) key, shown, creates, call));
+    }
+  }
+
+  /** The requested topics, each once: by id if the request has one, else by name. */
+  private static Set<Object> keys(List<MetadataRequestTopic> asked) {
+    Set<Object> keys = new LinkedHashSet<>();
+    for (MetadataRequestTopic topic : asked) {
+      boolean hasId = !topic.topicId().equals(Uuid.ZERO_UUID);
+      keys.add(hasId || topic.name() == null ? topic.topicId() : topic.name());
+    }
+    return keys;
+  }
+
+  private static MetadataResponseTopic byId(Uuid id, Shown shown) {
+    return shown
+        .view()
+        .image()
+        .topicById(id)
+        .map(
+            topic ->
+                shown.mayDescribe(topic.name())
+                    ? found(topic, shown)
+                    : forbidden(null).setTopicId(id))
+        .orElseGet(
+            () ->
+                new MetadataResponseTopic()
+                    .setTopicId(id)
+                    .setName(null)
+                    .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
+  }
+
+  /** Reveals nothing about a topic, not even whether it exists. */
+  private static MetadataResponseTopic forbidden(@Nullable String name) {
+    return new MetadataResponseTopic()
+        .setName(name)
+        .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+  }
+
+  private MetadataResponseTopic byName(String name, Shown shown, boolean creates, Call call) {
+    if (!shown.mayDescribe(name)) {
+      return forbidden(name);
+    }
+    Optional<TopicImage> topic = shown.view().image().topicByName(name);
+    if (topic.isPresent()) {
+      return found(topic.get(), shown);
+    }
+    boolean valid = Topic.isValid(name);
+    if (creates && !shown.mayCreate(name)) {
+      return forbidden(name).setIsInternal(Topic.isInternal(name));
+    }
+    if (valid && creates) {
+      creator.begin(name, call);
+    }
+    return new MetadataResponseTopic()
+        .setName(name)
+        .setIsInternal(Topic.isInternal(name))
+        .setTopicAuthorizedOperations(shown.operationsOn(name))
+        .setErrorCode(
+            (valid ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION).code());
+  }
+
+  private static MetadataResponseTopic found(TopicImage topic, Shown shown) {
+    MetadataResponseTopic answer =
+        new MetadataResponseTopic()
+            .setName(topic.name())
+            .setTopicId(topic.id())
+            .setIsInternal(Topic.isInternal(topic.name()))
+            .setTopicAuthorizedOperations(shown.operationsOn(topic.name()));
+    for (ListenerView.Shown partition : shown.view().partitions(topic)) {
+      answer
+          .partitions()
+          .add(
+              new MetadataResponseData.MetadataResponsePartition()
+                  .setPartitionIndex(partition.index())
+                  .setErrorCode(partition.error().code())
+                  .setLeaderId(partition.leader())
+                  .setLeaderEpoch(partition.state().leaderEpoch())
+                  .setReplicaNodes(partition.state().replicas())
+                  .setIsrNodes(partition.state().isr())
+                  .setOfflineReplicas(partition.offline()));
+    }
+    return answer;
+  }
+}

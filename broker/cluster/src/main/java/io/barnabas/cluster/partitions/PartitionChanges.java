@@ -1,0 +1,120 @@
+package io.barnabas.cluster.partitions;
+
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.audit.Change;
+import io.barnabas.api.audit.Change.Deed;
+import io.barnabas.metadata.ClusterImage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Lists reassignments, moves between directories and leader elections for the audit. */
+final class PartitionChanges implements Auditor {
+  /** Further brokers of a move are not named. */
+  private static final int MAX_BROKERS = 20;
+
+  private static final String ELSEWHERE = " to another directory";
+
+  @Override
+  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
+    return switch (answer) {
+      case AlterPartitionReassignmentsResponseData it ->
+          moved((AlterPartitionReassignmentsRequestData) request, it);
+      case ElectLeadersResponseData it -> elected((ElectLeadersRequestData) request, it);
+      case AlterReplicaLogDirsResponseData it ->
+          moves((AlterReplicaLogDirsRequestData) request, it);
+      default -> Stream.empty();
+    };
+  }
+
+  private static Stream<Change> moved(
+      AlterPartitionReassignmentsRequestData request,
+      AlterPartitionReassignmentsResponseData answer) {
+    Map<String, Map<Integer, ReassignablePartition>> asked = new HashMap<>();
+    for (var topic : request.topics()) {
+      var wishes = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
+      topic.partitions().forEach(each -> wishes.put(each.partitionIndex(), each));
+    }
+    return answer.responses().stream()
+        .flatMap(
+            topic -> {
+              var wishes = asked.getOrDefault(topic.name(), Map.of());
+              return topic.partitions().stream()
+                  .map(
+                      each ->
+                          moved(
+                              Change.partition(topic.name(), each.partitionIndex()),
+                              wishes.get(each.partitionIndex()),
+                              Errors.forCode(
+                                  answer.errorCode() == 0
+                                      ? each.errorCode()
+                                      : answer.errorCode())));
+            });
+  }
+
+  private static Change moved(String what, @Nullable ReassignablePartition asked, Errors error) {
+    return asked == null || asked.replicas() == null
+        ? new Change(Deed.CANCEL_MOVE, what, "", error)
+        : new Change(
+            Deed.MOVE,
+            what,
+            " to the brokers " + asked.replicas().stream().limit(MAX_BROKERS).toList(),
+            error);
+  }
+
+  private static Stream<Change> elected(
+      ElectLeadersRequestData request, ElectLeadersResponseData answer) {
+    String way = request.electionType() == 0 ? ", the preferred one" : ", in sync or not";
+    if (answer.errorCode() != 0 && answer.replicaElectionResults().isEmpty()) {
+      Errors error = Errors.forCode(answer.errorCode());
+      return Stream.of(new Change(Deed.ELECT_LEADER, "partitions of all topics", way, error));
+    }
+    return answer.replicaElectionResults().stream()
+        .flatMap(
+            topic ->
+                topic.partitionResult().stream()
+                    .map(
+                        each ->
+                            new Change(
+                                Deed.ELECT_LEADER,
+                                Change.partition(topic.topic(), each.partitionId()),
+                                way,
+                                Errors.forCode(each.errorCode()))));
+  }
+
+  private static Stream<Change> moves(
+      AlterReplicaLogDirsRequestData request, AlterReplicaLogDirsResponseData answer) {
+    Map<String, Map<Integer, String>> asked = new HashMap<>();
+    for (var directory : request.dirs()) {
+      String detail = " to the directory " + Change.shortened(directory.path());
+      for (var topic : directory.topics()) {
+        Map<Integer, String> details = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
+        // The answer does not say which of several directories counts.
+        topic.partitions().forEach(number -> details.merge(number, detail, (_, _) -> ELSEWHERE));
+      }
+    }
+    return answer.results().stream()
+        .flatMap(
+            topic -> {
+              Map<Integer, String> details = asked.getOrDefault(topic.topicName(), Map.of());
+              return topic.partitions().stream()
+                  .map(
+                      each ->
+                          new Change(
+                              Deed.MOVE,
+                              Change.partition(topic.topicName(), each.partitionIndex()),
+                              details.getOrDefault(each.partitionIndex(), ELSEWHERE),
+                              Errors.forCode(each.errorCode())));
+            });
+  }
+}

@@ -1,0 +1,98 @@
+package io.barnabas.cluster.quorum;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.cluster.quorum.RaftVoters.Refusal;
+import io.barnabas.control.Controller;
+import io.barnabas.net.Call;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.world.World;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.AddRaftVoterResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Gives a node that follows the quorum a vote.
+ *
+ * <p>Versions 0 to 1. Version 1 allows an answer before the change is committed, but this handler
+ * always waits. The quorum ignores the addresses in the request, because it already knows the
+ * node's address.
+ */
+final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
+  private final World world;
+  private final Controller controller;
+
+  /** Adds voters through the controller's quorum. */
+  AddRaftVoterHandler(World world, Controller controller) {
+    super(ApiKeys.ADD_RAFT_VOTER, 0, 1);
+    this.world = world;
+    this.controller = controller;
+  }
+
+  @Override
+  public void handle(AddRaftVoterRequestData request, Call call) {
+    Optional<Refusal> refusal = refusal(request);
+    if (refusal.isPresent()) {
+      call.answer(answer(refusal.get().error(), refusal.get().message()));
+      return;
+    }
+    AddRaftVoterRequestData.Listener address = request.listeners().iterator().next();
+    QuorumMember voter =
+        new QuorumMember(
+            request.voterId(),
+            RaftVoters.uuid(request.voterDirectoryId()),
+            address.host(),
+            address.port());
+    RaftVoters.answer(
+        call,
+        Futures.within(world, request.timeoutMs(), controller.addVoter(voter)),
+        AddRaftVoterHandler::answer);
+  }
+
+  private Optional<Refusal> refusal(AddRaftVoterRequestData request) {
+    Optional<Refusal> refusal =
+        RaftVoters.refusal(
+            controller, request.clusterId(), request.voterId(), request.voterDirectoryId(), "Add");
+    if (refusal.isPresent()) {
+      return refusal;
+    }
+    if (request.listeners().isEmpty()) {
+      return Optional.of(
+          new Refusal(
+              Errors.INVALID_REQUEST, "Add voter request didn't include the voter's endpoints"));
+    }
+    // A lone node knows no controllers. Its quorum refuses with a better reason.
+    Set<Integer> controllers = controller.image().controllers().keySet();
+    if (!controllers.isEmpty() && !controllers.contains(request.voterId())) {
+      return Optional.of(
+          new Refusal(
+              Errors.INVALID_REQUEST,
+              ("Node %s is not known as a controller: a voter needs the controller role in"
+                      + " process.roles, and must be running")
+                  .formatted(request.voterId())));
+    }
+    // The quorum could replace the old directory, but Kafka demands its removal first.
+    boolean known =
+        controller.quorumStatus().voters().stream()
+            .map(QuorumStatus.Progress::member)
+            .anyMatch(voter -> voter.nodeId() == request.voterId());
+    return known
+        ? Optional.of(
+            new Refusal(
+                Errors.DUPLICATE_VOTER,
+                "The voter id %s is already part of the set of voters"
+                    .formatted(request.voterId())))
+        : Optional.empty();
+  }
+
+  private static ApiMessage answer(Errors error, String message) {
+    return new AddRaftVoterResponseData()
+        .setErrorCode(error.code())
+        .setErrorMessage(error == Errors.NONE ? null : message);
+  }
+}

@@ -1,0 +1,155 @@
+package io.barnabas.cluster.quorum;
+
+import io.barnabas.api.Handler;
+import io.barnabas.control.Controller;
+import io.barnabas.metadata.cluster.IntendedVoters;
+import io.barnabas.net.Call;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.ClusterSettings.Voter;
+import io.barnabas.settings.NodeSettings;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.Listener;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.ListenerCollection;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.Node;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.NodeCollection;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Lists the voters and observers of the metadata quorum, with the progress of each. Entries of the
+ * quorum stand for Kafka's offsets in the topic {@code __cluster_metadata}.
+ *
+ * <p>Versions 0 to 2. Version 1 has times; 2 has directory ids and addresses.
+ */
+final class DescribeQuorumHandler extends Handler<DescribeQuorumRequestData> {
+  /** Kafka's usual name for the listener of its quorum. */
+  private static final String LISTENER = "CONTROLLER";
+
+  private static final int FIRST_WITH_PLACES = 2;
+
+  private final Controller controller;
+  private final NodeSettings settings;
+
+  /** Asks the controller's quorum. */
+  DescribeQuorumHandler(Controller controller, NodeSettings settings) {
+    super(ApiKeys.DESCRIBE_QUORUM, 0, 2);
+    this.controller = controller;
+    this.settings = settings;
+  }
+
+  @Override
+  public void handle(DescribeQuorumRequestData request, Call call) {
+    if (!asksForTheMetadata(request)) {
+      call.answer(refusal(request));
+      return;
+    }
+    QuorumStatus status = controller.quorumStatus();
+    if (!status.leadership().active()) {
+      call.answer(new DescribeQuorumResponseData().setErrorCode(Errors.NOT_CONTROLLER.code()));
+      return;
+    }
+    DescribeQuorumResponseData answer = answer(status, call.version());
+    controller.upgrade().progress().addTo(answer);
+    ClusterSettings cluster = settings.cluster();
+    List<Integer> named = cluster.voters().stream().map(Voter::nodeId).toList();
+    IntendedVoters.of(controller.image(), named, cluster.bootstrapServers().size()).addTo(answer);
+    call.answer(answer);
+  }
+
+  private static boolean asksForTheMetadata(DescribeQuorumRequestData request) {
+    return request.topics().size() == 1
+        && request.topics().getFirst().topicName().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
+        && request.topics().getFirst().partitions().size() == 1
+        && request.topics().getFirst().partitions().getFirst().partitionIndex() == 0;
+  }
+
+  private static DescribeQuorumResponseData refusal(DescribeQuorumRequestData request) {
+    Errors error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    return new DescribeQuorumResponseData()
+        .setTopics(
+            request.topics().stream()
+                .map(
+                    topic ->
+                        new TopicData()
+                            .setTopicName(topic.topicName())
+                            .setPartitions(
+                                topic.partitions().stream()
+                                    .map(
+                                        partition ->
+                                            new PartitionData()
+                                                .setPartitionIndex(partition.partitionIndex())
+                                                .setErrorCode(error.code())
+                                                .setErrorMessage(error.message()))
+                                    .toList()))
+                .toList());
+  }
+
+  private static DescribeQuorumResponseData answer(QuorumStatus status, int version) {
+    PartitionData partition =
+        new PartitionData()
+            .setPartitionIndex(0)
+            .setLeaderId(status.leadership().leaderId().orElse(-1))
+            .setLeaderEpoch(status.leadership().epoch())
+            .setHighWatermark(status.committedIndex() + 1)
+            .setCurrentVoters(replicas(status.voters(), version))
+            .setObservers(replicas(status.listeners(), version));
+    TopicData topic =
+        new TopicData()
+            .setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME)
+            .setPartitions(List.of(partition));
+    return new DescribeQuorumResponseData()
+        .setTopics(List.of(topic))
+        .setNodes(nodes(status, version));
+  }
+
+  private static List<ReplicaState> replicas(List<QuorumStatus.Progress> members, int version) {
+    return members.stream()
+        .map(
+            progress ->
+                new ReplicaState()
+                    .setReplicaId(progress.member().nodeId())
+                    .setReplicaDirectoryId(directoryId(progress.member(), version))
+                    .setLogEndOffset(progress.lastIndex() < 0 ? -1 : progress.lastIndex() + 1)
+                    .setLastFetchTimestamp(progress.lastContactMs())
+                    .setLastCaughtUpTimestamp(progress.lastCaughtUpMs()))
+        .toList();
+  }
+
+  private static Uuid directoryId(QuorumMember member, int version) {
+    return version < FIRST_WITH_PLACES
+        ? Uuid.ZERO_UUID
+        : new Uuid(
+            member.directoryId().getMostSignificantBits(),
+            member.directoryId().getLeastSignificantBits());
+  }
+
+  /** Kafka tells the addresses of voters only. */
+  private static NodeCollection nodes(QuorumStatus status, int version) {
+    return nodes(
+        status.voters().stream()
+            .map(QuorumStatus.Progress::member)
+            .map(member -> new Voter(member.nodeId(), member.host(), member.port()))
+            .toList(),
+        version);
+  }
+
+  /** The quorum addresses of the voters; none in versions without that field. */
+  static NodeCollection nodes(List<Voter> voters, int version) {
+    NodeCollection nodes = new NodeCollection();
+    for (Voter voter : version < FIRST_WITH_PLACES ? List.<Voter>of() : voters) {
+      ListenerCollection listeners = new ListenerCollection();
+      listeners.add(new Listener().setName(LISTENER).setHost(voter.host()).setPort(voter.port()));
+      nodes.add(new Node().setNodeId(voter.nodeId()).setListeners(listeners));
+    }
+    return nodes;
+  }
+}

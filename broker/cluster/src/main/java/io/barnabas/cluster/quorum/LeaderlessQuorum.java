@@ -1,0 +1,93 @@
+package io.barnabas.cluster.quorum;
+
+import io.barnabas.settings.ClusterSettings.Voter;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Answers DescribeQuorum while no controller is active. The answer has an error, so that clients
+ * ask again. It also has this node's own view of the quorum, for the operator. A voter that cannot
+ * be reached has -1 for the time of its last fetch. Thread-safe.
+ */
+public final class LeaderlessQuorum {
+  private static final int NO_LEADER = -1;
+  private static final long UNKNOWN = -1;
+
+  private final World world;
+  private final ReachableVoters reachable;
+
+  /**
+   * This node's view of the quorum.
+   *
+   * @param error the reason why the node has no better answer
+   * @param sentence that reason for a person
+   * @param epoch the epoch of the quorum's last leader; -1 if the node belongs to no cluster yet
+   */
+  public record Known(Errors error, String sentence, int epoch, List<Voter> voters) {
+    /** Copies the list. */
+    public Known {
+      voters = List.copyOf(voters);
+    }
+  }
+
+  /** For any node, voter or not. */
+  public LeaderlessQuorum(World world, int nodeId) {
+    this.world = world;
+    reachable = new ReachableVoters(world, nodeId);
+  }
+
+  /** Finds out which voters can be reached. */
+  CompletableFuture<Set<Integer>> reachable(Known known) {
+    return reachable.find(known.voters());
+  }
+
+  /** The answer, once it is known which voters can be reached. */
+  CompletableFuture<ApiMessage> answer(Known known, short version) {
+    return reachable(known).thenApply(found -> answer(known, found, version));
+  }
+
+  private DescribeQuorumResponseData answer(Known known, Set<Integer> found, short version) {
+    String missing =
+        known.voters().stream()
+            .filter(voter -> !found.contains(voter.nodeId()))
+            .map(voter -> "%s@%s:%s".formatted(voter.nodeId(), voter.host(), voter.port()))
+            .collect(Collectors.joining(", "));
+    PartitionData partition =
+        new PartitionData()
+            .setErrorCode(known.error().code())
+            .setLeaderId(NO_LEADER)
+            .setLeaderEpoch(known.epoch())
+            .setHighWatermark(UNKNOWN)
+            .setCurrentVoters(
+                known.voters().stream().map(voter -> replica(voter, found, version)).toList());
+    return new DescribeQuorumResponseData()
+        .setErrorCode(known.error().code())
+        .setErrorMessage(
+            missing.isEmpty()
+                ? known.sentence()
+                : "%s It cannot reach the controllers %s.".formatted(known.sentence(), missing))
+        .setTopics(
+            List.of(
+                new TopicData()
+                    .setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME)
+                    .setPartitions(List.of(partition))))
+        .setNodes(DescribeQuorumHandler.nodes(known.voters(), version));
+  }
+
+  private ReplicaState replica(Voter voter, Set<Integer> found, short version) {
+    ReplicaState replica = new ReplicaState().setReplicaId(voter.nodeId()).setLogEndOffset(UNKNOWN);
+    return version > 0 && found.contains(voter.nodeId())
+        ? replica.setLastFetchTimestamp(world.clock().wallTimeMillis())
+        : replica;
+  }
+}

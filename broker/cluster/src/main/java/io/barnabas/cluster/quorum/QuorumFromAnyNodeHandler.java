@@ -1,0 +1,132 @@
+package io.barnabas.cluster.quorum;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.api.InterceptedCall;
+import io.barnabas.control.Controller;
+import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Call;
+import io.barnabas.quorum.QuorumMember;
+import io.barnabas.quorum.QuorumStatus;
+import io.barnabas.settings.ClusterSettings.Voter;
+import io.barnabas.world.Clock;
+import io.barnabas.world.World;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Asks the active controller to describe the quorum. Without an active controller, answers with
+ * this node's own view, so that an operator can ask any surviving node. Clients ask again then.
+ *
+ * <p>Versions 0 to 2, as {@link DescribeQuorumHandler}.
+ */
+final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> {
+  /** The pause between two checks that the quorum still has a leader. */
+  private static final long PAUSE_NANOS = 200_000_000;
+
+  private final World world;
+  private final Controller controller;
+  private final int nodeId;
+  private final ApiHandler<DescribeQuorumRequestData> next;
+  private final LeaderlessQuorum leaderless;
+
+  /**
+   * For a node in a cluster of several.
+   *
+   * @param next forwards the request to the active controller
+   */
+  QuorumFromAnyNodeHandler(
+      World world, Controller controller, int nodeId, ApiHandler<DescribeQuorumRequestData> next) {
+    super(next);
+    this.world = world;
+    this.controller = controller;
+    this.nodeId = nodeId;
+    this.next = next;
+    leaderless = new LeaderlessQuorum(world, nodeId);
+  }
+
+  @Override
+  public void handle(DescribeQuorumRequestData request, Call call) {
+    CompletableFuture<ApiMessage> answer = new CompletableFuture<>();
+    if (isLeaderless()) {
+      answerAlone(call, answer);
+    } else {
+      forward(request, call, answer);
+      giveUpOnceLeaderless(call, answer);
+    }
+    Futures.answer(call, answer);
+  }
+
+  private void forward(
+      DescribeQuorumRequestData request, Call call, CompletableFuture<ApiMessage> answer) {
+    next.handle(
+        request,
+        new InterceptedCall(
+            call,
+            response -> {
+              if (isFromController(response)) {
+                answer.complete(response);
+              } else {
+                answerAlone(call, answer);
+              }
+            }));
+  }
+
+  private boolean isLeaderless() {
+    return controller.leadership().leaderId().isEmpty();
+  }
+
+  /** Checks the leader at intervals, until the request has an answer. */
+  private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> answer) {
+    Clock.Timer _ = world.clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, answer));
+  }
+
+  /** Probes the leader, because an observer is not told when its leader is gone. */
+  private void lookForLeader(Call call, CompletableFuture<ApiMessage> answer) {
+    if (answer.isDone()) {
+      return;
+    }
+    OptionalInt leader = controller.leadership().leaderId();
+    CompletableFuture<Void> _ =
+        leaderless
+            .reachable(known())
+            .thenAccept(
+                found -> {
+                  if (leader.isPresent() && found.contains(leader.getAsInt())) {
+                    giveUpOnceLeaderless(call, answer);
+                  } else {
+                    answerAlone(call, answer);
+                  }
+                });
+  }
+
+  private void answerAlone(Call call, CompletableFuture<ApiMessage> answer) {
+    CompletableFuture<Void> _ =
+        leaderless.answer(known(), call.version()).thenAccept(answer::complete);
+  }
+
+  private static boolean isFromController(ApiMessage answer) {
+    Errors error = Errors.forCode(((DescribeQuorumResponseData) answer).errorCode());
+    return error != Errors.NOT_CONTROLLER && error != Errors.REQUEST_TIMED_OUT;
+  }
+
+  private LeaderlessQuorum.Known known() {
+    QuorumStatus status = controller.quorumStatus();
+    return new LeaderlessQuorum.Known(
+        Errors.NOT_CONTROLLER,
+        "Node %s knows of no active controller.".formatted(nodeId),
+        status.leadership().epoch(),
+        status.voters().stream()
+            .map(QuorumStatus.Progress::member)
+            .map(QuorumFromAnyNodeHandler::voter)
+            .toList());
+  }
+
+  private static Voter voter(QuorumMember member) {
+    return new Voter(member.nodeId(), member.host(), member.port());
+  }
+}

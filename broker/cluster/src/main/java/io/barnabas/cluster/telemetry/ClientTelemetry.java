@@ -1,0 +1,137 @@
+package io.barnabas.cluster.telemetry;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.world.Clock;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Tells clients which metrics to push and how often, and refuses other pushes. Thread-safe. */
+public final class ClientTelemetry {
+  /** As many as Apache Kafka remembers. A client that is forgotten goes on like a new one. */
+  private static final int MAX_INSTANCES = 16_384;
+
+  /** Each client has a list that refers to its subscribed names. All lists take up to 2 MB. */
+  private static final int MAX_LISTED_NAMES = 500_000;
+
+  private final Clock clock;
+  private final Supplier<ClusterImage> image;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  /** The clients, the one with the oldest request first. */
+  private final Map<Uuid, ClientInstance> instances = new LinkedHashMap<>(16, 0.75f, true);
+
+  private ClusterImage seen;
+  private Subscriptions subscriptions;
+
+  /**
+   * Knows no client yet.
+   *
+   * @param image has the subscriptions
+   */
+  public ClientTelemetry(Clock clock, Supplier<ClusterImage> image) {
+    this.clock = clock;
+    this.image = image;
+    seen = image.get();
+    subscriptions = Subscriptions.of(seen);
+  }
+
+  /**
+   * The metrics that a client must push, and how often.
+   *
+   * @param id changes with the other two; the same at all nodes
+   * @param metrics the prefixes of the names; {@code *} alone stands for all
+   */
+  public record Wanted(int id, List<String> metrics, int intervalMs) {
+    /** Whether the subscriptions ask for the metric of this name. */
+    public boolean includes(String metric) {
+      return metrics.stream()
+          .anyMatch(each -> each.equals(Subscriptions.ALL) || metric.startsWith(each));
+    }
+  }
+
+  /**
+   * A push without its metrics.
+   *
+   * @param subscriptionId the id of the {@link Wanted} that the client follows
+   * @param isTerminating whether it is the client's last
+   * @param isPackingKnown whether this node knows its compression
+   * @param isTooLarge whether there are more bytes than allowed
+   */
+  public record Push(
+      int subscriptionId, boolean isTerminating, boolean isPackingKnown, boolean isTooLarge) {}
+
+  /**
+   * The outcome of a question.
+   *
+   * @param wanted counts if there is no error
+   */
+  public record Answer(Errors error, Wanted wanted) {}
+
+  /** A client asks which metrics to push. */
+  public Answer subscribe(PushingClient client) {
+    lock.lock();
+    try {
+      long now = clock.nanoTime();
+      ClientInstance instance = instance(client, now);
+      return new Answer(instance.asks(now), instance.wanted());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * The outcome of a push.
+   *
+   * @param keptNanos for how long the client counts as running
+   */
+  public record Verdict(Errors error, Wanted wanted, long keptNanos) {}
+
+  /** A client pushes. */
+  public Verdict judge(PushingClient client, Push push) {
+    lock.lock();
+    try {
+      long now = clock.nanoTime();
+      ClientInstance instance = instance(client, now);
+      return new Verdict(instance.pushes(push, now), instance.wanted(), instance.keptNanos());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private ClientInstance instance(PushingClient client, long now) {
+    ClusterImage newest = image.get();
+    if (newest.configs() != seen.configs()) {
+      Subscriptions present = subscriptions.in(newest);
+      if (present != subscriptions) {
+        // Each client begins anew, and none keeps the names of former subscriptions in the heap.
+        instances.clear();
+        subscriptions = present;
+      }
+    }
+    seen = newest;
+    ClientInstance known = instances.get(client.instanceId());
+    if (known != null) {
+      return known;
+    }
+    forget(now);
+    ClientInstance added = new ClientInstance(subscriptions.of(client), now);
+    instances.put(client.instanceId(), added);
+    return added;
+  }
+
+  /** Forgets the oldest clients if they are gone, or to make room for a new one. */
+  private void forget(long now) {
+    int most = Math.min(MAX_INSTANCES, MAX_LISTED_NAMES / Math.max(1, subscriptions.names()));
+    Iterator<ClientInstance> oldest = instances.values().iterator();
+    while (oldest.hasNext() && (oldest.next().isGone(now) || instances.size() >= most)) {
+      oldest.remove();
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.barnabas.cluster.telemetry;
+
+import io.barnabas.api.Handler;
+import io.barnabas.control.identity.NewIds;
+import io.barnabas.net.Call;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.Randomness;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
+import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionType;
+
+/**
+ * Tells a client which of its metrics to push, and how often. Gives it an id if it has none.
+ *
+ * <p>Version 0. Kafka asks for the growth of counters since the last push, for its plugins. The
+ * page of metrics needs whole values, which are right also after a client has pushed to another
+ * node for a while.
+ */
+final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscriptionsRequestData> {
+  /** Clients use the first one that they know. */
+  private static final List<Byte> COMPRESSIONS =
+      List.of(
+          CompressionType.ZSTD.id,
+          CompressionType.LZ4.id,
+          CompressionType.GZIP.id,
+          CompressionType.SNAPPY.id);
+
+  private final Randomness randomness;
+  private final NodeSettings settings;
+  private final ClientTelemetry telemetry;
+
+  GetTelemetrySubscriptionsHandler(
+      Randomness randomness, NodeSettings settings, ClientTelemetry telemetry) {
+    super(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, 0, 0);
+    this.randomness = randomness;
+    this.settings = settings;
+    this.telemetry = telemetry;
+  }
+
+  @Override
+  public void handle(GetTelemetrySubscriptionsRequestData request, Call call) {
+    Uuid id =
+        request.clientInstanceId().equals(Uuid.ZERO_UUID)
+            ? NewIds.draw(randomness)
+            : request.clientInstanceId();
+    ClientTelemetry.Answer answer = telemetry.subscribe(PushingClient.of(id, call));
+    GetTelemetrySubscriptionsResponseData response = new GetTelemetrySubscriptionsResponseData();
+    if (answer.error() == Errors.NONE) {
+      response
+          .setClientInstanceId(id)
+          .setSubscriptionId(answer.wanted().id())
+          .setRequestedMetrics(answer.wanted().metrics())
+          .setAcceptedCompressionTypes(COMPRESSIONS)
+          .setPushIntervalMs(answer.wanted().intervalMs())
+          .setTelemetryMaxBytes(settings.telemetryMaxBytes())
+          .setDeltaTemporality(false);
+    }
+    call.answer(response.setErrorCode(answer.error().code()));
+  }
+}

@@ -1,0 +1,130 @@
+package io.barnabas.cluster.telemetry;
+
+import io.barnabas.api.Handler;
+import io.barnabas.log.batch.Decompression;
+import io.barnabas.net.Call;
+import io.barnabas.net.Client;
+import io.barnabas.world.Clock;
+import io.barnabas.world.RareLog;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TelemetryTooLargeException;
+import org.apache.kafka.common.message.PushTelemetryRequestData;
+import org.apache.kafka.common.message.PushTelemetryResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the metrics of a client, as far as a subscription asks for them.
+ *
+ * <p>Version 0. If the metrics unpack to more than {@code telemetry.max.bytes}, Kafka 4.4.0 answers
+ * INVALID_RECORD, after which a client never pushes again. Here the error is TELEMETRY_TOO_LARGE,
+ * after which it goes on.
+ */
+final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
+  private static final Logger LOG = LoggerFactory.getLogger(PushTelemetryHandler.class);
+
+  /**
+   * The log has one line for each address in this time, for up to {@link #MAX_ADDRESSES} addresses.
+   */
+  private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private static final int MAX_ADDRESSES = 100;
+
+  private final int maxBytes;
+  private final ClientTelemetry telemetry;
+  private final ClientMetricsReceiver receiver;
+  private final RareLog unreadable;
+
+  /**
+   * Passes good metrics on.
+   *
+   * @param maxBytes the limit for a push, both packed and unpacked
+   */
+  PushTelemetryHandler(
+      Clock clock, int maxBytes, ClientTelemetry telemetry, ClientMetricsReceiver receiver) {
+    super(ApiKeys.PUSH_TELEMETRY, 0, 0);
+    this.maxBytes = maxBytes;
+    this.telemetry = telemetry;
+    this.receiver = receiver;
+    unreadable = new RareLog(clock, QUIET_NANOS, MAX_ADDRESSES);
+  }
+
+  @Override
+  public void handle(PushTelemetryRequestData request, Call call) {
+    call.answer(new PushTelemetryResponseData().setErrorCode(take(request, call).code()));
+  }
+
+  private Errors take(PushTelemetryRequestData request, Call call) {
+    if (Uuid.RESERVED.contains(request.clientInstanceId())) {
+      return Errors.INVALID_REQUEST;
+    }
+    PushingClient client = PushingClient.of(request.clientInstanceId(), call);
+    Optional<CompressionType> packing = compression(request.compressionType());
+    ClientTelemetry.Verdict verdict =
+        telemetry.judge(
+            client,
+            new ClientTelemetry.Push(
+                request.subscriptionId(),
+                request.terminating(),
+                packing.isPresent(),
+                request.metrics().remaining() > maxBytes));
+    if (verdict.error() != Errors.NONE || packing.isEmpty() || !request.metrics().hasRemaining()) {
+      return verdict.error();
+    }
+    if (verdict.wanted().metrics().isEmpty()) {
+      return Errors.NONE;
+    }
+    try {
+      receiver.receive(
+          client,
+          unpack(packing.get(), request.metrics()),
+          verdict.wanted()::includes,
+          verdict.keptNanos());
+      return Errors.NONE;
+    } catch (TelemetryTooLargeException e) {
+      return Errors.TELEMETRY_TOO_LARGE;
+    } catch (InvalidRecordException e) {
+      complaint(call.client(), e).ifPresent(LOG::info);
+      return Errors.INVALID_RECORD;
+    }
+  }
+
+  /** A log line about metrics that cannot be read; empty if there was one lately. */
+  Optional<String> complaint(Client client, InvalidRecordException reason) {
+    return unreadable.isDue(client.remoteAddress().getHostString())
+        ? Optional.of(
+            "A client at %s pushes no more metrics to this node, as they cannot be read: %s"
+                .formatted(client.remoteAddress(), reason.getMessage()))
+        : Optional.empty();
+  }
+
+  private static Optional<CompressionType> compression(byte id) {
+    return id < 0 || id > CompressionType.ZSTD.id
+        ? Optional.empty()
+        : Optional.of(CompressionType.forId(id));
+  }
+
+  private ByteBuffer unpack(CompressionType type, ByteBuffer packed) {
+    byte[] metrics;
+    try (InputStream stream = Decompression.stream(type, packed)) {
+      metrics = stream.readNBytes(maxBytes);
+      if (metrics.length == maxBytes && stream.read() >= 0) {
+        throw new TelemetryTooLargeException("More than %s bytes".formatted(maxBytes));
+      }
+    } catch (TelemetryTooLargeException e) {
+      throw e;
+    } catch (IOException | RuntimeException | LinkageError e) {
+      throw new InvalidRecordException("they do not unpack with " + type.name, e);
+    }
+    return ByteBuffer.wrap(metrics);
+  }
+}

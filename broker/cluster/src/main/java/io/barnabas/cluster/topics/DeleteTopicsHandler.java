@@ -1,0 +1,187 @@
+package io.barnabas.cluster.topics;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.quotas.Quotas;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.topic.DeleteTopics;
+import io.barnabas.metadata.topic.DeleteTopics.Named;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import io.barnabas.settings.NodeSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Deletes topics. Answers when they are gone from this node.
+ *
+ * <p>Versions 1 to 6. Versions 2 and 3 changed nothing on the wire; 4 has tagged fields; 5 has a
+ * message beside the error, and refuses topics beyond the client's quota; 6 can ask by topic id.
+ */
+final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
+  private static final int DISABLED_SINCE = 3;
+  private static final int STRICT_SINCE = 5;
+
+  /** What the client's rights make of a topic that it has named. */
+  private enum Verdict {
+    ALLOWED,
+    /** It is invalid or does not exist, and the client is not known to have the right. */
+    UNKNOWN,
+    FORBIDDEN,
+    /** The answer reveals neither the name behind an id nor whether a name exists. */
+    HIDDEN
+  }
+
+  private final Supplier<ClusterImage> images;
+  private final MetadataWriter writer;
+  private final NodeSettings settings;
+  private final Quotas quotas;
+
+  /** Deletes through the controller. */
+  DeleteTopicsHandler(
+      Supplier<ClusterImage> images, MetadataWriter writer, NodeSettings settings, Quotas quotas) {
+    super(ApiKeys.DELETE_TOPICS, 1, 6);
+    this.images = images;
+    this.writer = writer;
+    this.settings = settings;
+    this.quotas = quotas;
+  }
+
+  @Override
+  public void handle(DeleteTopicsRequestData request, Call call) {
+    List<Named> topics =
+        call.version() >= 6
+            ? request.topics().stream()
+                .map(topic -> new Named(Optional.ofNullable(topic.name()), topic.topicId()))
+                .toList()
+            : request.topicNames().stream().map(Named::byName).toList();
+    if (!settings.deletesTopics()) {
+      boolean knowsTheError = call.version() >= DISABLED_SINCE;
+      call.answer(
+          refusal(topics, knowsTheError ? Errors.TOPIC_DELETION_DISABLED : Errors.INVALID_REQUEST));
+      return;
+    }
+    List<Named> allowed = new ArrayList<>();
+    List<DeletableTopicResult> forbidden = new ArrayList<>();
+    List<Named> unknown = new ArrayList<>();
+    ClusterImage image = images.get();
+    for (Named topic : topics) {
+      switch (verdict(topic, image, call.access())) {
+        case ALLOWED -> allowed.add(topic);
+        case UNKNOWN -> unknown.add(topic);
+        case FORBIDDEN -> forbidden.add(forbidden(topic, image, true));
+        case HIDDEN -> forbidden.add(forbidden(topic, image, false));
+      }
+    }
+    // By this image: in the controller's next one they may exist, and would be deleted.
+    List<DeleteTopics.TopicResult> notFound = new DeleteTopics(unknown).decide(image, 0).answer();
+    MutationQuota quota = new MutationQuota(quotas, call, STRICT_SINCE);
+    Futures.answer(
+        call,
+        writer.submitAndReconcile(
+            new DeleteTopics(allowed, quota),
+            false,
+            DeleteTopics.TopicResult::error,
+            request.timeoutMs()),
+        results ->
+            with(forbidden, answer(concat(results, notFound)))
+                .setThrottleTimeMs(quota.throttleTimeMs()),
+        error ->
+            // A time-out would say that a topic may be deleted, although nothing tried that.
+            error == Errors.NOT_CONTROLLER
+                ? with(forbidden, refusal(concat(allowed, unknown), error))
+                : with(
+                    concat(forbidden, notFound.stream().map(DeleteTopicsHandler::result).toList()),
+                    refusal(allowed, error)));
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+
+  private static DeleteTopicsResponseData with(
+      List<DeletableTopicResult> forbidden, DeleteTopicsResponseData answer) {
+    forbidden.forEach(answer.responses()::add);
+    return answer;
+  }
+
+  private static Verdict verdict(Named topic, ClusterImage image, Access access) {
+    boolean byId = topic.name().isEmpty();
+    if (access.shows(AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+      return Verdict.ALLOWED;
+    }
+    // The command refuses a topic that has both a name and an id.
+    if (!byId && !topic.id().equals(Uuid.ZERO_UUID)) {
+      return Verdict.UNKNOWN;
+    }
+    Optional<String> name = name(topic, image);
+    if (name.isEmpty()) {
+      return Verdict.UNKNOWN;
+    }
+    if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name.get())) {
+      return Verdict.HIDDEN;
+    }
+    if (image.topicByName(name.get()).isEmpty()) {
+      boolean mayDelete = access.shows(AclOperation.DELETE, ResourceType.TOPIC, name.get());
+      return mayDelete ? Verdict.ALLOWED : Verdict.UNKNOWN;
+    }
+    boolean mayDelete = access.allows(AclOperation.DELETE, ResourceType.TOPIC, name.get());
+    return mayDelete ? Verdict.ALLOWED : Verdict.FORBIDDEN;
+  }
+
+  private static Optional<String> name(Named topic, ClusterImage image) {
+    return topic.name().or(() -> image.topicById(topic.id()).map(TopicImage::name));
+  }
+
+  private static DeletableTopicResult forbidden(
+      Named topic, ClusterImage image, boolean isVisible) {
+    return new DeletableTopicResult()
+        .setName((isVisible ? name(topic, image) : topic.name()).orElse(null))
+        .setTopicId(topic.id())
+        .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+        .setErrorMessage(Errors.TOPIC_AUTHORIZATION_FAILED.message());
+  }
+
+  private static DeleteTopicsResponseData refusal(List<Named> topics, Errors error) {
+    DeleteTopicsResponseData answer = new DeleteTopicsResponseData();
+    for (Named topic : topics) {
+      answer
+          .responses()
+          .add(
+              new DeletableTopicResult()
+                  .setName(topic.name().orElse(null))
+                  .setTopicId(topic.id())
+                  .setErrorCode(error.code())
+                  .setErrorMessage(error.message()));
+    }
+    return answer;
+  }
+
+  private static DeleteTopicsResponseData answer(List<DeleteTopics.TopicResult> results) {
+    DeleteTopicsResponseData answer = new DeleteTopicsResponseData();
+    results.forEach(each -> answer.responses().add(result(each)));
+    return answer;
+  }
+
+  private static DeletableTopicResult result(DeleteTopics.TopicResult result) {
+    return new DeletableTopicResult()
+        .setName(result.name().orElse(null))
+        .setTopicId(result.id())
+        .setErrorCode(result.error().code())
+        .setErrorMessage(result.message().orElse(null));
+  }
+}

@@ -1,0 +1,32 @@
+package io.barnabas.cluster.topics;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.Route;
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.quotas.Quotas;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.world.Randomness;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Creates, extends and deletes topics. */
+public record TopicsFeature(
+    Randomness randomness,
+    LiveSettings settings,
+    Supplier<ClusterImage> images,
+    MetadataWriter writer,
+    Quotas quotas)
+    implements Feature {
+  @Override
+  public List<Route<?>> routes() {
+    Auditor auditor = new TopicChanges();
+    return List.of(
+        Route.forwarded(new CreateTopicsHandler(images, writer, settings, quotas, randomness))
+            .audited(auditor),
+        Route.forwarded(new CreatePartitionsHandler(writer, quotas)).audited(auditor),
+        Route.forwarded(new DeleteTopicsHandler(images, writer, settings.atStart(), quotas))
+            .audited(auditor));
+  }
+}

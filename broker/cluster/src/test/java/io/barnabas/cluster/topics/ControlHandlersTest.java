@@ -1,0 +1,195 @@
+package io.barnabas.cluster.topics;
+
+import static io.barnabas.api.simulated.ControlNode.ask;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.api.simulated.ControlNode;
+import io.barnabas.api.simulated.FakeCall;
+import io.barnabas.cluster.configs.ConfigsFeature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+/** The handlers of the control plane on a controller, on a node that never gets ready. */
+class ControlHandlersTest {
+
+  private static final int DESCRIBE_CONFIGS = 4;
+  private static final int CREATE_TOPICS = 7;
+  private static final int DELETE_TOPICS = 6;
+  private static final int ALTER_CONFIGS = 1;
+  private static final int WAIT_MS = 1_000;
+
+  private static void run(ControlNode.Body body) {
+    ControlNode.run(
+        node -> {
+          node.install(
+              new TopicsFeature(
+                  node.world().randomness(),
+                  node.settings(),
+                  node::image,
+                  node.writer(),
+                  node.quotas()),
+              new ConfigsFeature(node.settings(), node::image, node.writer(), (_, _) -> false));
+          body.run(node);
+        });
+  }
+
+  private static List<DescribeConfigsResult> describe(
+      ControlNode node, ConfigResource.Type type, int count, Function<Integer, String> name) {
+    List<DescribeConfigsResource> resources = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      resources.add(
+          new DescribeConfigsResource()
+              .setResourceType(type.id())
+              .setResourceName(name.apply(i))
+              .setConfigurationKeys(null));
+    }
+    return ask(
+            node.handler(ApiKeys.DESCRIBE_CONFIGS),
+            DESCRIBE_CONFIGS,
+            new DescribeConfigsRequestData().setResources(resources),
+            DescribeConfigsResponseData.class)
+        .results();
+  }
+
+  @Test
+  void aResourceIsDescribedOnceHoweverOftenItIsNamed() {
+    run(
+        node -> {
+          assertThat(describe(node, ConfigResource.Type.BROKER, 100, i -> "1"))
+              .singleElement()
+              .satisfies(result -> assertThat(result.configs()).isNotEmpty());
+          assertThat(describe(node, ConfigResource.Type.BROKER, 100, i -> "0".repeat(i) + "1"))
+              .filteredOn(result -> !result.configs().isEmpty())
+              .extracting(DescribeConfigsResult::resourceName)
+              .containsExactly("1");
+        });
+  }
+
+  private static CreateTopicsResponseData create(ControlNode node, boolean validateOnly) {
+    CreateTopicsRequestData request =
+        new CreateTopicsRequestData().setTimeoutMs(WAIT_MS).setValidateOnly(validateOnly);
+    request
+        .topics()
+        .add(new CreatableTopic().setName("t").setNumPartitions(1).setReplicationFactor((short) 1));
+    return ask(
+        node.handler(ApiKeys.CREATE_TOPICS),
+        CREATE_TOPICS,
+        request,
+        CreateTopicsResponseData.class);
+  }
+
+  private static Errors delete(ControlNode node, String topic) {
+    DeleteTopicsRequestData request = new DeleteTopicsRequestData().setTimeoutMs(WAIT_MS);
+    request.topics().add(new DeleteTopicState().setName(topic));
+    DeleteTopicsResponseData answer =
+        ask(
+            node.handler(ApiKeys.DELETE_TOPICS),
+            DELETE_TOPICS,
+            request,
+            DeleteTopicsResponseData.class);
+    return Errors.forCode(answer.responses().iterator().next().errorCode());
+  }
+
+  private static Errors alter(ControlNode node, String topic, boolean validateOnly) {
+    AlterConfigsResource resource =
+        new AlterConfigsResource()
+            .setResourceType(ConfigResource.Type.TOPIC.id())
+            .setResourceName(topic);
+    resource.configs().add(new AlterableConfig().setName("retention.ms").setValue("5"));
+    IncrementalAlterConfigsRequestData request =
+        new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
+    request.resources().add(resource);
+    IncrementalAlterConfigsResponseData answer =
+        ask(
+            node.handler(ApiKeys.INCREMENTAL_ALTER_CONFIGS),
+            ALTER_CONFIGS,
+            request,
+            IncrementalAlterConfigsResponseData.class);
+    return Errors.forCode(answer.responses().getFirst().errorCode());
+  }
+
+  private static Errors only(CreateTopicsResponseData answer) {
+    return Errors.forCode(answer.topics().iterator().next().errorCode());
+  }
+
+  @Test
+  void onlyWhatChangesSomethingWaitsForTheNodeAndNotForEver() {
+    run(
+        node -> {
+          assertThat(only(create(node, true))).isEqualTo(Errors.NONE);
+          assertThat(delete(node, "t")).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+          assertThat(alter(node, "t", false)).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+          assertThat(only(create(node, false))).isEqualTo(Errors.REQUEST_TIMED_OUT);
+          assertThat(only(create(node, false))).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
+          assertThat(alter(node, "t", true)).isEqualTo(Errors.NONE);
+          assertThat(alter(node, "t", false)).isEqualTo(Errors.REQUEST_TIMED_OUT);
+          assertThat(delete(node, "t")).isEqualTo(Errors.REQUEST_TIMED_OUT);
+        });
+  }
+
+  @Test
+  void aTopicThatIsBeingCreatedIsNotDeletedWithoutTheRight() {
+    run(
+        node -> {
+          CreateTopicsRequestData creation = new CreateTopicsRequestData().setTimeoutMs(WAIT_MS);
+          creation
+              .topics()
+              .add(
+                  new CreatableTopic()
+                      .setName("t")
+                      .setNumPartitions(1)
+                      .setReplicationFactor((short) 1));
+          FakeCall creating = new FakeCall(CREATE_TOPICS);
+          node.handler(ApiKeys.CREATE_TOPICS).handle(creation, creating);
+          assertThat(node.image().topicByName("t")).isEmpty();
+          DeleteTopicsRequestData deletion = new DeleteTopicsRequestData().setTimeoutMs(WAIT_MS);
+          deletion.topics().add(new DeleteTopicState().setName("t"));
+          FakeCall deleting =
+              new FakeCall(DELETE_TOPICS, "test", (wish, _, _) -> wish == AclOperation.DESCRIBE);
+
+          node.handler(ApiKeys.DELETE_TOPICS).handle(deletion, deleting);
+
+          creating.await(CreateTopicsResponseData.class);
+          assertThat(deleting.await(DeleteTopicsResponseData.class).responses())
+              .extracting(result -> Errors.forCode(result.errorCode()))
+              .containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+          assertThat(node.image().topicByName("t")).isPresent();
+        });
+  }
+
+  @Test
+  void howManyResourcesAreDescribedAtOnceIsBounded() {
+    run(
+        node -> {
+          assertThat(describe(node, ConfigResource.Type.TOPIC, 10_001, i -> "t" + i))
+              .hasSize(10_001)
+              .allMatch(r -> r.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+          assertThat(describe(node, ConfigResource.Type.GROUP, 10_000, i -> "g" + i))
+              .hasSize(10_000)
+              .allMatch(r -> r.errorCode() == Errors.NONE.code());
+          assertThat(describe(node, ConfigResource.Type.GROUP, 10_001, i -> "g" + i))
+              .hasSize(10_001)
+              .allMatch(r -> r.errorCode() == Errors.INVALID_REQUEST.code());
+        });
+  }
+}

@@ -1,0 +1,157 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.api.Handler;
+import io.barnabas.control.identity.NewIds;
+import io.barnabas.coordinator.group.consumer.RegexSearch;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.RegexMatches;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * ConsumerGroupHeartbeat, versions 0 and 1: a member of a group of the consumer protocol (KIP-848)
+ * joins, reports its partitions and subscription, learns its assignment, or leaves. Answers when
+ * the decision is replicated. No member waits for other members. In version 1 members bring their
+ * own ids, and may subscribe by a regular expression.
+ */
+final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeatRequestData> {
+
+  private final World world;
+  private final Supplier<ClusterImage> images;
+
+  private final Groups groups;
+  private final RegexSearch search;
+
+  /** The last heartbeat of each member, while it waits for the search of a regular expression. */
+  private final Map<Member, CompletableFuture<?>> undecided = new ConcurrentHashMap<>();
+
+  private record Member(String group, String id) {}
+
+  private record Submitted(CompletableFuture<ConsumerGroupHeartbeatResponseData> answer) {}
+
+  ConsumerGroupHeartbeatHandler(
+      World world, Supplier<ClusterImage> images, NodeSettings settings, Groups groups) {
+    super(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 0, 1);
+    this.world = world;
+    this.images = images;
+
+    this.groups = groups;
+    search = new RegexSearch(world, settings.groups().consumers().assignors());
+  }
+
+  @Override
+  public void handle(ConsumerGroupHeartbeatRequestData request, Call call) {
+    if (!images.get().features().containsKey(Features.GROUP_VERSION)) {
+      call.answer(refusal(Errors.UNSUPPORTED_VERSION));
+      return;
+    }
+    Errors forbidden = forbidden(request, call.access());
+    if (forbidden != Errors.NONE) {
+      call.answer(refusal(forbidden));
+      return;
+    }
+    ClusterImage image = images.get();
+    Access access = call.access();
+    Predicate<String> isVisible = topic -> AccessChecks.showsTopic(access, topic);
+    GroupCommand.Client client = Groups.client(call);
+    String uniquePart = NewIds.draw(world.randomness()).toString();
+    CompletableFuture<Submitted> submitted =
+        inTurn(
+            new Member(request.groupId(), request.memberId()),
+            matches(request, call.version(), image, isVisible),
+            matches ->
+                new Submitted(
+                    groups
+                        .coordinator()
+                        .submit(
+                            request.groupId(),
+                            new GroupCommand.ConsumerHeartbeat(
+                                request,
+                                call.version(),
+                                client,
+                                uniquePart,
+                                image,
+                                matches,
+                                isVisible))));
+    groups.answer(
+        call,
+        submitted.thenCompose(Submitted::answer),
+        answer -> answer,
+        ConsumerGroupHeartbeatHandler::refusal);
+  }
+
+  private static Errors forbidden(ConsumerGroupHeartbeatRequestData request, Access access) {
+    if (!access.allows(AclOperation.READ, ResourceType.GROUP, request.groupId())) {
+      return Errors.GROUP_AUTHORIZATION_FAILED;
+    }
+    List<String> topics = request.subscribedTopicNames();
+    boolean seesAll =
+        topics == null
+            || topics.stream()
+                .allMatch(topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+    return seesAll ? Errors.NONE : Errors.TOPIC_AUTHORIZATION_FAILED;
+  }
+
+  /**
+   * Submits a member's heartbeats in their order. Otherwise a member's leave could overtake its
+   * join, which waits for a search, and the group would keep a member that is gone.
+   */
+  private CompletableFuture<Submitted> inTurn(
+      Member member,
+      CompletableFuture<Optional<RegexMatches>> matches,
+      Function<Optional<RegexMatches>, Submitted> submission) {
+    CompletableFuture<?> before = undecided.get(member);
+    CompletableFuture<Optional<RegexMatches>> turn =
+        before == null
+            ? matches
+            : before.handle((done, failure) -> true).thenCompose(done -> matches);
+    CompletableFuture<Submitted> submitted = turn.thenApply(submission);
+    if (!submitted.isDone()) {
+      undecided.put(member, submitted);
+      var _ = submitted.whenComplete((done, failure) -> undecided.remove(member, submitted));
+    }
+    return submitted;
+  }
+
+  private CompletableFuture<Optional<RegexMatches>> matches(
+      ConsumerGroupHeartbeatRequestData request,
+      int version,
+      ClusterImage image,
+      Predicate<String> isVisible) {
+    try {
+      return groups
+          .read(request.groupId(), state -> search.matches(request, version, state, image))
+          .thenApply(found -> found.map(matches -> matches.visible(isVisible)));
+    } catch (ApiException e) {
+      // This node does not coordinate the group now. The command's answer will say so.
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+  }
+
+  private static ApiMessage refusal(Errors error) {
+    return new ConsumerGroupHeartbeatResponseData()
+        .setErrorCode(error.code())
+        .setErrorMessage(error.message());
+  }
+}

@@ -1,0 +1,105 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.audit.Change;
+import io.barnabas.api.audit.Change.Deed;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Call;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Lists deleted groups, and offsets that tools have deleted or reset, for the audit. */
+final class GroupChanges implements Auditor {
+  /** The commits of consumers are their ordinary work, and no change. */
+  @Override
+  public boolean covers(ApiMessage request, Call call) {
+    return !(request instanceof OffsetCommitRequestData commit)
+        || (commit.memberId().isEmpty() && isOfTool(call));
+  }
+
+  /** A consumer that assigns its own partitions sends the same commits. Only its name differs. */
+  private static boolean isOfTool(Call call) {
+    return call.clientId().startsWith("adminclient-") || call.clientId().equals("barnabas-cli");
+  }
+
+  @Override
+  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
+    return switch (answer) {
+      case DeleteGroupsResponseData it ->
+          it.results().stream()
+              .map(each -> new Change(Deed.DELETE, "group " + each.groupId(), each.errorCode()));
+      case OffsetDeleteResponseData it -> offsets((OffsetDeleteRequestData) request, it);
+      case OffsetCommitResponseData it -> resets(before, (OffsetCommitRequestData) request, it);
+      default -> Stream.empty();
+    };
+  }
+
+  private static Stream<Change> offsets(
+      OffsetDeleteRequestData request, OffsetDeleteResponseData answer) {
+    String group = "group " + Change.shortened(request.groupId());
+    if (answer.errorCode() != Errors.NONE.code()) {
+      return Stream.of(new Change(Deed.DELETE_OFFSET, group, answer.errorCode()));
+    }
+    return answer.topics().stream()
+        .flatMap(
+            topic ->
+                topic.partitions().stream()
+                    .map(
+                        each ->
+                            new Change(
+                                Deed.DELETE_OFFSET,
+                                group,
+                                " for the " + Change.partition(topic.name(), each.partitionIndex()),
+                                Errors.forCode(each.errorCode()))));
+  }
+
+  private static Stream<Change> resets(
+      ClusterImage image, OffsetCommitRequestData commit, OffsetCommitResponseData answer) {
+    Map<String, Map<Integer, Long>> asked = new HashMap<>();
+    for (var topic : commit.topics()) {
+      var offsets =
+          asked.computeIfAbsent(name(image, topic.name(), topic.topicId()), _ -> new HashMap<>());
+      topic
+          .partitions()
+          .forEach(each -> offsets.put(each.partitionIndex(), each.committedOffset()));
+    }
+    String group = "group " + Change.shortened(commit.groupId());
+    return answer.topics().stream().flatMap(topic -> resets(image, group, topic, asked));
+  }
+
+  private static Stream<Change> resets(
+      ClusterImage image,
+      String group,
+      OffsetCommitResponseData.OffsetCommitResponseTopic topic,
+      Map<String, Map<Integer, Long>> asked) {
+    String name = name(image, topic.name(), topic.topicId());
+    Map<Integer, Long> offsets = asked.getOrDefault(name, Map.of());
+    return topic.partitions().stream()
+        .map(
+            each -> {
+              Long offset = offsets.get(each.partitionIndex());
+              String partition = Change.partition(name, each.partitionIndex());
+              return new Change(
+                  Deed.RESET_OFFSET,
+                  group,
+                  " for the " + partition + (offset == null ? "" : " to " + offset),
+                  Errors.forCode(each.errorCode()));
+            });
+  }
+
+  private static String name(ClusterImage image, String given, Uuid id) {
+    return given.isEmpty()
+        ? image.topicById(id).map(TopicImage::name).orElse(id.toString())
+        : given;
+  }
+}

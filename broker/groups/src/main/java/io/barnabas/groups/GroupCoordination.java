@@ -1,0 +1,58 @@
+package io.barnabas.groups;
+
+import io.barnabas.coordinator.group.GroupMachine;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupLimits;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.runtime.CoordinatorOptions;
+import io.barnabas.coordinator.runtime.StateMemory;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.GroupCoordinatorSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.World;
+import org.apache.kafka.common.internals.Topic;
+
+/** Makes the coordinator of groups from the settings. */
+public final class GroupCoordination {
+  /** The limit for each partition of the topic. Commands wait in the queue only briefly. */
+  private static final int MAX_QUEUED = 10_000;
+
+  /** Well below the largest batch that a topic takes by default. */
+  private static final int MAX_BATCH_BYTES = 512 * 1024;
+
+  private GroupCoordination() {}
+
+  /** The coordinator has no groups until it gets an image. */
+  public static Coordinator<GroupsState, GroupCommand> of(
+      World world, NodeSettings settings, Replicas replicas) {
+    return of(world, settings, replicas, HeapShare.GROUPS.bytes());
+  }
+
+  static Coordinator<GroupsState, GroupCommand> of(
+      World world, NodeSettings settings, Replicas replicas, long maxStateBytes) {
+    GroupCoordinatorSettings groups = settings.groups();
+    GroupLimits limits =
+        new GroupLimits(
+            groups.minSessionTimeoutMs(),
+            groups.maxSessionTimeoutMs(),
+            groups.initialRebalanceDelayMs(),
+            groups.maxSize(),
+            groups.offsetMetadataMaxBytes(),
+            groups.offsetsRetentionMs(),
+            groups.expiryIntervalMs());
+    return new Coordinator<>(
+        world,
+        replicas,
+        settings.nodeId(),
+        new GroupMachine(limits, groups.consumers(), groups.streams()),
+        new CoordinatorOptions(
+            Topic.GROUP_METADATA_TOPIC_NAME,
+            groups.commitTimeoutMs(),
+            groups.loadBufferBytes(),
+            MAX_QUEUED,
+            MAX_BATCH_BYTES,
+            new StateMemory(world.clock(), "groups and offsets", maxStateBytes)));
+  }
+}

@@ -1,0 +1,60 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.api.Futures;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.net.Call;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The handlers' access to the coordinator of groups. */
+record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
+  /**
+   * Submits a command to this node's coordinator of a group, and answers with the outcome.
+   *
+   * @param operation the client needs this right on the group
+   * @param refusal the answer if there is no outcome
+   */
+  <A extends ApiMessage> void decide(
+      Call call,
+      AclOperation operation,
+      String group,
+      GroupCommand command,
+      Function<A, ApiMessage> answer,
+      Function<Errors, ApiMessage> refusal) {
+    if (AccessChecks.allowsGroup(call, operation, group)) {
+      answer(call, coordinator.submit(group, command), answer, refusal);
+    } else {
+      call.answer(refusal.apply(Errors.GROUP_AUTHORIZATION_FAILED));
+    }
+  }
+
+  /** Answers with the outcome of a command. */
+  <A extends ApiMessage> void answer(
+      Call call,
+      CompletableFuture<A> decided,
+      Function<A, ApiMessage> answer,
+      Function<Errors, ApiMessage> refusal) {
+    // Members may wait minutes for each other, so a stopping node sends them away.
+    call.onDrain(
+        () -> decided.completeExceptionally(new NotCoordinatorException("The node stops")));
+    Futures.answer(call, decided, answer, refusal);
+  }
+
+  /** The client of a call, as the coordinator records it. */
+  static GroupCommand.Client client(Call call) {
+    return new GroupCommand.Client(
+        call.clientId(), "/" + call.client().remoteAddress().getAddress().getHostAddress());
+  }
+
+  /** Reads the state of a group's partition. Fails as {@link Coordinator#read} does. */
+  <R> R read(String group, Function<GroupsState, R> reader) {
+    return coordinator.read(group, reader);
+  }
+}

@@ -1,0 +1,98 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.InternalTopic;
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.Route;
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.api.verification.TransactionVerifier;
+import io.barnabas.control.Controller;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.kafka.common.internals.Topic;
+
+/** Classic, consumer and streams groups, and the offsets that they commit, also in transactions. */
+public final class GroupsFeature implements Feature {
+  private final World world;
+  private final NodeSettings settings;
+  private final Controller controller;
+  private final Replicas replicas;
+  private final InternalClient client;
+  private final TransactionVerifier verifier;
+  private final Groups groups;
+
+  /** Coordinates no group before it starts. */
+  public GroupsFeature(
+      World world,
+      NodeSettings settings,
+      Controller controller,
+      Replicas replicas,
+      InternalClient client,
+      TransactionVerifier verifier) {
+    this.world = world;
+    this.settings = settings;
+    this.controller = controller;
+    this.replicas = replicas;
+    this.client = client;
+    this.verifier = verifier;
+    groups = new Groups(GroupCoordination.of(world, settings, replicas));
+  }
+
+  /** The group coordinator, for metrics and for the markers of transactions. */
+  public Coordinator<GroupsState, GroupCommand> coordinator() {
+    return groups.coordinator();
+  }
+
+  @Override
+  public List<Route<?>> routes() {
+    Supplier<ClusterImage> images = controller::image;
+    Auditor auditor = new GroupChanges();
+    CoordinatorCheck check = new CoordinatorCheck(world, controller, replicas, settings.nodeId());
+    return List.of(
+        Route.local(new JoinGroupHandler(images, world.randomness(), groups)),
+        Route.local(new SyncGroupHandler(images, groups)),
+        Route.local(new HeartbeatHandler(groups)),
+        Route.local(new LeaveGroupHandler(groups)),
+        Route.local(new ConsumerGroupHeartbeatHandler(world, images, settings, groups)),
+        Route.local(new ConsumerGroupDescribeHandler(images, settings, groups)),
+        Route.local(new StreamsGroupHeartbeatHandler(images, client, groups)),
+        Route.local(new StreamsGroupDescribeHandler(images, groups)),
+        Route.local(new DescribeGroupsHandler(groups)),
+        Route.local(new ListGroupsHandler(groups)),
+        Route.local(new DeleteGroupsHandler(groups)).audited(auditor),
+        Route.local(new OffsetCommitHandler(groups)).audited(auditor),
+        Route.local(new TxnOffsetCommitHandler(replicas, groups, verifier)),
+        Route.local(new OffsetFetchHandler(groups, check::confirm)),
+        Route.local(new OffsetDeleteHandler(images, groups)).audited(auditor));
+  }
+
+  @Override
+  public List<InternalTopic> topics() {
+    return List.of(
+        new InternalTopic(
+            Topic.GROUP_METADATA_TOPIC_NAME,
+            settings.groups().offsetsPartitions(),
+            settings::replicasOfOffsets,
+            Map.of(
+                "cleanup.policy",
+                "compact",
+                "compression.type",
+                "producer",
+                "segment.bytes",
+                Integer.toString(settings.groups().offsetsSegmentBytes()))));
+  }
+
+  @Override
+  public void start(Lifecycle lifecycle) {
+    controller.onImage(lifecycle.add("The group coordinator", coordinator())::accept);
+  }
+}

@@ -1,0 +1,35 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.Handler;
+import io.barnabas.net.Call;
+import java.util.Optional;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * OffsetCommit, versions 2 to 10: a group says how far it has read. Answers when the offsets are
+ * replicated.
+ *
+ * <ul>
+ *   <li>3: a throttle time
+ *   <li>5: no retention time in the request
+ *   <li>6: leader epochs
+ *   <li>7: static members
+ *   <li>8: compact encoding
+ *   <li>9: members of groups of the consumer protocol, with their epochs
+ *   <li>10: topic ids instead of names
+ * </ul>
+ */
+final class OffsetCommitHandler extends Handler<OffsetCommitRequestData> {
+  private final OffsetCommits commits;
+
+  OffsetCommitHandler(Groups groups) {
+    super(ApiKeys.OFFSET_COMMIT, 2, 10);
+    commits = new OffsetCommits(groups);
+  }
+
+  @Override
+  public void handle(OffsetCommitRequestData request, Call call) {
+    commits.commit(call, request, call.version(), Optional.empty(), answer -> answer);
+  }
+}

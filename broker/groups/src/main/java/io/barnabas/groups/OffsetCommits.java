@@ -1,0 +1,165 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.coordinator.OpenTransaction;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Submits offsets to the coordinator of groups, in a transaction or not. */
+final class OffsetCommits {
+  static final int FIRST_WITH_TOPIC_IDS = 10;
+
+  private final Groups groups;
+
+  OffsetCommits(Groups groups) {
+    this.groups = groups;
+  }
+
+  /**
+   * Commits offsets and answers the call when they are replicated.
+   *
+   * @param version the version of OffsetCommit
+   * @param transaction empty for a commit outside a transaction
+   * @param answer makes the call's answer from that of OffsetCommit
+   */
+  void commit(
+      Call call,
+      OffsetCommitRequestData request,
+      int version,
+      Optional<OpenTransaction> transaction,
+      Function<OffsetCommitResponseData, ApiMessage> answer) {
+    if (!AccessChecks.allowsGroup(call, AclOperation.READ, request.groupId())) {
+      call.answer(answer.apply(refusal(request, Errors.GROUP_AUTHORIZATION_FAILED)));
+      return;
+    }
+    CommittedTopics topics =
+        new CommittedTopics(groups.coordinator().image(), version >= FIRST_WITH_TOPIC_IDS);
+    OffsetCommitRequestData known =
+        new OffsetCommitRequestData()
+            .setGroupId(request.groupId())
+            .setGenerationIdOrMemberEpoch(request.generationIdOrMemberEpoch())
+            .setMemberId(request.memberId())
+            .setGroupInstanceId(request.groupInstanceId())
+            .setRetentionTimeMs(request.retentionTimeMs());
+    OffsetCommitResponseData unknown = new OffsetCommitResponseData();
+    request.topics().forEach(topic -> sort(topic, topics, call.access(), known, unknown));
+    if (known.topics().isEmpty()) {
+      call.answer(answer.apply(unknown));
+      return;
+    }
+    groups.<OffsetCommitResponseData>decide(
+        call,
+        AclOperation.READ,
+        known.groupId(),
+        new GroupCommand.Commit(known, version, transaction),
+        decided -> answer.apply(with(decided, unknown)),
+        error -> answer.apply(with(refusal(known, error), unknown)));
+  }
+
+  /**
+   * Adds the partitions that the client may commit to {@code known}, and refusals of the others to
+   * {@code unknown}.
+   */
+  private static void sort(
+      OffsetCommitRequestTopic topic,
+      CommittedTopics topics,
+      Access access,
+      OffsetCommitRequestData known,
+      OffsetCommitResponseData unknown) {
+    Optional<TopicImage> found = topics.find(topic.name(), topic.topicId());
+    Predicate<Integer> exists = number -> found.get().partitions().containsKey(number);
+    OffsetCommitRequestTopic of =
+        new OffsetCommitRequestTopic()
+            .setName(found.map(TopicImage::name).orElse(topic.name()))
+            .setTopicId(found.map(TopicImage::id).orElse(topic.topicId()));
+    OffsetCommitResponseTopic refused = answerFor(topic);
+    // An unknown topic id has no name to check the rules against.
+    boolean isAllowed =
+        (topics.byId() && found.isEmpty())
+            || access.allows(AclOperation.READ, ResourceType.TOPIC, of.name());
+    for (OffsetCommitRequestPartition partition : topic.partitions()) {
+      if (!isAllowed) {
+        refused.partitions().add(answerFor(partition, Errors.TOPIC_AUTHORIZATION_FAILED));
+      } else if (found.isPresent() && exists.test(partition.partitionIndex())) {
+        of.partitions().add(partition);
+      } else {
+        Errors error = found.isPresent() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : topics.unknown();
+        refused.partitions().add(answerFor(partition, error));
+      }
+    }
+    if (!of.partitions().isEmpty()) {
+      known.topics().add(of);
+    }
+    if (!refused.partitions().isEmpty()) {
+      unknown.topics().add(refused);
+    }
+  }
+
+  /** Joins two answers about different partitions, perhaps of the same topics. */
+  static OffsetCommitResponseData with(
+      OffsetCommitResponseData answer, OffsetCommitResponseData unknown) {
+    Map<TopicKey, OffsetCommitResponseTopic> answered = new HashMap<>();
+    answer.topics().forEach(topic -> answered.putIfAbsent(TopicKey.of(topic), topic));
+    for (OffsetCommitResponseTopic refused : unknown.topics()) {
+      OffsetCommitResponseTopic same = answered.putIfAbsent(TopicKey.of(refused), refused);
+      if (same == null) {
+        answer.topics().add(refused);
+      } else {
+        same.partitions().addAll(refused.partitions());
+      }
+    }
+    return answer;
+  }
+
+  /** Identifies a topic in an answer. */
+  private record TopicKey(String name, Uuid id) {
+    static TopicKey of(OffsetCommitResponseTopic answer) {
+      return new TopicKey(answer.name(), answer.topicId());
+    }
+  }
+
+  /** The same error for all partitions. */
+  static OffsetCommitResponseData refusal(OffsetCommitRequestData request, Errors error) {
+    // The batch that was too large holds the client's commit.
+    Errors told =
+        error == Errors.MESSAGE_TOO_LARGE || error == Errors.RECORD_LIST_TOO_LARGE
+            ? Errors.INVALID_COMMIT_OFFSET_SIZE
+            : error;
+    OffsetCommitResponseData answer = new OffsetCommitResponseData();
+    for (OffsetCommitRequestTopic topic : request.topics()) {
+      OffsetCommitResponseTopic answered = answerFor(topic);
+      topic.partitions().forEach(each -> answered.partitions().add(answerFor(each, told)));
+      answer.topics().add(answered);
+    }
+    return answer;
+  }
+
+  private static OffsetCommitResponseTopic answerFor(OffsetCommitRequestTopic topic) {
+    return new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
+  }
+
+  private static OffsetCommitResponsePartition answerFor(
+      OffsetCommitRequestPartition partition, Errors error) {
+    return new OffsetCommitResponsePartition()
+        .setPartitionIndex(partition.partitionIndex())
+        .setErrorCode(error.code());
+  }
+}

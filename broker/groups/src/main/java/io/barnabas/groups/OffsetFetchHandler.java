@@ -1,0 +1,259 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.api.Handler;
+import io.barnabas.coordinator.group.GroupReads;
+import io.barnabas.coordinator.group.state.CommittedOffset;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * OffsetFetch, versions 1 to 10: how far groups have read, as far as that is replicated. A
+ * partition for which nothing was committed has offset -1 and no error. Offsets of a deleted topic
+ * with the same name do not count.
+ *
+ * <ul>
+ *   <li>2: no list of topics means all; an error for the whole
+ *   <li>3: a throttle time
+ *   <li>5: leader epochs
+ *   <li>6: compact encoding
+ *   <li>7: a client may ask for stable offsets. UNSTABLE_OFFSET_COMMIT is the answer for partitions
+ *       that an open transaction may change
+ *   <li>8: many groups in one request
+ *   <li>9: members of groups of the consumer protocol, with their epochs
+ *   <li>10: topic ids instead of names
+ * </ul>
+ *
+ * A request for stable offsets first waits for the {@link CoordinatorCheck}. It does so on the
+ * connection's thread, so that the request and its answer count in the bounds of the heap. If the
+ * check fails, the error is NOT_COORDINATOR, and the client looks for the coordinator again.
+ */
+final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {
+  private static final int FIRST_WITH_MANY = 8;
+  private static final int FIRST_WITH_TOPIC_IDS = 10;
+
+  /** As {@link CoordinatorCheck#confirm}. */
+  interface Leadership {
+    Predicate<String> confirm(Call call, ClusterImage image, Collection<String> groups);
+  }
+
+  private final Groups groups;
+  private final Leadership leadership;
+
+  OffsetFetchHandler(Groups groups, Leadership leadership) {
+    super(ApiKeys.OFFSET_FETCH, 1, 10);
+    this.groups = groups;
+    this.leadership = leadership;
+  }
+
+  @Override
+  public void handle(OffsetFetchRequestData request, Call call) {
+    List<OffsetFetchRequestGroup> asked =
+        call.version() >= FIRST_WITH_MANY ? request.groups() : List.of(onlyGroup(request));
+    Set<String> allowed =
+        asked.stream()
+            .map(OffsetFetchRequestGroup::groupId)
+            .filter(group -> AccessChecks.allowsGroup(call, AclOperation.DESCRIBE, group))
+            .collect(Collectors.toSet());
+    Predicate<String> isCurrent =
+        request.requireStable()
+            ? leadership.confirm(call, groups.coordinator().image(), allowed)
+            : _ -> true;
+    List<OffsetFetchResponseGroup> answers = new ArrayList<>();
+    Set<String> askedWhole = new HashSet<>();
+    for (OffsetFetchRequestGroup group : asked) {
+      if (group.topics() == null && !askedWhole.add(group.groupId())) {
+        // Repeated, a short request could have a response of any size.
+        continue;
+      }
+      if (!allowed.contains(group.groupId())) {
+        answers.add(
+            OffsetFetchResponse.groupError(
+                group, Errors.GROUP_AUTHORIZATION_FAILED, call.version()));
+      } else if (!isCurrent.test(group.groupId())) {
+        answers.add(OffsetFetchResponse.groupError(group, Errors.NOT_COORDINATOR, call.version()));
+      } else {
+        try {
+          answers.add(read(group, call, request.requireStable()));
+        } catch (ApiException e) {
+          answers.add(
+              OffsetFetchResponse.groupError(group, Errors.forException(e), call.version()));
+        }
+      }
+    }
+    call.answer(new OffsetFetchResponse.Builder(answers).build(call.version()).data());
+  }
+
+  /**
+   * Reads the replicated state. An offset is stable if neither the newest nor the replicated state
+   * has an open transaction for it. The newest state is read first. A transaction that begins and
+   * commits between the two reads has its offsets in the replicated state.
+   */
+  private OffsetFetchResponseGroup read(
+      OffsetFetchRequestGroup group, Call call, boolean requireStable) {
+    String id = group.groupId();
+    if (!requireStable) {
+      return groups.read(id, state -> answer(state, group, call, Set.of()));
+    }
+    Set<TopicPartition> newest =
+        groups.coordinator().readNewest(id, state -> GroupReads.unstable(state, id));
+    return groups.read(
+        id,
+        state -> {
+          Set<TopicPartition> unstable = new HashSet<>(GroupReads.unstable(state, id));
+          unstable.addAll(newest);
+          return answer(state, group, call, unstable);
+        });
+  }
+
+  private OffsetFetchResponseGroup answer(
+      GroupsState state, OffsetFetchRequestGroup group, Call call, Set<TopicPartition> unstable) {
+    Errors refusal =
+        GroupReads.mayFetch(
+            state, group.groupId(), Optional.ofNullable(group.memberId()), group.memberEpoch());
+    if (refusal != Errors.NONE) {
+      return OffsetFetchResponse.groupError(group, refusal, call.version());
+    }
+    // Taken after the state, so it has every topic that was committed for and still exists.
+    CommittedTopics topics =
+        new CommittedTopics(groups.coordinator().image(), call.version() >= FIRST_WITH_TOPIC_IDS);
+    Committed committed = new Committed(state, group.groupId(), unstable);
+    return group.topics() == null
+        ? all(committed, topics, call.access())
+        : some(committed, group, topics, call.access());
+  }
+
+  private static OffsetFetchRequestGroup onlyGroup(OffsetFetchRequestData request) {
+    OffsetFetchRequestGroup group = new OffsetFetchRequestGroup().setGroupId(request.groupId());
+    if (request.topics() == null) {
+      return group.setTopics(null);
+    }
+    request
+        .topics()
+        .forEach(
+            topic ->
+                group
+                    .topics()
+                    .add(
+                        new OffsetFetchRequestTopics()
+                            .setName(topic.name())
+                            .setPartitionIndexes(topic.partitionIndexes())));
+    return group;
+  }
+
+  /** A group's committed offsets, and the partitions that an open transaction may change. */
+  private record Committed(GroupsState state, String group, Set<TopicPartition> unstable) {
+    OffsetFetchResponsePartitions at(TopicIdPartition partition) {
+      return unstable.contains(partition.topicPartition())
+          ? unstable(partition.partition())
+          : GroupReads.offset(state, group, partition)
+              .map(offset -> found(partition.partition(), offset))
+              .orElseGet(() -> none(partition.partition()));
+    }
+
+    private static OffsetFetchResponsePartitions unstable(int number) {
+      return none(number).setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code());
+    }
+  }
+
+  private static OffsetFetchResponseGroup some(
+      Committed committed, OffsetFetchRequestGroup group, CommittedTopics topics, Access access) {
+    OffsetFetchResponseGroup answer = new OffsetFetchResponseGroup().setGroupId(group.groupId());
+    for (OffsetFetchRequestTopics asked : group.topics()) {
+      Optional<TopicImage> topic = topics.find(asked.name(), asked.topicId());
+      OffsetFetchResponseTopics answered =
+          new OffsetFetchResponseTopics().setName(asked.name()).setTopicId(asked.topicId());
+      Errors refusal = refusal(topic, asked, topics, access);
+      for (int number : asked.partitionIndexes()) {
+        answered
+            .partitions()
+            .add(
+                refusal != Errors.NONE
+                    ? none(number).setErrorCode(refusal.code())
+                    : topic
+                        .map(known -> new TopicIdPartition(known.id(), number, known.name()))
+                        .map(committed::at)
+                        .orElseGet(() -> none(number)));
+      }
+      answer.topics().add(answered);
+    }
+    return answer;
+  }
+
+  private static Errors refusal(
+      Optional<TopicImage> topic,
+      OffsetFetchRequestTopics asked,
+      CommittedTopics topics,
+      Access access) {
+    if (topics.byId() && topic.isEmpty()) {
+      return topics.unknown();
+    }
+    String name = topic.map(TopicImage::name).orElse(asked.name());
+    return access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)
+        ? Errors.NONE
+        : Errors.TOPIC_AUTHORIZATION_FAILED;
+  }
+
+  private static OffsetFetchResponseGroup all(
+      Committed committed, CommittedTopics topics, Access access) {
+    Map<String, OffsetFetchResponseTopics> byName = new TreeMap<>();
+    GroupReads.offsets(committed.state(), committed.group(), topics.image())
+        .forEach(
+            (topic, offsets) -> {
+              OffsetFetchResponseTopics answered =
+                  new OffsetFetchResponseTopics().setName(topic.name()).setTopicId(topic.id());
+              for (int number : offsets.keySet()) {
+                TopicIdPartition id = new TopicIdPartition(topic.id(), number, topic.name());
+                answered.partitions().add(committed.at(id));
+              }
+              if (AccessChecks.showsTopic(access, topic.name())) {
+                byName.put(topic.name(), answered);
+              }
+            });
+    return new OffsetFetchResponseGroup()
+        .setGroupId(committed.group())
+        .setTopics(List.copyOf(byName.values()));
+  }
+
+  private static OffsetFetchResponsePartitions found(int number, CommittedOffset offset) {
+    return new OffsetFetchResponsePartitions()
+        .setPartitionIndex(number)
+        .setCommittedOffset(offset.offset())
+        .setCommittedLeaderEpoch(offset.leaderEpoch())
+        .setMetadata(offset.metadata());
+  }
+
+  private static OffsetFetchResponsePartitions none(int number) {
+    return new OffsetFetchResponsePartitions()
+        .setPartitionIndex(number)
+        .setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET)
+        .setMetadata(OffsetFetchResponse.NO_METADATA);
+  }
+}

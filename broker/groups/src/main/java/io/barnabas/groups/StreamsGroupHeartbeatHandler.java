@@ -1,0 +1,80 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.api.Handler;
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.streams.StreamsChecks;
+import io.barnabas.coordinator.group.streams.StreamsResult;
+import io.barnabas.coordinator.topology.Topology;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.Features;
+import io.barnabas.net.Call;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * StreamsGroupHeartbeat, versions 0 and 1: a thread of Kafka Streams joins its group with the
+ * application's topology (KIP-1071), reports its tasks, learns its assignment, or leaves. Answers
+ * when the decision is replicated. Version 1 has the acceptable lag of a warm-up task. It also lets
+ * a broker ask for a description of the topology, which this one does not do.
+ */
+final class StreamsGroupHeartbeatHandler extends Handler<StreamsGroupHeartbeatRequestData> {
+  private final Supplier<ClusterImage> images;
+  private final Groups groups;
+  private final StreamsTopics topics;
+
+  StreamsGroupHeartbeatHandler(
+      Supplier<ClusterImage> images, InternalClient client, Groups groups) {
+    super(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, 1);
+    this.images = images;
+    this.groups = groups;
+    topics = new StreamsTopics(client);
+  }
+
+  @Override
+  public void handle(StreamsGroupHeartbeatRequestData request, Call call) {
+    GroupCommand command;
+    try {
+      command = command(request, call);
+    } catch (ApiException e) {
+      call.answer(
+          StreamsResult.refusal(Errors.forException(e), ErrorMessages.messageOf(e)).response());
+      return;
+    }
+    groups.<StreamsGroupHeartbeatResponseData>answer(
+        call,
+        groups
+            .coordinator()
+            .<StreamsResult>submit(request.groupId(), command)
+            .thenApply(answer -> topics.create(request.groupId(), answer, call)),
+        response -> response,
+        error -> StreamsResult.refusal(error, error.message()).response());
+  }
+
+  /** Checks all that needs no state here, so that the coordinator's thread has less to do. */
+  private GroupCommand command(StreamsGroupHeartbeatRequestData request, Call call) {
+    if (!images.get().features().containsKey(Features.STREAMS_VERSION)) {
+      throw new UnsupportedVersionException("The cluster's streams.version is 0.");
+    }
+    if (!AccessChecks.allowsGroup(call, AclOperation.READ, request.groupId())) {
+      throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
+    }
+    StreamsChecks.checkSize(request);
+    Optional<Topology> topology = Optional.ofNullable(request.topology()).map(Topology::of);
+    for (String topic : topology.map(Topology::topics).orElse(Collections.emptySortedSet())) {
+      AccessChecks.require(call.access(), AclOperation.DESCRIBE, topic);
+    }
+    StreamsChecks.check(request);
+    return new GroupCommand.StreamsHeartbeat(request, topology, Groups.client(call));
+  }
+}

@@ -1,0 +1,149 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.coordinator.group.streams.StreamsResult;
+import io.barnabas.coordinator.topology.TopicPlan;
+import io.barnabas.coordinator.topology.Topology.InternalTopic;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Creates the changelog and repartition topics of streams groups, in the name of the member that
+ * found them missing. Its heartbeat does not wait. A later one tells the member why the creation
+ * has failed. Thread-safe, and never waits.
+ */
+final class StreamsTopics {
+  /** The most groups that are remembered, and the most topics in one request. */
+  private static final int MOST = 1_000;
+
+  private static final int MOST_REASON_CHARACTERS = 1_000;
+  private static final int TIMEOUT_MS = 30_000;
+  private static final short DEFAULT = -1;
+
+  /** The last creation for a group, and the reason if one has failed. */
+  private record Attempt(boolean isUnderWay, Optional<String> failure) {}
+
+  private final InternalClient client;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Oldest first. Under the lock. */
+  private final LinkedHashMap<String, Attempt> attempts = new LinkedHashMap<>();
+
+  StreamsTopics(InternalClient client) {
+    this.client = client;
+  }
+
+  /** Begins to create the topics that a group waits for, and returns the member's answer. */
+  StreamsGroupHeartbeatResponseData create(String group, StreamsResult answer, Call call) {
+    if (answer.toCreate().isEmpty()) {
+      return answer.response();
+    }
+    List<InternalTopic> topics = answer.toCreate().stream().limit(MOST).toList();
+    List<String> forbidden = forbidden(topics, call.access());
+    Optional<String> failure =
+        forbidden.isEmpty()
+            ? begin(group, topics, call)
+            : Optional.of("The client lacks the right CREATE on " + TopicPlan.named(forbidden));
+    for (StreamsGroupHeartbeatResponseData.Status status : answer.response().status()) {
+      if (status.statusCode() == Status.MISSING_INTERNAL_TOPICS.code()) {
+        failure.ifPresent(why -> status.setStatusDetail(status.statusDetail() + ". " + why));
+      }
+    }
+    return answer.response();
+  }
+
+  private static List<String> forbidden(List<InternalTopic> topics, Access access) {
+    return access.shows(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+        ? List.of()
+        : topics.stream()
+            .map(InternalTopic::name)
+            .filter(topic -> !access.allows(AclOperation.CREATE, ResourceType.TOPIC, topic))
+            .toList();
+  }
+
+  /** Asks the controller, unless a request is under way. Returns why the last one has failed. */
+  private Optional<String> begin(String group, List<InternalTopic> topics, Call call) {
+    Attempt last;
+    lock.lock();
+    try {
+      last = attempts.getOrDefault(group, new Attempt(false, Optional.empty()));
+      attempts.putLast(group, new Attempt(true, last.failure()));
+      if (attempts.size() > MOST) {
+        attempts.pollFirstEntry();
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (!last.isUnderWay()) {
+      CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
+      topics.forEach(topic -> request.topics().add(creatable(topic)));
+      var _ =
+          client
+              .sendToControllerFor(call, request)
+              .thenApply(StreamsTopics::failureIn)
+              .exceptionally(_ -> Optional.of("The controller has not answered"))
+              .thenAccept(failure -> ended(group, failure));
+    }
+    return last.failure();
+  }
+
+  private static CreatableTopic creatable(InternalTopic topic) {
+    CreatableTopic wanted =
+        new CreatableTopic()
+            .setName(topic.name())
+            .setNumPartitions(topic.partitions())
+            .setReplicationFactor(topic.replicas() == 0 ? DEFAULT : topic.replicas());
+    topic
+        .configs()
+        .forEach(
+            (name, value) ->
+                wanted.configs().add(new CreatableTopicConfig().setName(name).setValue(value)));
+    return wanted;
+  }
+
+  /** A topic may exist already, because this node hears of new ones a moment late. */
+  private static Optional<String> failureIn(ApiMessage answer) {
+    return ((CreateTopicsResponseData) answer)
+        .topics().stream()
+            .filter(topic -> topic.errorCode() != Errors.NONE.code())
+            .filter(topic -> topic.errorCode() != Errors.TOPIC_ALREADY_EXISTS.code())
+            .map(
+                topic ->
+                    "The creation of %s has failed: %s"
+                        .formatted(
+                            topic.name(),
+                            Objects.requireNonNullElse(
+                                topic.errorMessage(), Errors.forCode(topic.errorCode()).message())))
+            .map(why -> why.substring(0, Math.min(why.length(), MOST_REASON_CHARACTERS)))
+            .findFirst();
+  }
+
+  private void ended(String group, Optional<String> failure) {
+    lock.lock();
+    try {
+      if (failure.isEmpty()) {
+        attempts.remove(group);
+      } else {
+        attempts.replace(group, new Attempt(false, failure));
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.barnabas.groups;
+
+import io.barnabas.api.Handler;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.net.Call;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * SyncGroup, versions 0 to 5: a member fetches its assignment, and the leader brings all of them.
+ * Answers when the leader has brought them.
+ *
+ * <ul>
+ *   <li>1: a throttle time
+ *   <li>3: static members
+ *   <li>4: compact encoding
+ *   <li>5: protocol type and name in request and answer; a request without them, or with others
+ *       than the group's, is INCONSISTENT_GROUP_PROTOCOL
+ * </ul>
+ */
+final class SyncGroupHandler extends Handler<SyncGroupRequestData> {
+  private static final int FIRST_WITH_PROTOCOL = 5;
+
+  private final Supplier<ClusterImage> images;
+  private final Groups groups;
+
+  SyncGroupHandler(Supplier<ClusterImage> images, Groups groups) {
+    super(ApiKeys.SYNC_GROUP, 0, 5);
+    this.images = images;
+    this.groups = groups;
+  }
+
+  @Override
+  public void handle(SyncGroupRequestData request, Call call) {
+    if (call.version() >= FIRST_WITH_PROTOCOL
+        && (request.protocolType() == null || request.protocolName() == null)) {
+      call.answer(
+          new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code()));
+      return;
+    }
+    groups.<SyncGroupResponseData>decide(
+        call,
+        AclOperation.READ,
+        request.groupId(),
+        new GroupCommand.Sync(request, images.get()),
+        answer -> answer,
+        error -> new SyncGroupResponseData().setErrorCode(error.code()));
+  }
+}

@@ -1,0 +1,39 @@
+package io.barnabas.records;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.Route;
+import io.barnabas.api.quotas.Quotas;
+import io.barnabas.api.verification.TransactionVerifier;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.records.fetch.FetchHandler;
+import io.barnabas.records.fetch.FetchLimits;
+import io.barnabas.records.fetch.FetchQuotaHandler;
+import io.barnabas.records.produce.ProduceHandler;
+import io.barnabas.records.produce.ProduceQuotaHandler;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Appends to, reads from and looks into the partitions on this node. */
+public record RecordsFeature(
+    World world,
+    Supplier<ClusterImage> images,
+    Replicas replicas,
+    Quotas quotas,
+    TransactionVerifier verifier,
+    FetchLimits limits)
+    implements Feature {
+  @Override
+  public List<Route<?>> routes() {
+    return List.of(
+        Route.local(
+            new ProduceQuotaHandler(quotas, new ProduceHandler(world, replicas, images, verifier))),
+        Route.local(
+            new FetchQuotaHandler(quotas, new FetchHandler(world, replicas, images, limits))),
+        Route.local(new ListOffsetsHandler(replicas)),
+        Route.local(new OffsetForLeaderEpochHandler(replicas)),
+        Route.local(new DeleteRecordsHandler(world, replicas)).audited(new RecordDeletions()),
+        Route.local(new DescribeProducersHandler(replicas)));
+  }
+}

@@ -1,0 +1,25 @@
+package io.barnabas.records.fetch;
+
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The partitions to fetch, after the request's session was looked up. */
+sealed interface FetchContext {
+  /**
+   * All partitions are in the request, and all are answered.
+   *
+   * @param opensSession whether the client wants a session for its next request
+   */
+  record Full(List<FetchedPartition> fetched, boolean usesTopicIds, boolean opensSession)
+      implements FetchContext {}
+
+  /**
+   * The request continues a session. The answer has only the partitions with news.
+   *
+   * @param nextEpoch the answer is out of date if the session has another epoch by then
+   */
+  record Incremental(FetchSession session, int nextEpoch) implements FetchContext {}
+
+  /** The request does not fit its session. */
+  record Refused(Errors error) implements FetchContext {}
+}

@@ -1,0 +1,222 @@
+package io.barnabas.records.fetch;
+
+import io.barnabas.api.CurrentLeaders;
+import io.barnabas.api.Handler;
+import io.barnabas.api.fetch.DelayedWatermark;
+import io.barnabas.api.fetch.FetchSource;
+import io.barnabas.api.fetch.FetchWait;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.net.Call;
+import io.barnabas.replica.FollowerFetch;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.World;
+import java.util.HashSet;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchRequest;
+
+/**
+ * Fetch, versions 4 to 18: reads record batches, and waits for them if the client allows that.
+ *
+ * <ul>
+ *   <li>4: isolation level, last stable offset, aborted transactions
+ *   <li>5: log start offset
+ *   <li>6: KAFKA_STORAGE_ERROR may be answered
+ *   <li>7: incremental fetch sessions (KIP-227)
+ *   <li>9: the client may say which leader epoch it believes in, and is fenced
+ *   <li>10: zstd batches may be answered
+ *   <li>11: the client's rack, and the replica that the client should read from
+ *   <li>12: compact encoding; the epoch of the client's last record, and where the logs diverge
+ *   <li>13: topic ids instead of names
+ *   <li>14: errors of tiered storage, which Barnabas does not have
+ *   <li>15: a follower's id and epoch are in a tagged field
+ *   <li>16: NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH come with the leader (KIP-951)
+ *   <li>17: a follower says which directory it writes to
+ *   <li>18: a follower says how far it knows records to be replicated
+ * </ul>
+ *
+ * Only followers read beyond the high watermark. Their fetch offsets tell the leader how far they
+ * are. A follower must use a listener for nodes and send its broker's registered epoch. Any other
+ * client that claims to be a follower gets Kafka's answer to an unknown replica. A consumer of
+ * committed records reads up to the last stable offset, and gets a list of the aborted
+ * transactions.
+ *
+ * <p>A consumer of version 11 or newer may read from any replica in sync; if it tells its rack, the
+ * leader sends it to one there (KIP-392), unless the node's settings say otherwise. A follower that
+ * is not in sync, or has no leader, answers NOT_LEADER_OR_FOLLOWER. Kafka lets the consumer wait
+ * there for records until its metadata expire.
+ */
+public final class FetchHandler extends Handler<FetchRequestData> {
+  private static final int FIRST_FROM_FOLLOWERS = 11;
+
+  private final World world;
+  private final Replicas replicas;
+  private final Supplier<ClusterImage> images;
+  private final CurrentLeaders leaders;
+  private final FetchSessions sessions;
+  private final DelayedWatermark delayedWatermark;
+  private final int fetchMaxBytes;
+  private final Predicate<String> servesNodes;
+  private final boolean readsByRack;
+
+  /** Serves fetches. */
+  public FetchHandler(
+      World world, Replicas replicas, Supplier<ClusterImage> images, FetchLimits limits) {
+    super(ApiKeys.FETCH, 4, 18);
+    this.world = world;
+    this.replicas = replicas;
+    fetchMaxBytes = limits.fetchMaxBytes();
+    servesNodes = limits.servesNodes();
+    readsByRack = limits.readsByRack();
+    this.images = images;
+    leaders = new CurrentLeaders(images, replicas::standsAside);
+    sessions = new FetchSessions(world, limits.fetchSessionSlots());
+    delayedWatermark = new DelayedWatermark(world.clock());
+  }
+
+  @Override
+  public void handle(FetchRequestData request, Call call) {
+    handle(request, call, Function.identity());
+  }
+
+  /** Answers a throttled consumer at once, with offsets and errors only. Its session goes on. */
+  void handleWithoutRecords(FetchRequestData request, Call call) {
+    handle(request.setMaxWaitMs(0), call, FetchReader::withoutRecords);
+  }
+
+  private void handle(
+      FetchRequestData request, Call call, Function<FetchReader, FetchReader> limit) {
+    byte isolation = request.isolationLevel();
+    if (isolation < 0 || isolation >= IsolationLevel.values().length) {
+      call.answer(FetchResponseBuilder.refusal(Errors.INVALID_REQUEST, 0));
+      return;
+    }
+    switch (sessions.context(RequestedPartitions.of(request, call.version()))) {
+      case FetchContext.Refused(Errors error) ->
+          call.answer(FetchResponseBuilder.refusal(error, 0));
+      case FetchContext.Full full ->
+          fetch(
+              request,
+              call,
+              full,
+              reader -> new SessionlessFetch(limit.apply(reader), full.fetched()));
+      case FetchContext.Incremental incremental ->
+          fetch(
+              request,
+              call,
+              incremental,
+              reader ->
+                  new SessionFetch(limit.apply(reader), incremental.session(), world.clock()));
+    }
+  }
+
+  private void fetch(
+      FetchRequestData request,
+      Call call,
+      FetchContext context,
+      Function<FetchReader, FetchSource<FetchResult>> sources) {
+    int replicaId = FetchRequest.replicaId(request);
+    boolean follower = FetchRequest.isValidBrokerId(replicaId);
+    boolean committedOnly =
+        !follower && request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
+    int mostBytes = follower ? Integer.MAX_VALUE : fetchMaxBytes;
+    int maxBytes = Math.clamp(request.maxBytes(), 0, mostBytes);
+    int minBytes = Math.min(request.minBytes(), maxBytes);
+    FetchAuthorization rights = new FetchAuthorization(call::access, images, follower);
+    FetchReader reader =
+        follower
+            ? FetchReader.forFollower(replicas, rights, maxBytes, replicaId, proof(request, call))
+            : FetchReader.forConsumer(replicas, rights, maxBytes, consumer(request, call));
+    Consumer<FetchResult> answer =
+        result -> {
+          result.sent(replicas.traffic(), follower);
+          answer(
+              call,
+              context,
+              committedOnly,
+              result,
+              follower ? member(request, call) : OptionalInt.empty());
+        };
+    FetchSource<FetchResult> source = sources.apply(reader);
+    FetchResult result = source.readFirst();
+    if (request.maxWaitMs() <= 0 || result.isEnough(minBytes)) {
+      answer.accept(result);
+      return;
+    }
+    result.close();
+    FetchWait<FetchResult> wait =
+        new FetchWait<>(world, source, minBytes, delayedWatermark, answer, call::close);
+    call.onDisconnect(wait::abandon);
+    call.onDrain(wait::expire);
+    wait.start(request.maxWaitMs(), result.hasNews());
+  }
+
+  private FetchReader.Consumer consumer(FetchRequestData request, Call call) {
+    return new FetchReader.Consumer(
+        request.isolationLevel() == IsolationLevel.READ_COMMITTED.id(),
+        call.version() < FIRST_FROM_FOLLOWERS,
+        readsByRack ? inRack(request.rackId(), call.client().listenerName()) : Set.of());
+  }
+
+  /** The unfenced brokers in a rack that have the client's listener. */
+  private Set<Integer> inRack(String rack, String listener) {
+    if (rack.isEmpty()) {
+      return Set.of();
+    }
+    Set<Integer> found = new HashSet<>();
+    for (MetadataRecord.BrokerImage broker : images.get().brokers().values()) {
+      if (!broker.fenced()
+          && broker.rack().filter(rack::equals).isPresent()
+          && broker.endpoints().stream().anyMatch(each -> each.listener().equals(listener))) {
+        found.add(broker.id());
+      }
+    }
+    return found;
+  }
+
+  /** The broker epoch that proves a follower's identity. It counts only at a listener for nodes. */
+  private long proof(FetchRequestData request, Call call) {
+    return servesNodes.test(call.client().listenerName())
+        ? request.replicaState().replicaEpoch()
+        : FollowerFetch.NO_PROOF;
+  }
+
+  /** The follower's broker id; empty unless the request has that broker's registered epoch. */
+  private OptionalInt member(FetchRequestData request, Call call) {
+    int id = FetchRequest.replicaId(request);
+    long proof = proof(request, call);
+    boolean proven =
+        images
+            .get()
+            .broker(id)
+            .filter(broker -> proof != FollowerFetch.NO_PROOF && broker.epoch() == proof)
+            .isPresent();
+    return proven ? OptionalInt.of(id) : OptionalInt.empty();
+  }
+
+  private void answer(
+      Call call,
+      FetchContext context,
+      boolean committedOnly,
+      FetchResult result,
+      OptionalInt broker) {
+    FetchResponseBuilder answer = new FetchResponseBuilder(call, leaders, committedOnly);
+    FetchResponseData response =
+        switch (context) {
+          case FetchContext.Full full -> answer.full(full, result, sessions, broker);
+          case FetchContext.Incremental incremental -> answer.incremental(incremental, result);
+          case FetchContext.Refused(Errors error) -> FetchResponseBuilder.refusal(error, 0);
+        };
+    call.answerHere(response);
+  }
+}

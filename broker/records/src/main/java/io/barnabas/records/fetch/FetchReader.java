@@ -1,0 +1,195 @@
+package io.barnabas.records.fetch;
+
+import io.barnabas.replica.FetchSpec;
+import io.barnabas.replica.FollowerFetch;
+import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.Registration;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.ReplicaRead;
+import io.barnabas.replica.TrafficCounters;
+import io.barnabas.replica.manager.Replicas;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the partitions of one fetch, in their order, within its bounds. Never waits. */
+final class FetchReader {
+  /** In place of a limit in bytes: not even a first batch is read. */
+  private static final int NO_RECORDS = -1;
+
+  private final Replicas replicas;
+  private final FetchAuthorization rights;
+  private final int maxBytes;
+  private final ReadLimit upTo;
+  private final @Nullable FollowerFetch asks;
+  private final @Nullable FollowerFetch waits;
+  private final Consumer consumer;
+
+  /**
+   * The options of a reader that is no follower.
+   *
+   * @param committedOnly whether it skips the records of aborted transactions
+   * @param leaderOnly whether it can read from leaders only
+   * @param near the brokers in its rack, which it should prefer
+   */
+  record Consumer(boolean committedOnly, boolean leaderOnly, Set<Integer> near) {
+    private static final Consumer NONE = new Consumer(false, true, Set.of());
+  }
+
+  private FetchReader(
+      Replicas replicas,
+      FetchAuthorization rights,
+      int maxBytes,
+      ReadLimit upTo,
+      Consumer consumer,
+      @Nullable FollowerFetch asks,
+      @Nullable FollowerFetch waits) {
+    this.replicas = replicas;
+    this.rights = rights;
+    this.maxBytes = maxBytes;
+    this.upTo = upTo;
+    this.consumer = consumer;
+    this.asks = asks;
+    this.waits = waits;
+  }
+
+  /**
+   * For one request of a consumer.
+   *
+   * @param maxBytes the limit for all records; the first batch may be longer
+   */
+  static FetchReader forConsumer(
+      Replicas replicas, FetchAuthorization rights, int maxBytes, Consumer consumer) {
+    ReadLimit upTo =
+        consumer.committedOnly() ? ReadLimit.LAST_STABLE_OFFSET : ReadLimit.HIGH_WATERMARK;
+    return new FetchReader(replicas, rights, maxBytes, upTo, consumer, null, null);
+  }
+
+  /** For one request of a follower. */
+  static FetchReader forFollower(
+      Replicas replicas, FetchAuthorization rights, int maxBytes, int broker, long brokerEpoch) {
+    return new FetchReader(
+        replicas,
+        rights,
+        maxBytes,
+        ReadLimit.LOG_END,
+        Consumer.NONE,
+        new FollowerFetch(broker, brokerEpoch, true),
+        new FollowerFetch(broker, brokerEpoch, false));
+  }
+
+  /** A reader that finds the same offsets and errors, and no records. */
+  FetchReader withoutRecords() {
+    return new FetchReader(replicas, rights, NO_RECORDS, upTo, consumer, asks, waits);
+  }
+
+  /** Is called before each read, with the replica that will be read. */
+  @FunctionalInterface
+  interface Watcher {
+    void found(FetchedPartition partition, Replica replica);
+  }
+
+  /**
+   * Reads some partitions; the caller takes the result over.
+   *
+   * @param others the number of the fetch's other partitions
+   * @param first whether this is the request's first read, which reports a follower's progress
+   */
+  FetchResult read(List<FetchedPartition> partitions, int others, boolean first, Watcher watcher) {
+    FetchResult result = new FetchResult(partitions, others, upTo);
+    FetchAuthorization.Check check = rights.now();
+    try {
+      int room = Math.max(0, maxBytes);
+      boolean atLeastOneBatch = maxBytes != NO_RECORDS;
+      for (int i = 0; i < partitions.size(); i++) {
+        FetchedPartition partition = partitions.get(i);
+        FetchSpec spec = partition.spec(room, atLeastOneBatch, upTo, consumer.leaderOnly());
+        int size =
+            isRefused(partition, i, check, result)
+                ? 0
+                : read(partition, i, spec, first ? asks : waits, watcher, result);
+        atLeastOneBatch &= size == 0;
+        room = Math.max(0, room - size);
+      }
+      return result;
+    } catch (RuntimeException e) {
+      result.close();
+      throw e;
+    }
+  }
+
+  private static boolean isRefused(
+      FetchedPartition partition, int place, FetchAuthorization.Check check, FetchResult result) {
+    try {
+      check.accept(partition.key());
+      return false;
+    } catch (TopicAuthorizationException e) {
+      result.failed(place, Errors.forException(e), -1);
+      return true;
+    } catch (UnknownTopicIdException e) {
+      result.unknown(place, Errors.UNKNOWN_TOPIC_ID);
+      return true;
+    }
+  }
+
+  /** Calls back whenever another read of a replica might find more. */
+  Registration listen(Replica replica, Runnable wake) {
+    return upTo == ReadLimit.LOG_END ? replica.onLogEnd(wake) : replica.onHighWatermark(wake);
+  }
+
+  /**
+   * As {@link FetchResult#isQuiet}. A partition is never quiet for a follower that is out of sync.
+   * That follower may have all records before it is allowed back in sync.
+   */
+  boolean isQuiet(FetchResult result, int place) {
+    Replica replica = result.replica(place);
+    return result.isQuiet(place)
+        && (asks == null || (replica != null && replica.inSyncReplicas().contains(asks.broker())));
+  }
+
+  private int read(
+      FetchedPartition partition,
+      int place,
+      FetchSpec spec,
+      @Nullable FollowerFetch follower,
+      Watcher watcher,
+      FetchResult result) {
+    try {
+      Replica replica = partition.replica(replicas);
+      watcher.found(partition, replica);
+      OptionalInt nearer = replica.nearerReplica(consumer.near(), spec.fetchOffset());
+      if (nearer.isPresent()) {
+        result.nearer(place, replica, replica.readNothing(spec), nearer.getAsInt());
+        return 0;
+      }
+      ReplicaRead read = follower == null ? replica.read(spec) : replica.read(spec, follower);
+      if (follower != null && follower.isNew() && read.divergingEpoch().isEmpty()) {
+        partition.reportCompactedEnd(replica, follower.broker());
+      }
+      result.found(place, replica, read);
+      return read.records().chargedBytes();
+    } catch (UnknownTopicIdException | UnknownTopicOrPartitionException e) {
+      result.unknown(place, Errors.forException(e));
+    } catch (OffsetOutOfRangeException e) {
+      // A follower needs the log's start offset to begin again there.
+      result.failed(
+          place, Errors.forException(e), follower == null ? -1 : partition.foundLogStart());
+    } catch (KafkaStorageException e) {
+      partition
+          .topic()
+          .ifPresent(topic -> replicas.traffic().add(topic, TrafficCounters.Kind.FAILED_READS, 1));
+      result.failed(place, Errors.KAFKA_STORAGE_ERROR, -1);
+    } catch (ApiException e) {
+      result.failed(place, Errors.forException(e), -1);
+    }
+    return 0;
+  }
+}

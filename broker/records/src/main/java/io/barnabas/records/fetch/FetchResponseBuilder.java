@@ -1,0 +1,216 @@
+package io.barnabas.records.fetch;
+
+import io.barnabas.api.CurrentLeaders;
+import io.barnabas.api.LegacyErrors;
+import io.barnabas.log.segment.LogSlice;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.net.Call;
+import io.barnabas.net.StoredRecords;
+import io.barnabas.replica.CompactedEndField;
+import io.barnabas.replica.ReplicaRead;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
+import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the answer to a fetch. Each read that it gets ends up in the answer, or is closed. */
+final class FetchResponseBuilder {
+  private static final int FIRST_WITH_LEADERS = 16;
+
+  private final Call call;
+  private final CurrentLeaders leaders;
+  private final boolean committedOnly;
+  private final FetchResponseData response = new FetchResponseData();
+  private @Nullable FetchableTopicResponse topic;
+
+  /**
+   * For one request.
+   *
+   * @param committedOnly whether the reader skips the records of aborted transactions
+   */
+  FetchResponseBuilder(Call call, CurrentLeaders leaders, boolean committedOnly) {
+    this.call = call;
+    this.leaders = leaders;
+    this.committedOnly = committedOnly;
+  }
+
+  /** An answer that says only that the request does not fit its session. */
+  static FetchResponseData refusal(Errors error, int sessionId) {
+    return new FetchResponseData().setErrorCode(error.code()).setSessionId(sessionId);
+  }
+
+  /**
+   * Answers with all partitions. Opens a session if the client wants one and there is room.
+   *
+   * @param broker the follower's broker; empty for other clients
+   */
+  FetchResponseData full(
+      FetchContext.Full context, FetchResult result, FetchSessions sessions, OptionalInt broker) {
+    Optional<FetchSession> session =
+        context.opensSession()
+            ? sessions.open(context.fetched(), context.usesTopicIds(), broker)
+            : Optional.empty();
+    session.ifPresent(s -> s.locked(() -> remember(result)));
+    for (int i = 0; i < result.size(); i++) {
+      add(result, i);
+    }
+    return response.setSessionId(
+        session.map(FetchSession::id).orElse(FetchMetadata.INVALID_SESSION_ID));
+  }
+
+  private static boolean remember(FetchResult result) {
+    boolean any = false;
+    for (int i = 0; i < result.size(); i++) {
+      any |= isNews(result, i);
+    }
+    return any;
+  }
+
+  /** Answers with those partitions of a session that have news. */
+  FetchResponseData incremental(FetchContext.Incremental context, FetchResult result) {
+    FetchSession session = context.session();
+    boolean current =
+        session.locked(
+            () -> {
+              if (session.epoch() != context.nextEpoch()) {
+                return false;
+              }
+              addNews(result);
+              return true;
+            });
+    if (!current) {
+      result.close();
+      return refusal(Errors.INVALID_FETCH_SESSION_EPOCH, session.id());
+    }
+    return response.setSessionId(session.id());
+  }
+
+  private void addNews(FetchResult result) {
+    for (int i = 0; i < result.size(); i++) {
+      ReplicaRead read = result.read(i);
+      if (isNews(result, i)) {
+        add(result, i);
+      } else if (read != null) {
+        read.close();
+      }
+    }
+  }
+
+  /** Whether a partition has news for a session's client. Notes that news as sent. */
+  private static boolean isNews(FetchResult result, int place) {
+    FetchedPartition partition = result.partition(place);
+    ReplicaRead read = result.read(place);
+    if (read == null) {
+      partition.errorSent();
+      return true;
+    }
+    return partition.boundsChanged(read.highWatermark(), read.logStartOffset())
+        || partition.awaits(read.highWatermark(), read.logStartOffset())
+        || read.records().sizeBytes() > 0
+        || read.divergingEpoch().isPresent()
+        || result.nearerReplica(place) != FetchResult.NONE_NEARER;
+  }
+
+  private void add(FetchResult result, int place) {
+    FetchedPartition.Key key = result.partition(place).key();
+    ReplicaRead read = result.read(place);
+    Errors error = LegacyErrors.of(ApiKeys.FETCH, call.version(), result.error(place));
+    PartitionData data =
+        new PartitionData().setPartitionIndex(key.partition()).setErrorCode(error.code());
+    if (read == null) {
+      data.setHighWatermark(-1)
+          .setLogStartOffset(result.logStartOffset(place))
+          .setRecords(MemoryRecords.EMPTY);
+      if (call.version() >= FIRST_WITH_LEADERS) {
+        addLeader(key, error, data);
+      }
+    } else {
+      fill(data, read);
+      data.setPreferredReadReplica(result.nearerReplica(place));
+      CompactedEndField.add(data, result.partition(place).compactedByOthers());
+    }
+    topic(key).partitions().add(data);
+  }
+
+  private void fill(PartitionData data, ReplicaRead read) {
+    data.setHighWatermark(read.highWatermark())
+        .setLastStableOffset(read.lastStableOffset())
+        .setLogStartOffset(read.logStartOffset())
+        .setAbortedTransactions(committedOnly ? aborted(read) : null);
+    if (read.divergingEpoch().isPresent()) {
+      data.setDivergingEpoch(
+          new EpochEndOffset()
+              .setEpoch(read.divergingEpoch().get().epoch())
+              .setEndOffset(read.divergingEpoch().get().endOffset()));
+    }
+    if (read.records().sizeBytes() > 0) {
+      LogSlice slice = read.records();
+      data.setRecords(new StoredRecords(slice.regions(), slice.sizeBytes(), slice::close));
+    } else {
+      read.close();
+      data.setRecords(MemoryRecords.EMPTY);
+    }
+  }
+
+  /** In the order of their beginnings. kafkajs relies on that, though Kafka does not promise it. */
+  private static List<AbortedTransaction> aborted(ReplicaRead read) {
+    return read.records().abortedTransactions().stream()
+        .map(
+            one ->
+                new AbortedTransaction()
+                    .setProducerId(one.producerId())
+                    .setFirstOffset(one.firstOffset()))
+        .sorted(Comparator.comparingLong(AbortedTransaction::firstOffset))
+        .toList();
+  }
+
+  /** The part of the answer for a topic: the last one, or a new one. */
+  private FetchableTopicResponse topic(FetchedPartition.Key key) {
+    FetchableTopicResponse last = topic;
+    if (last != null && last.topicId().equals(key.topicId()) && last.topic().equals(key.topic())) {
+      return last;
+    }
+    FetchableTopicResponse next =
+        new FetchableTopicResponse()
+            .setTopicId(key.topicId())
+            .setTopic(key.topic())
+            .setPartitions(new ArrayList<>());
+    response.responses().add(next);
+    topic = next;
+    return next;
+  }
+
+  private void addLeader(FetchedPartition.Key key, Errors error, PartitionData data) {
+    if (error != Errors.NOT_LEADER_OR_FOLLOWER && error != Errors.FENCED_LEADER_EPOCH) {
+      return;
+    }
+    CurrentLeaders.Leader leader =
+        leaders.leader(key.topicId(), key.topic(), key.partition(), call.client().listenerName());
+    data.setCurrentLeader(
+        new LeaderIdAndEpoch().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch()));
+    if (leader.endpoint().isPresent() && response.nodeEndpoints().find(leader.id()) == null) {
+      MetadataRecord.Endpoint endpoint = leader.endpoint().get();
+      response
+          .nodeEndpoints()
+          .add(
+              new NodeEndpoint()
+                  .setNodeId(leader.id())
+                  .setHost(endpoint.host())
+                  .setPort(endpoint.port())
+                  .setRack(leader.rack().orElse(null)));
+    }
+  }
+}

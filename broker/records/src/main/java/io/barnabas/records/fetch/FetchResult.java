@@ -1,0 +1,214 @@
+package io.barnabas.records.fetch;
+
+import io.barnabas.api.fetch.FetchSource;
+import io.barnabas.log.segment.LogSlice;
+import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.ReplicaRead;
+import io.barnabas.replica.TrafficCounters;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The results of one pass over the partitions of a fetch, by their places in the list. Owns the
+ * reads until they are taken or closed. For one thread at a time.
+ */
+final class FetchResult implements FetchSource.Result {
+  /** Means that no other replica is nearer to the client. */
+  static final int NONE_NEARER = FetchResponse.INVALID_PREFERRED_REPLICA_ID;
+
+  private final List<FetchedPartition> partitions;
+  private final ReadLimit upTo;
+  private final @Nullable Replica[] replicas;
+  private final @Nullable ReplicaRead[] reads;
+  private final @Nullable Errors[] errors;
+  private final long[] logStarts;
+  private final int[] nearerReplicas;
+  private long bytes;
+  private boolean urgent;
+  private boolean news;
+  private int known;
+
+  /**
+   * Has no results yet.
+   *
+   * @param others the number of the fetch's other partitions, which have no news
+   */
+  FetchResult(List<FetchedPartition> partitions, int others, ReadLimit upTo) {
+    this.partitions = partitions;
+    known = others;
+    this.upTo = upTo;
+    replicas = new Replica[partitions.size()];
+    reads = new ReplicaRead[partitions.size()];
+    errors = new Errors[partitions.size()];
+    logStarts = new long[partitions.size()];
+    nearerReplicas = new int[partitions.size()];
+    Arrays.fill(nearerReplicas, NONE_NEARER);
+  }
+
+  int size() {
+    return reads.length;
+  }
+
+  FetchedPartition partition(int place) {
+    return partitions.get(place);
+  }
+
+  /** Takes the read over. */
+  void found(int place, Replica replica, ReplicaRead read) {
+    replicas[place] = replica;
+    reads[place] = read;
+    bytes += wanted(place, read.records());
+    urgent |= read.divergingEpoch().isPresent();
+    news |= partitions.get(place).awaits(read.highWatermark(), read.logStartOffset());
+    known++;
+  }
+
+  /**
+   * Notes a partition that the client should read at another broker. The fetch must not wait then.
+   *
+   * @param read has no records
+   */
+  void nearer(int place, Replica replica, ReplicaRead read, int broker) {
+    found(place, replica, read);
+    nearerReplicas[place] = broker;
+    urgent = true;
+  }
+
+  /** The broker that the client should read from, or {@link #NONE_NEARER}. */
+  int nearerReplica(int place) {
+    return nearerReplicas[place];
+  }
+
+  /**
+   * The bytes that count towards the fetch's minimum. A read that the limit has cut counts as full,
+   * because waiting would not add to it.
+   */
+  private int wanted(int place, LogSlice records) {
+    return records.isCut()
+        ? Math.max(records.sizeBytes(), partitions.get(place).maxBytes())
+        : records.sizeBytes();
+  }
+
+  /**
+   * Notes a partition that the cluster does not know. The fetch may wait, because the partition may
+   * be created soon.
+   */
+  void unknown(int place, Errors error) {
+    errors[place] = error;
+  }
+
+  /**
+   * Notes a partition that cannot be read. The fetch must not wait then.
+   *
+   * @param logStartOffset -1 if the client does not need it
+   */
+  void failed(int place, Errors error, long logStartOffset) {
+    errors[place] = error;
+    logStarts[place] = logStartOffset;
+    urgent = true;
+    known++;
+  }
+
+  /** NONE if there is a read. */
+  Errors error(int place) {
+    Errors error = errors[place];
+    return error == null ? Errors.NONE : error;
+  }
+
+  /** For a partition that cannot be read: where its log starts, -1 if that does not matter. */
+  long logStartOffset(int place) {
+    return error(place) == Errors.OFFSET_OUT_OF_RANGE ? logStarts[place] : -1;
+  }
+
+  /** The read at a place. Its offsets stay available after it was closed. */
+  @Nullable ReplicaRead read(int place) {
+    return reads[place];
+  }
+
+  /** The replica that was read, if it could be. */
+  @Nullable Replica replica(int place) {
+    return replicas[place];
+  }
+
+  /** Whether the read at a place has records. */
+  boolean hasRecords(int place) {
+    ReplicaRead read = reads[place];
+    return read != null && read.records().sizeBytes() > 0;
+  }
+
+  /**
+   * Whether the partition has no news for the client until its replica changes. The caller holds
+   * the lock of the client's session.
+   */
+  boolean isQuiet(int place) {
+    ReplicaRead read = reads[place];
+    return read != null
+        && nearerReplicas[place] == NONE_NEARER
+        && read.divergingEpoch().isEmpty()
+        && partitions
+            .get(place)
+            .hasAll(read.highWatermark(), read.logStartOffset(), read.readableEnd());
+  }
+
+  /** Whether another pass might have another result. */
+  boolean isOutdated() {
+    for (int i = 0; i < reads.length; i++) {
+      Replica replica = replicas[i];
+      ReplicaRead read = reads[i];
+      if (replica != null
+          && read != null
+          && (replica.readableEnd(upTo) != read.readableEnd()
+              || replica.highWatermark() != read.highWatermark()
+              || !replica.isReadable())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public boolean isEnough(int minBytes) {
+    return bytes >= minBytes || urgent || known == 0;
+  }
+
+  @Override
+  public boolean hasNews() {
+    return news;
+  }
+
+  /**
+   * Adds the sent bytes to the metrics.
+   *
+   * @param toFollower whether another node gets them
+   */
+  void sent(TrafficCounters traffic, boolean toFollower) {
+    for (int i = 0; i < reads.length; i++) {
+      Replica replica = replicas[i];
+      ReplicaRead read = reads[i];
+      if (replica != null && read != null) {
+        String topic = replica.id().topic();
+        int sentBytes = read.records().sizeBytes();
+        traffic.add(topic, TrafficCounters.Kind.READS, 1);
+        if (toFollower) {
+          replica.sent(sentBytes);
+          traffic.sentToFollower(sentBytes);
+        } else {
+          traffic.add(topic, TrafficCounters.Kind.BYTES_OUT, sentBytes);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    for (ReplicaRead read : reads) {
+      if (read != null) {
+        read.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package io.barnabas.records.fetch;
+
+import io.barnabas.replica.Replica;
+import io.barnabas.world.HeapShare;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.apache.kafka.common.requests.FetchMetadata;
+
+/**
+ * The partitions that a client fetches (KIP-227). The client's next request names only the changes,
+ * and the node reads only the partitions that may have news. Thread-safe.
+ */
+final class FetchSession {
+  /** All partitions are read this often, because a log's start can move without a callback. */
+  private static final long ALL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A partition with its entries in the session and its listener, without its name. */
+  private static final int PARTITION_BYTES = 400;
+
+  private final int id;
+  private final boolean usesTopicIds;
+  private final long createdMs;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final ReadyPartitions ready = new ReadyPartitions();
+
+  // Under the lock.
+  private final Map<FetchedPartition.Key, FetchedPartition> partitions = new LinkedHashMap<>();
+  private long bytes;
+  private long allReadNanos;
+  private boolean closed;
+
+  /** The epoch that the next request must have. */
+  private int epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
+
+  /** Guarded by the lock of {@link FetchSessions}, which evicts by these values. */
+  private long lastUsedMs;
+
+  private long size;
+
+  /** All partitions are due for a read. */
+  FetchSession(int id, boolean usesTopicIds, long nowMs, List<FetchedPartition> fetched) {
+    this.id = id;
+    this.usesTopicIds = usesTopicIds;
+    createdMs = nowMs;
+    lastUsedMs = nowMs;
+    allReadNanos = TimeUnit.MILLISECONDS.toNanos(nowMs) - ALL_NANOS;
+    for (FetchedPartition partition : fetched) {
+      partitions.put(partition.key(), partition);
+      bytes += bytesOf(partition.key());
+    }
+    size = bytes;
+  }
+
+  /** An upper estimate of the heap that a session needs for a partition. */
+  static long bytesOf(FetchedPartition.Key key) {
+    // The map keeps the name of the first request, and the partition that of the last.
+    return PARTITION_BYTES + (key.byId() ? 0 : 2 * HeapShare.bytesOf(key.topic()));
+  }
+
+  int id() {
+    return id;
+  }
+
+  boolean usesTopicIds() {
+    return usesTopicIds;
+  }
+
+  /** Runs an action under the session's lock. */
+  <T> T locked(Supplier<T> action) {
+    lock.lock();
+    try {
+      return action.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The partitions that may have news for the client. */
+  ReadyPartitions ready() {
+    return ready;
+  }
+
+  /**
+   * Takes the partitions that are due for a read. The caller must add back those that are not
+   * quiet.
+   */
+  ReadyPartitions.Taken takeReady(long nowNanos) {
+    lock.lock();
+    try {
+      if (nowNanos - allReadNanos >= ALL_NANOS) {
+        allReadNanos = nowNanos;
+        ready.add(partitions.keySet());
+      }
+      return ready.take();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The partitions with these keys that are still in the session. */
+  List<FetchedPartition> partitions(List<FetchedPartition.Key> keys) {
+    lock.lock();
+    try {
+      List<FetchedPartition> found = new ArrayList<>(keys.size());
+      for (FetchedPartition.Key key : keys) {
+        FetchedPartition partition = partitions.get(key);
+        if (partition != null) {
+          found.add(partition);
+        }
+      }
+      return found;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Makes the partition ready whenever its replica changes. Must be called before the read. */
+  void listenTo(FetchedPartition partition, Replica replica, FetchReader reader) {
+    lock.lock();
+    try {
+      // A partition that has replaced this one is ready, and begins to listen at its own read.
+      if (!closed && partition.equals(partitions.get(partition.key()))) {
+        partition.listenTo(replica, reader, () -> ready.changed(partition.key()));
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  int partitionCount() {
+    lock.lock();
+    try {
+      return partitions.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Stops listening to all replicas. */
+  void close() {
+    lock.lock();
+    try {
+      closed = true;
+      partitions.values().forEach(FetchedPartition::ignore);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  // --- under locked()
+
+  long bytes() {
+    return bytes;
+  }
+
+  int epoch() {
+    return epoch;
+  }
+
+  /** Applies a request's changes. The next request must have the next epoch. */
+  void update(Collection<FetchedPartition> asked, Collection<FetchedPartition.Key> forgotten) {
+    for (FetchedPartition partition : asked) {
+      FetchedPartition before = partitions.put(partition.key(), partition);
+      if (before != null) {
+        partition.follows(before);
+      } else {
+        bytes += bytesOf(partition.key());
+      }
+    }
+    ready.add(asked.stream().map(FetchedPartition::key).toList());
+    for (FetchedPartition.Key key : forgotten) {
+      FetchedPartition before = partitions.remove(key);
+      if (before != null) {
+        before.ignore();
+        bytes -= bytesOf(key);
+      }
+    }
+    epoch = FetchMetadata.nextEpoch(epoch);
+  }
+
+  // --- under the sessions' lock
+
+  long createdMs() {
+    return createdMs;
+  }
+
+  long lastUsedMs() {
+    return lastUsedMs;
+  }
+
+  void usedAt(long nowMs) {
+    lastUsedMs = nowMs;
+  }
+
+  /** The bytes at the last count. */
+  long size() {
+    return size;
+  }
+
+  void countedAs(long countedBytes) {
+    size = countedBytes;
+  }
+}

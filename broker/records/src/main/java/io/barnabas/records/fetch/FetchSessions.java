@@ -1,0 +1,249 @@
+package io.barnabas.records.fetch;
+
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fetch sessions of all clients. Their number and their bytes are limited. A new session
+ * replaces one that was not used for two minutes. Failing that, it replaces the smallest session
+ * that is smaller than itself and two minutes old. Failing that, the client goes on without a
+ * session. Thread-safe.
+ *
+ * <p>Each broker's follower has one more session, which no other client can evict. A follower that
+ * had to name thousands of partitions in each request would fall out of sync. It alone may be as
+ * large as all sessions of consumers, which is more than the controller allows replicas for.
+ */
+final class FetchSessions {
+  private static final long EVICTION_MS = 120_000;
+
+  private final World world;
+  private final int slots;
+  private final long maxBytes;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** The least recently used one first. */
+  private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** The sessions of followers, by broker. */
+  private final Map<Integer, FetchSession> ofBrokers = new HashMap<>();
+
+  private final LongAdder openSessions;
+  private final LongAdder evictions;
+  private long bytes;
+
+  FetchSessions(World world, int slots) {
+    this(world, slots, HeapShare.FETCH_SESSIONS.bytes());
+  }
+
+  FetchSessions(World world, int slots, long maxBytes) {
+    this.world = world;
+    this.slots = slots;
+    this.maxBytes = maxBytes;
+    openSessions = world.counters().count("open-fetch-sessions");
+    evictions = world.counters().count("fetch-session-evictions");
+  }
+
+  /** Finds a request's session, and applies the request's changes to it. */
+  FetchContext context(RequestedPartitions asked) {
+    FetchMetadata metadata = asked.metadata();
+    if (metadata.isFull()) {
+      if (metadata.sessionId() != FetchMetadata.INVALID_SESSION_ID) {
+        remove(metadata.sessionId());
+      }
+      return new FetchContext.Full(
+          new ArrayList<>(asked.fetched().values()),
+          asked.usesTopicIds(),
+          metadata.epoch() != FetchMetadata.FINAL_EPOCH);
+    }
+    FetchSession session = use(metadata.sessionId());
+    if (session == null) {
+      return new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND);
+    }
+    FetchContext context = session.locked(() -> incremental(session, asked));
+    if (context instanceof FetchContext.Incremental) {
+      count(session, session.locked(session::bytes));
+    } else if (context instanceof FetchContext.Full) {
+      remove(session.id());
+    }
+    return context;
+  }
+
+  private static FetchContext incremental(FetchSession session, RequestedPartitions asked) {
+    if (session.epoch() != asked.metadata().epoch()) {
+      return new FetchContext.Refused(Errors.INVALID_FETCH_SESSION_EPOCH);
+    }
+    if (session.usesTopicIds() != asked.usesTopicIds()) {
+      return new FetchContext.Refused(Errors.FETCH_SESSION_TOPIC_ID_ERROR);
+    }
+    session.update(asked.fetched().values(), asked.forgotten());
+    if (session.partitionCount() == 0) {
+      return new FetchContext.Full(List.of(), asked.usesTopicIds(), false);
+    }
+    return new FetchContext.Incremental(session, session.epoch());
+  }
+
+  /** Opens a session if there is room. A follower's session replaces its previous one. */
+  Optional<FetchSession> open(
+      List<FetchedPartition> fetched, boolean usesTopicIds, OptionalInt broker) {
+    lock.lock();
+    try {
+      long nowMs = nowMs();
+      long size = fetched.stream().mapToLong(each -> FetchSession.bytesOf(each.key())).sum();
+      if (broker.isPresent() && !fetched.isEmpty() && size <= maxBytes) {
+        FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
+        FetchSession before = ofBrokers.put(broker.getAsInt(), session);
+        openSessions.increment();
+        if (before != null) {
+          close(before);
+        }
+        return Optional.of(session);
+      }
+      if (fetched.isEmpty() || !makeRoom(size, nowMs)) {
+        return Optional.empty();
+      }
+      FetchSession session = new FetchSession(newId(), usesTopicIds, nowMs, fetched);
+      sessions.put(session.id(), session);
+      openSessions.increment();
+      bytes += session.size();
+      return Optional.of(session);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean makeRoom(long size, long nowMs) {
+    if (size > maxBytes) {
+      return false;
+    }
+    while (bytes + size > maxBytes) {
+      FetchSession oldest = sessions.values().iterator().next();
+      if (nowMs - oldest.lastUsedMs() <= EVICTION_MS) {
+        return false;
+      }
+      forget(oldest);
+      evictions.increment();
+    }
+    if (sessions.size() < slots) {
+      return true;
+    }
+    Iterator<FetchSession> oldest = sessions.values().iterator();
+    if (!oldest.hasNext()) {
+      return false;
+    }
+    FetchSession victim = oldest.next();
+    if (nowMs - victim.lastUsedMs() <= EVICTION_MS) {
+      victim = smallest(size, nowMs);
+    }
+    if (victim != null) {
+      forget(victim);
+      evictions.increment();
+    }
+    return victim != null;
+  }
+
+  private @Nullable FetchSession smallest(long below, long nowMs) {
+    FetchSession smallest = null;
+    long size = below;
+    for (FetchSession session : sessions.values()) {
+      if (session.size() < size && nowMs - session.createdMs() > EVICTION_MS) {
+        smallest = session;
+        size = session.size();
+      }
+    }
+    return smallest;
+  }
+
+  private int newId() {
+    while (true) {
+      int id = world.randomness().nextInt(Integer.MAX_VALUE - 1) + 1;
+      if (!sessions.containsKey(id) && ofBroker(id) == null) {
+        return id;
+      }
+    }
+  }
+
+  private @Nullable FetchSession use(int id) {
+    lock.lock();
+    try {
+      FetchSession session = sessions.get(id);
+      if (session == null) {
+        return ofBroker(id);
+      }
+      session.usedAt(nowMs());
+      return session;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private @Nullable FetchSession ofBroker(int id) {
+    return ofBrokers.values().stream().filter(each -> each.id() == id).findFirst().orElse(null);
+  }
+
+  /** A session that outgrows the bound is given up; its client then opens another, or none. */
+  private void count(FetchSession session, long size) {
+    lock.lock();
+    try {
+      if (sessions.get(session.id()) == session && session.size() != size) {
+        bytes += size - session.size();
+        session.countedAs(size);
+        if (bytes > maxBytes) {
+          forget(session);
+          evictions.increment();
+        }
+      } else if (size > maxBytes && ofBroker(session.id()) == session) {
+        remove(session.id());
+        evictions.increment();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void remove(int id) {
+    lock.lock();
+    try {
+      FetchSession session = sessions.get(id);
+      if (session != null) {
+        forget(session);
+      }
+      FetchSession ofBroker = ofBroker(id);
+      if (ofBroker != null) {
+        ofBrokers.values().remove(ofBroker);
+        close(ofBroker);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void forget(FetchSession session) {
+    sessions.remove(session.id());
+    bytes -= session.size();
+    close(session);
+  }
+
+  private void close(FetchSession session) {
+    session.close();
+    openSessions.decrement();
+  }
+
+  /** The time on the monotonic clock. */
+  private long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime());
+  }
+}

@@ -1,0 +1,221 @@
+package io.barnabas.records.fetch;
+
+import io.barnabas.replica.CompactedEndField;
+import io.barnabas.replica.CompactedEnds;
+import io.barnabas.replica.FetchSpec;
+import io.barnabas.replica.ReadLimit;
+import io.barnabas.replica.Registration;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.manager.Replicas;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition that a client fetches, with its fetch offset. The requested values never change: a
+ * session replaces the whole object when the client changes them. The session's lock guards the
+ * values of the last answer.
+ */
+final class FetchedPartition {
+  /**
+   * The partition as the client names it.
+   *
+   * @param byId whether the topic is named by its id and its name is empty; else its id is zero
+   */
+  record Key(boolean byId, Uuid topicId, String topic, int partition) {
+    static Key byId(Uuid topicId, int partition) {
+      return new Key(true, topicId, "", partition);
+    }
+
+    static Key byName(String topic, int partition) {
+      return new Key(false, Uuid.ZERO_UUID, topic, partition);
+    }
+  }
+
+  private static final long NEVER_SENT = -1;
+
+  private final Key key;
+  private final long fetchOffset;
+  private final int maxBytes;
+  private final int currentLeaderEpoch;
+  private final int lastFetchedEpoch;
+
+  /** The offsets that a follower reports. Some consumers send meaningless zeros in these fields. */
+  private final long knownHighWatermark;
+
+  private final long logStart;
+  private final long compactedEnd;
+
+  /** The follower whose compacted end the leader has taken; -1 until then. */
+  private volatile int reporter = -1;
+
+  /** Cached until it cannot be read, so that a session looks up each partition only once. */
+  private volatile @Nullable Replica replica;
+
+  /** Kept for the next read, which mostly is the same; immutable, so a race does no harm. */
+  private @Nullable FetchSpec lastSpec;
+
+  private @Nullable Replica listenedTo;
+  private Registration registration = () -> {};
+  private long sentHighWatermark = NEVER_SENT;
+  private long sentLogStartOffset = NEVER_SENT;
+
+  FetchedPartition(Key key, FetchPartition asked, boolean isFollower) {
+    this.key = key;
+    fetchOffset = asked.fetchOffset();
+    maxBytes = Math.max(0, asked.partitionMaxBytes());
+    currentLeaderEpoch = asked.currentLeaderEpoch();
+    lastFetchedEpoch = asked.lastFetchedEpoch();
+    knownHighWatermark = isFollower ? asked.highWatermark() : Long.MAX_VALUE;
+    logStart = isFollower ? asked.logStartOffset() : -1;
+    compactedEnd = isFollower ? CompactedEndField.in(asked) : CompactedEnds.NONE;
+  }
+
+  Key key() {
+    return key;
+  }
+
+  /** The limit for the records, 0 or more. */
+  int maxBytes() {
+    return maxBytes;
+  }
+
+  /** Tells the leader how far the follower has compacted, if it has said so. */
+  void reportCompactedEnd(Replica leader, int follower) {
+    if (compactedEnd != CompactedEnds.NONE) {
+      leader.compactedEnds().takeFromFollower(follower, currentLeaderEpoch, compactedEnd);
+      reporter = follower;
+    }
+  }
+
+  /** How far the other replicas have compacted, for a follower that has reported its own end. */
+  long compactedByOthers() {
+    Replica known = replica;
+    return reporter < 0 || known == null
+        ? CompactedEnds.NONE
+        : known.compactedEnds().ofOthers(reporter);
+  }
+
+  /**
+   * Whether a follower needs a newer high watermark (KIP-1166), or still has records that this node
+   * has deleted. A DeleteRecords request may wait for the follower to delete them.
+   */
+  boolean awaits(long highWatermark, long logStartOffset) {
+    return Math.min(highWatermark, fetchOffset) > knownHighWatermark
+        || (logStart >= 0 && Math.min(logStartOffset, fetchOffset) > logStart);
+  }
+
+  /**
+   * The replica to read from.
+   *
+   * @throws ApiException as {@link Replicas#require}
+   */
+  Replica replica(Replicas replicas) {
+    Replica known = replica;
+    if (known != null && known.isReadable()) {
+      return known;
+    }
+    Replica found =
+        key.byId()
+            ? replicas.require(key.topicId(), key.partition())
+            : replicas.require(new TopicPartition(key.topic(), key.partition()));
+    replica = found;
+    return found;
+  }
+
+  /** The name of the topic, if the client said it or a replica was found. */
+  Optional<String> topic() {
+    Replica known = replica;
+    String name = known == null ? key.topic() : known.id().topic();
+    return Optional.of(name).filter(each -> !each.isEmpty());
+  }
+
+  /** The log start offset of the replica that was found last; -1 if none was found. */
+  long foundLogStart() {
+    Replica known = replica;
+    return known == null ? -1 : known.view().logStartOffset();
+  }
+
+  /** The order for a read, limited to the room that is left in the answer. */
+  FetchSpec spec(int roomBytes, boolean atLeastOneBatch, ReadLimit upTo, boolean leaderOnly) {
+    int most = Math.min(maxBytes, roomBytes);
+    FetchSpec last = lastSpec;
+    if (last != null
+        && last.maxBytes() == most
+        && last.atLeastOneBatch() == atLeastOneBatch
+        && last.upTo() == upTo
+        && last.leaderOnly() == leaderOnly) {
+      return last;
+    }
+    FetchSpec spec =
+        new FetchSpec(
+            fetchOffset,
+            most,
+            atLeastOneBatch,
+            epoch(currentLeaderEpoch),
+            epoch(lastFetchedEpoch),
+            upTo,
+            leaderOnly,
+            logStart);
+    lastSpec = spec;
+    return spec;
+  }
+
+  private static OptionalInt epoch(int epoch) {
+    return epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch);
+  }
+
+  // --- the session's state, under the session's lock
+
+  /** Takes over the state of the partition that this one replaces. */
+  void follows(FetchedPartition before) {
+    replica = before.replica;
+    listenedTo = before.listenedTo;
+    registration = before.registration;
+    sentHighWatermark = before.sentHighWatermark;
+    sentLogStartOffset = before.sentLogStartOffset;
+  }
+
+  /** Listens to this replica, and stops listening to any other. */
+  void listenTo(Replica found, FetchReader reader, Runnable changed) {
+    if (!found.equals(listenedTo)) {
+      registration.cancel();
+      registration = reader.listen(found, changed);
+      listenedTo = found;
+    }
+  }
+
+  /** Stops listening. */
+  void ignore() {
+    registration.cancel();
+    listenedTo = null;
+  }
+
+  /**
+   * Whether the client has these bounds and all readable records. A follower forgets the bounds in
+   * each new leader epoch, so its own report counts too.
+   */
+  boolean hasAll(long highWatermark, long logStartOffset, long readableEnd) {
+    return highWatermark == sentHighWatermark
+        && logStartOffset == sentLogStartOffset
+        && fetchOffset >= readableEnd
+        && !awaits(highWatermark, logStartOffset);
+  }
+
+  /** Whether these bounds are new to the client. Notes them as sent. */
+  boolean boundsChanged(long highWatermark, long logStartOffset) {
+    boolean changed = highWatermark != sentHighWatermark || logStartOffset != sentLogStartOffset;
+    sentHighWatermark = highWatermark;
+    sentLogStartOffset = logStartOffset;
+    return changed;
+  }
+
+  /** The client was told of an error, so the next answer without one must be sent. */
+  void errorSent() {
+    sentHighWatermark = NEVER_SENT;
+  }
+}

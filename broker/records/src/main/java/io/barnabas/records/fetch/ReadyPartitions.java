@@ -1,0 +1,88 @@
+package io.barnabas.records.fetch;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The partitions that may have news for a session's client, oldest first. Each change of a replica
+ * adds its partition and wakes the waiting fetch. Thread-safe. The lock is held only briefly,
+ * because the threads that append and force take it too.
+ */
+final class ReadyPartitions {
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Set<FetchedPartition.Key> keys = new LinkedHashSet<>();
+  private long changes;
+  private Runnable waiting = ReadyPartitions::doNothing;
+
+  private static void doNothing() {}
+
+  /** The partitions that were ready, and the number of changes until then. */
+  record Taken(List<FetchedPartition.Key> keys, long changes) {}
+
+  /** Adds a partition whose replica has changed, and wakes the waiting fetch. */
+  void changed(FetchedPartition.Key key) {
+    Runnable wake;
+    lock.lock();
+    try {
+      keys.add(key);
+      changes++;
+      wake = waiting;
+    } finally {
+      lock.unlock();
+    }
+    wake.run();
+  }
+
+  /** Adds partitions without waking the waiting fetch. */
+  void add(Collection<FetchedPartition.Key> more) {
+    lock.lock();
+    try {
+      keys.addAll(more);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Removes and returns all partitions. */
+  Taken take() {
+    lock.lock();
+    try {
+      List<FetchedPartition.Key> taken = new ArrayList<>(keys);
+      keys.clear();
+      return new Taken(taken, changes);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Calls {@code wake} after each change, and at once if there was one after {@code since}. */
+  void listen(Runnable wake, Taken since) {
+    boolean late;
+    lock.lock();
+    try {
+      waiting = wake;
+      late = changes != since.changes();
+    } finally {
+      lock.unlock();
+    }
+    if (late) {
+      wake.run();
+    }
+  }
+
+  /** Removes this callback, unless another one has replaced it. */
+  void ignore(Runnable wake) {
+    lock.lock();
+    try {
+      if (waiting.equals(wake)) {
+        waiting = ReadyPartitions::doNothing;
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

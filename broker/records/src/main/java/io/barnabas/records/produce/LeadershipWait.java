@@ -1,0 +1,59 @@
+package io.barnabas.records.produce;
+
+import io.barnabas.replica.Registration;
+import io.barnabas.replica.Replica;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+
+/**
+ * Lets a client wait until this node learns that it leads, because the client may have heard that
+ * first. If several requests for one partition come to the wrong node, only the first one waits.
+ */
+final class LeadershipWait {
+  private final World world;
+
+  LeadershipWait(World world) {
+    this.world = world;
+  }
+
+  /**
+   * Waits while the replica follows and may lead soon.
+   *
+   * @param deadlineNanos the end of the wait, on the world's clock
+   */
+  void await(Replica replica, long deadlineNanos) {
+    if (!replica.mayLeadSoon()) {
+      return;
+    }
+    Monitor monitor = world.threads().newMonitor();
+    Registration listener =
+        replica.onHighWatermark(
+            () -> {
+              if (!replica.mayLeadSoon()) {
+                wake(monitor);
+              }
+            });
+    monitor.lock();
+    try {
+      boolean inTime = true;
+      while (inTime && replica.mayLeadSoon()) {
+        inTime = monitor.awaitUntil(deadlineNanos);
+      }
+      if (!inTime && replica.mayLeadSoon()) {
+        replica.doesNotLeadSoon();
+      }
+    } finally {
+      monitor.unlock();
+      listener.cancel();
+    }
+  }
+
+  private static void wake(Monitor monitor) {
+    monitor.lock();
+    try {
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+}

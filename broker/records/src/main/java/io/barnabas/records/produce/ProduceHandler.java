@@ -1,0 +1,336 @@
+package io.barnabas.records.produce;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.api.CurrentLeaders;
+import io.barnabas.api.Handler;
+import io.barnabas.api.verification.TransactionVerifier;
+import io.barnabas.log.batch.RefusedRecordsException;
+import io.barnabas.log.partition.Appended;
+import io.barnabas.log.producer.VerificationGuard;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Call;
+import io.barnabas.replica.Acks;
+import io.barnabas.replica.AppendTicket;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.TrafficCounters;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.World;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Produce, versions 3 to 13: appends record batches and answers when they are as safe as the
+ * producer asked.
+ *
+ * <ul>
+ *   <li>3: record batches of version 2 only, exactly one per partition; transactional id
+ *   <li>4: KAFKA_STORAGE_ERROR may be answered
+ *   <li>5: the answer has the log start offset
+ *   <li>7: zstd may be used; older versions get UNSUPPORTED_COMPRESSION_TYPE
+ *   <li>8: the answer names the bad records of a batch
+ *   <li>9: compact encoding
+ *   <li>10: NOT_LEADER_OR_FOLLOWER comes with the leader and its address (KIP-951)
+ *   <li>12: a transactional producer may leave AddPartitionsToTxn to the broker
+ *   <li>13: topic ids instead of names
+ * </ul>
+ *
+ * acks=1 waits for the leader's disk, which Kafka does not, unless the topic's flush.messages says
+ * otherwise. A partition that is named twice in a request is appended to and answered twice. Kafka
+ * takes the last entry and silently drops the others.
+ *
+ * <p>A producer may learn of a new leader before that leader does. So a request to an in-sync
+ * follower waits for a moment. The producer would take a refusal for outdated news, and pause. The
+ * connection's next requests wait too, so that they cannot overtake.
+ *
+ * <p>Before a batch begins a transaction in its partition, the transaction's coordinator confirms
+ * that the partition is in it, or adds it from version 12 on (KIP-890). The connection is not read
+ * meanwhile. While no coordinator answers, the error is NOT_ENOUGH_REPLICAS, and producers try
+ * again.
+ */
+public final class ProduceHandler extends Handler<ProduceRequestData> {
+  private static final Logger LOG = LoggerFactory.getLogger(ProduceHandler.class);
+
+  private static final int FIRST_WITH_TOPIC_IDS = 13;
+  private static final int FIRST_WITH_ZSTD = 7;
+
+  /** The only client that may write to internal topics. */
+  private static final String ADMIN_CLIENT = "__admin_client";
+
+  /** Every live node learns of a new leader in much less time. */
+  private static final long NEWS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final World world;
+  private final Replicas replicas;
+  private final TransactionVerifier verifier;
+  private final Supplier<ClusterImage> images;
+  private final CurrentLeaders leaders;
+  private final LeadershipWait leadershipWait;
+  private final RefusedBatches refused = new RefusedBatches();
+
+  public ProduceHandler(
+      World world, Replicas replicas, Supplier<ClusterImage> images, TransactionVerifier verifier) {
+    super(ApiKeys.PRODUCE, 3, 13);
+    this.world = world;
+    this.replicas = replicas;
+    this.verifier = verifier;
+    this.images = images;
+    leaders = new CurrentLeaders(images, replicas::standsAside);
+    leadershipWait = new LeadershipWait(world);
+  }
+
+  @Override
+  public void handle(ProduceRequestData request, Call call) {
+    long newsNanos = world.clock().nanoTime() + NEWS_NANOS;
+    if (!isTransactional(request)) {
+      append(request, call, newsNanos, _ -> Optional.empty());
+    } else if (!mayWriteAs(request.transactionalId(), call)) {
+      ApiException reason = new TransactionalIdAuthorizationException("Not for this client");
+      append(
+          request,
+          call,
+          newsNanos,
+          _ -> {
+            throw reason;
+          });
+    } else {
+      appendVerified(request, call, newsNanos);
+    }
+  }
+
+  private static boolean isTransactional(ProduceRequestData request) {
+    for (TopicProduceData topic : request.topicData()) {
+      for (PartitionProduceData partition : topic.partitionData()) {
+        if (ProducedBatch.isTransactional(partition.records())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean mayWriteAs(@Nullable String transactionalId, Call call) {
+    return transactionalId != null
+        && call.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId);
+  }
+
+  /** Appends at once if the coordinator need not be asked. Otherwise holds the connection. */
+  private void appendVerified(ProduceRequestData request, Call call, long newsNanos) {
+    CompletableFuture<VerifiedBatches> verified = verify(request, call, newsNanos);
+    if (verified.isDone()) {
+      append(request, call, newsNanos, verified.join()::guard);
+      return;
+    }
+    CompletableFuture<Void> appended = new CompletableFuture<>();
+    call.holdUntil(appended);
+    // The thread that brings the coordinator's answer must not write to files.
+    CompletableFuture<Void> _ =
+        verified.thenAccept(
+            batches ->
+                world
+                    .threads()
+                    .startVirtual(
+                        "produce-verified",
+                        () -> {
+                          try {
+                            append(request, call, newsNanos, batches::guard);
+                          } catch (RuntimeException | LinkageError | StackOverflowError e) {
+                            LOG.error("A defect: transactional records were not appended", e);
+                            call.close("The request could not be carried out");
+                          } finally {
+                            appended.complete(null);
+                          }
+                        }));
+  }
+
+  private CompletableFuture<VerifiedBatches> verify(
+      ProduceRequestData request, Call call, long newsNanos) {
+    VerifiedBatches batches = new VerifiedBatches(request.transactionalId(), call.version());
+    for (TopicProduceData topic : request.topicData()) {
+      for (PartitionProduceData partition : topic.partitionData()) {
+        if (ProducedBatch.isTransactional(partition.records())) {
+          try {
+            Replica replica = replica(topic, partition.index(), call);
+            ByteBuffer records = ((MemoryRecords) partition.records()).buffer();
+            ProducedBatch.check(records, call.version(), FIRST_WITH_ZSTD);
+            leadershipWait.await(replica, newsNanos);
+            batches.add(partition, records, replica);
+          } catch (ApiException e) {
+            batches.refuse(partition, e);
+          }
+        }
+      }
+    }
+    return batches.ask(verifier);
+  }
+
+  /** Returns the guard for a batch's append, or throws the reason for refusing the batch. */
+  private interface Guards {
+    Optional<VerificationGuard> of(PartitionProduceData batch);
+  }
+
+  /**
+   * The arguments of an append beside the records.
+   *
+   * @param newsNanos the append waits until then for the news that this node leads
+   */
+  private record Conditions(Acks acks, long newsNanos, Guards guards) {}
+
+  private void append(ProduceRequestData request, Call call, long newsNanos, Guards guards) {
+    Acks acks = acks(request.acks());
+    PendingProduce answer = new PendingProduce(call, leaders, acks, request.topicData().size());
+    try {
+      for (TopicProduceData topic : request.topicData()) {
+        TopicProduceResponse answered = answer.topic(topic);
+        for (PartitionProduceData partition : topic.partitionData()) {
+          PartitionProduceResponse response = answer.partition(answered, partition.index());
+          if (acks == null) {
+            response.setErrorCode(Errors.INVALID_REQUIRED_ACKS.code());
+          } else {
+            append(topic, partition, new Conditions(acks, newsNanos, guards), response, answer);
+          }
+        }
+      }
+    } finally {
+      answer.makeSafe();
+    }
+    answer.start(world.clock(), request.timeoutMs());
+  }
+
+  private static @Nullable Acks acks(short acks) {
+    return switch (acks) {
+      case 0 -> Acks.NONE;
+      case 1 -> Acks.LEADER;
+      case -1 -> Acks.ALL;
+      default -> null;
+    };
+  }
+
+  private void append(
+      TopicProduceData topic,
+      PartitionProduceData data,
+      Conditions conditions,
+      PartitionProduceResponse response,
+      PendingProduce answer) {
+    Replica replica = null;
+    try {
+      Optional<VerificationGuard> guard = conditions.guards().of(data);
+      replica = replica(topic, data.index(), answer.call());
+      ByteBuffer batches = ((MemoryRecords) ProducedBatch.present(data.records())).buffer();
+      ProducedBatch.check(batches, answer.call().version(), FIRST_WITH_ZSTD);
+      leadershipWait.await(replica, conditions.newsNanos());
+      refused.check(topic, data, knownProducers(replica));
+      int sizeBytes = batches.remaining();
+      AppendTicket ticket = replica.appendPart(batches, conditions.acks(), guard);
+      count(replica, sizeBytes, ticket.appended());
+      response
+          .setBaseOffset(ticket.appended().firstOffset())
+          .setLogAppendTimeMs(ticket.appended().logAppendTimeMs())
+          .setLogStartOffset(ticket.appended().logStartOffset());
+      answer.await(response, ticket);
+    } catch (RefusedRecordsException e) {
+      refuse(response, e.error(), e, replica);
+      for (RefusedRecordsException.RecordError record : e.records()) {
+        response
+            .recordErrors()
+            .add(
+                new BatchIndexAndErrorMessage()
+                    .setBatchIndex(record.batchIndex())
+                    .setBatchIndexErrorMessage(record.message()));
+      }
+    } catch (ApiException e) {
+      refused.note(topic, data, e);
+      refuse(response, Errors.forException(e), e, replica);
+    }
+  }
+
+  /** Only a leader's log is asked: a node with a hung disk must refuse without the log's lock. */
+  private static LongPredicate knownProducers(Replica replica) {
+    return id -> replica.isLeader() && replica.log().knowsProducer(id);
+  }
+
+  private Replica replica(TopicProduceData topic, int partition, Call call) {
+    boolean byId = call.version() >= FIRST_WITH_TOPIC_IDS;
+    Optional<String> asked =
+        byId
+            ? images.get().topicById(topic.topicId()).map(TopicImage::name)
+            : Optional.of(topic.name());
+    asked.ifPresent(name -> AccessChecks.require(call.access(), AclOperation.WRITE, name));
+    Replica replica =
+        byId
+            ? replicas.require(topic.topicId(), partition)
+            : replicas.require(new TopicPartition(topic.name(), partition));
+    String name = replica.id().topic();
+    if (asked.isEmpty()) {
+      // The replicas hear of a new topic before the image has it, and of its deletion later.
+      AccessChecks.require(call.access(), AclOperation.WRITE, name);
+    }
+    if (Topic.isInternal(name) && !ADMIN_CLIENT.equals(call.clientId())) {
+      throw new InvalidTopicException("Clients cannot write to the internal topic " + name);
+    }
+    return replica;
+  }
+
+  private void count(Replica replica, int sizeBytes, Appended appended) {
+    String topic = replica.id().topic();
+    long records = appended.lastOffset() - appended.firstOffset() + 1;
+    replicas.traffic().add(topic, TrafficCounters.Kind.WRITES, 1);
+    replicas.traffic().add(topic, TrafficCounters.Kind.BYTES_IN, sizeBytes);
+    replicas.traffic().add(topic, TrafficCounters.Kind.RECORDS_IN, records);
+  }
+
+  /**
+   * Sets a partition's error. An error that the records have caused comes with the log start
+   * offset, as in Kafka.
+   */
+  private void refuse(
+      PartitionProduceResponse response,
+      Errors error,
+      ApiException reason,
+      @Nullable Replica replica) {
+    response.setErrorCode(error.code()).setErrorMessage(ErrorMessages.messageOf(reason));
+    if (replica != null) {
+      replicas.traffic().add(replica.id().topic(), TrafficCounters.Kind.WRITES, 1);
+    }
+    switch (error) {
+      case UNKNOWN_TOPIC_OR_PARTITION,
+          UNKNOWN_TOPIC_ID,
+          NOT_LEADER_OR_FOLLOWER,
+          MESSAGE_TOO_LARGE,
+          RECORD_LIST_TOO_LARGE,
+          CORRUPT_MESSAGE,
+          INVALID_TOPIC_EXCEPTION,
+          KAFKA_STORAGE_ERROR -> {}
+      default -> {
+        if (replica != null) {
+          replicas.traffic().add(replica.id().topic(), TrafficCounters.Kind.FAILED_WRITES, 1);
+          response.setLogStartOffset(replica.view().logStartOffset());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,319 @@
+package io.barnabas.records.replication;
+
+import io.barnabas.control.ActiveController;
+import io.barnabas.control.Controller;
+import io.barnabas.control.FutureFailures;
+import io.barnabas.control.membership.NodeIdentity;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.metadata.partition.AssignReplicasToDirs.Assignment;
+import io.barnabas.replica.link.DirectoryReporter;
+import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
+import org.apache.kafka.common.message.AssignReplicasToDirsRequestData.DirectoryData;
+import org.apache.kafka.common.message.AssignReplicasToDirsRequestData.PartitionData;
+import org.apache.kafka.common.message.AssignReplicasToDirsRequestData.TopicData;
+import org.apache.kafka.common.message.AssignReplicasToDirsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the data directories of this broker's replicas to the active controller where the cluster
+ * metadata has another one. That happens after a disk was replaced, a replica was moved, or its
+ * data was found damaged or was repaired. A refused report is repeated once the partition has
+ * changed. All reports are sent by one thread.
+ */
+final class DirectoryReports implements DirectoryReporter, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryReports.class);
+  private static final int MAX_BATCH = 2_000;
+  private static final int TIMEOUT_MS = 5_000;
+
+  /** The time limit for this node's own controller, to which {@link #TIMEOUT_MS} does not apply. */
+  private static final long MOST_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /**
+   * Up to 0.8 s. Not longer, because a leader with damaged data is replaced only after its report.
+   */
+  private static final int MOST_DOUBLINGS = 4;
+
+  private final NodeIdentity self;
+  private final ActiveController activeController;
+  private final Signal signal;
+  private final WorldThread thread;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private volatile ClusterImage newest = ClusterImage.empty("");
+
+  /** The directories that this node's replicas have reported. Guarded by the lock. */
+  private final Map<Replica, Uuid> told = new HashMap<>();
+
+  private record Replica(Uuid topicId, int partition) {}
+
+  // Only the thread uses these.
+  private ClusterImage looked = ClusterImage.empty("");
+  private List<Assignment> elsewhere = List.of();
+  private final Map<Assignment, PartitionImage> refused = new HashMap<>();
+  private int failures;
+
+  /** Compares each new image with the replicas' directories. */
+  DirectoryReports(
+      World world, NodeIdentity self, Controller controller, ActiveController activeController) {
+    this.self = self;
+    this.activeController = activeController;
+    signal = new Signal(world);
+    controller.onImage(this::accept);
+    thread = world.threads().startVirtual("barnabas-directories", this::run);
+  }
+
+  private void accept(ClusterImage image) {
+    newest = image;
+    signal.wake();
+  }
+
+  @Override
+  public void damaged(TopicIdPartition id) {
+    isIn(id, PartitionImage.LOST);
+  }
+
+  @Override
+  public void isIn(TopicIdPartition id, Uuid directory) {
+    Replica replica = new Replica(id.topicId(), id.partition());
+    lock.lock();
+    try {
+      // Most replicas are where the metadata says. Skipping them keeps this map small.
+      if (told.containsKey(replica) || !directory.equals(known(newest, replica))) {
+        told.put(replica, directory);
+        signal.wake();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void run() {
+    while (!signal.isClosed()) {
+      look();
+      if (!hasToTell()) {
+        signal.pause();
+      } else {
+        List<Assignment> batch = elsewhere.stream().limit(MAX_BATCH).toList();
+        Outcome outcome =
+            signal
+                .await(send(registration().orElseThrow().epoch(), batch), MOST_NANOS)
+                .orElse(Outcome.UNKNOWN);
+        outcome
+            .problem()
+            .ifPresent(
+                why ->
+                    LOG.info(
+                        "The active controller has not received the directories of some replicas."
+                            + " Trying again: {}",
+                        why));
+        setAside(outcome.refused());
+        failures = outcome.problem().isPresent() ? Math.min(failures + 1, MOST_DOUBLINGS) : 0;
+        boolean _ = signal.goesOnAfter(FIRST_PAUSE_NANOS << failures);
+      }
+    }
+  }
+
+  /** This start's registration. Empty until the cluster has it; reports would be refused before. */
+  private Optional<MetadataRecord.BrokerImage> registration() {
+    return looked
+        .broker(self.id())
+        .filter(broker -> broker.incarnation().equals(self.incarnation()));
+  }
+
+  private boolean hasToTell() {
+    return !elsewhere.isEmpty() && registration().isPresent();
+  }
+
+  /**
+   * Notes the refused reports, so that they are not repeated while their partitions stay unchanged.
+   */
+  private void setAside(Map<Assignment, Errors> answers) {
+    if (answers.isEmpty()) {
+      return;
+    }
+    answers
+        .keySet()
+        .forEach(
+            each ->
+                looked
+                    .partition(each.topicId(), each.partition())
+                    .ifPresent(partition -> refused.put(each, partition)));
+    elsewhere = elsewhere.stream().filter(each -> !refused.containsKey(each)).toList();
+    warn(answers);
+  }
+
+  private void warn(Map<Assignment, Errors> answers) {
+    List<String> lost =
+        answers.entrySet().stream()
+            .filter(each -> each.getValue() == Errors.KAFKA_STORAGE_ERROR)
+            .map(each -> name(each.getKey()))
+            .sorted()
+            .toList();
+    if (!lost.isEmpty()) {
+      LOG.warn(
+          "This broker lacks its newest files of {} partitions, such as {}. No other"
+              + " replica is known to have all of their records. The broker found files in a data"
+              + " directory that was away for a while or is an older copy, so they may lack"
+              + " records. Put the newest files back. If there are none, stop the node and move"
+              + " these partitions' folders to a new data directory. Or elect another replica in"
+              + " an unclean election, which loses the records that this replica lacks",
+          lost.size(),
+          lost.getFirst());
+    }
+    answers.entrySet().stream()
+        .filter(each -> each.getValue() != Errors.KAFKA_STORAGE_ERROR)
+        .findFirst()
+        .ifPresent(
+            each ->
+                LOG.info(
+                    "The active controller refuses the reported directories of some replicas, such"
+                        + " as {}: {}",
+                    name(each.getKey()),
+                    each.getValue().message()));
+  }
+
+  private String name(Assignment each) {
+    return "%s-%s"
+        .formatted(
+            looked
+                .topicById(each.topicId())
+                .map(TopicImage::name)
+                .orElse(each.topicId().toString()),
+            each.partition());
+  }
+
+  /** Finds the replicas whose directory in the metadata is not the actual one. */
+  private void look() {
+    Map<Replica, Uuid> actual;
+    lock.lock();
+    try {
+      looked = newest;
+      told.keySet().removeIf(each -> !isHere(each));
+      actual = Map.copyOf(told);
+    } finally {
+      lock.unlock();
+    }
+    refused
+        .entrySet()
+        .removeIf(
+            each ->
+                looked
+                    .partition(each.getKey().topicId(), each.getKey().partition())
+                    .filter(each.getValue()::equals)
+                    .isEmpty());
+    List<Assignment> found = new ArrayList<>();
+    actual.forEach(
+        (replica, directory) -> {
+          Assignment here = new Assignment(replica.topicId(), replica.partition(), directory);
+          if (!directory.equals(known(looked, replica)) && !refused.containsKey(here)) {
+            found.add(here);
+          }
+        });
+    elsewhere = found;
+  }
+
+  private boolean isHere(Replica replica) {
+    return looked
+        .partition(replica.topicId(), replica.partition())
+        .filter(partition -> partition.replicas().contains(self.id()))
+        .isPresent();
+  }
+
+  private Uuid known(ClusterImage image, Replica replica) {
+    return image
+        .partition(replica.topicId(), replica.partition())
+        .map(partition -> partition.directoryOf(self.id()))
+        .orElse(PartitionImage.UNASSIGNED);
+  }
+
+  /**
+   * The outcome of a batch of reports.
+   *
+   * @param problem the reason if the whole batch has failed for now
+   * @param refused the refused reports with their errors
+   */
+  private record Outcome(Optional<String> problem, Map<Assignment, Errors> refused) {
+    /** The thread compares again and repeats the reports that are still needed. */
+    static final Outcome UNKNOWN = new Outcome(Optional.empty(), Map.of());
+
+    static Outcome failed(String why) {
+      return new Outcome(Optional.of(why), Map.of());
+    }
+  }
+
+  private CompletableFuture<Outcome> send(long epoch, List<Assignment> batch) {
+    return activeController
+        .ask(request(epoch, batch), TIMEOUT_MS)
+        .handle(
+            (answer, failure) ->
+                failure == null
+                    ? answered((AssignReplicasToDirsResponseData) answer)
+                    : Outcome.failed(String.valueOf(FutureFailures.cause(failure).getMessage())));
+  }
+
+  private static Outcome answered(AssignReplicasToDirsResponseData answer) {
+    if (answer.errorCode() != 0) {
+      return Outcome.failed(Errors.forCode(answer.errorCode()).message());
+    }
+    Map<Assignment, Errors> refused = new HashMap<>();
+    for (var inDirectory : answer.directories()) {
+      for (var topic : inDirectory.topics()) {
+        for (var each : topic.partitions()) {
+          if (each.errorCode() != 0) {
+            refused.put(
+                new Assignment(topic.topicId(), each.partitionIndex(), inDirectory.id()),
+                Errors.forCode(each.errorCode()));
+          }
+        }
+      }
+    }
+    return new Outcome(Optional.empty(), refused);
+  }
+
+  private AssignReplicasToDirsRequestData request(long epoch, List<Assignment> batch) {
+    Map<Uuid, Map<Uuid, TopicData>> inDirectories = new LinkedHashMap<>();
+    for (Assignment each : batch) {
+      inDirectories
+          .computeIfAbsent(each.directory(), id -> new LinkedHashMap<>())
+          .computeIfAbsent(each.topicId(), id -> new TopicData().setTopicId(id))
+          .partitions()
+          .add(new PartitionData().setPartitionIndex(each.partition()));
+    }
+    List<DirectoryData> directories = new ArrayList<>();
+    inDirectories.forEach(
+        (id, topics) ->
+            directories.add(new DirectoryData().setId(id).setTopics(List.copyOf(topics.values()))));
+    return new AssignReplicasToDirsRequestData()
+        .setBrokerId(self.id())
+        .setBrokerEpoch(epoch)
+        .setDirectories(directories);
+  }
+
+  /** Ends the reports. */
+  @Override
+  public void close() {
+    signal.close();
+    thread.join();
+  }
+}

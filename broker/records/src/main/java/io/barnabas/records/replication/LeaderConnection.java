@@ -1,0 +1,110 @@
+package io.barnabas.records.replication;
+
+import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.net.peers.PeerLine;
+import io.barnabas.replica.link.LeaderConnector;
+import io.barnabas.replica.link.LeaderConnector.FetchOrder;
+import io.barnabas.replica.link.LeaderConnector.Fetched;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The connection to one leader, with its fetch session. */
+final class LeaderConnection implements LeaderConnector.Line {
+  private static final short VERSION = 18;
+
+  /**
+   * No limit: a leader always returns the first batch whole, and that may date from a time when
+   * longer requests were allowed. A follower that refused it could never continue.
+   */
+  private static final int MAX_REPLY_BYTES = Integer.MAX_VALUE - Integer.BYTES;
+
+  private static final int CONNECT_TIMEOUT_MS = 2_000;
+  private static final long MAX_IDLE_MS = 60_000;
+
+  /**
+   * Added to the time for which the leader may delay its reply. It can be long, because the cluster
+   * metadata shows if the leader is gone.
+   */
+  private static final int REPLY_TIMEOUT_MS = 30_000;
+
+  private static final PeerLimits LIMITS =
+      new PeerLimits(1, MAX_REPLY_BYTES, CONNECT_TIMEOUT_MS, MAX_IDLE_MS, REPLY_TIMEOUT_MS);
+
+  private final Supplier<Optional<InetSocketAddress>> endpoint;
+  private final PeerLine line;
+  private final WantedPartitions wanted = new WantedPartitions();
+  private final FollowerSession session;
+
+  LeaderConnection(
+      World world,
+      String purpose,
+      int nodeId,
+      Supplier<Optional<InetSocketAddress>> endpoint,
+      PeerFetch.Bounds bounds) {
+    this.endpoint = endpoint;
+    line = new PeerLine(world, purpose, LIMITS);
+    session = new FollowerSession(nodeId, bounds, wanted);
+  }
+
+  @Override
+  public List<Fetched> fetch(FetchOrder order) throws IOException {
+    wanted.take(order);
+    boolean answered = false;
+    try {
+      InetSocketAddress to = address();
+      FetchResponseData answer =
+          (FetchResponseData)
+              line.ask(to, ApiKeys.FETCH, VERSION, session.request(order), order.maxWaitMs());
+      List<Fetched> fetched = take(answer);
+      answered = true;
+      return fetched;
+    } finally {
+      if (!answered) {
+        // The leader may have advanced the session without this node, or may lack partitions of it.
+        session.forget();
+      }
+    }
+  }
+
+  @Override
+  public void keepOpen() throws IOException {
+    var _ = line.ask(address(), ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData(), 0);
+  }
+
+  private InetSocketAddress address() throws IOException {
+    return endpoint.get().orElseThrow(() -> new IOException("its address is not known"));
+  }
+
+  private List<Fetched> take(FetchResponseData answer) throws IOException {
+    Errors error = Errors.forCode(answer.errorCode());
+    return switch (error) {
+      case NONE -> session.take(answer);
+      case FETCH_SESSION_ID_NOT_FOUND,
+          INVALID_FETCH_SESSION_EPOCH,
+          FETCH_SESSION_TOPIC_ID_ERROR -> {
+        // The next request names all partitions again.
+        session.forget();
+        yield List.of();
+      }
+      default -> throw new IOException("it answered " + error);
+    };
+  }
+
+  @Override
+  public void reset() {
+    line.breakIn();
+  }
+
+  @Override
+  public void close() {
+    line.close();
+  }
+}

@@ -1,0 +1,78 @@
+package io.barnabas.records.replication;
+
+import io.barnabas.control.ActiveController;
+import io.barnabas.control.BrokerRequests;
+import io.barnabas.control.Controller;
+import io.barnabas.control.membership.NodeIdentity;
+import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.net.peers.Peers;
+import io.barnabas.replica.link.ReplicaLinks;
+import io.barnabas.replica.throttle.ThrottleSettings;
+import io.barnabas.settings.ReplicationSettings;
+import io.barnabas.world.World;
+import java.util.Optional;
+
+/** Connects a node's replicas with other nodes. Must be closed after the replicas. */
+public final class PeerLinks implements AutoCloseable {
+  private final Peers peers;
+
+  /** For questions that clients cause. They must not wait behind a controller's answers. */
+  private final Peers forClients;
+
+  private final ReplicaLinks links;
+  private final DirectoryReports reports;
+
+  /**
+   * Opens no connection yet.
+   *
+   * @param settings the limits of a fetch, and the time after which a follower is out of sync
+   * @param throttles the limits for the speed of copying replicas
+   */
+  public PeerLinks(
+      World world,
+      NodeIdentity self,
+      Controller controller,
+      ReplicationSettings settings,
+      ThrottleSettings throttles) {
+    peers = new Peers(world, "barnabas-isr", PeerLimits.forControl());
+    forClients = new Peers(world, "barnabas-log-ends", PeerLimits.forControl());
+    ActiveController activeController =
+        new ActiveController(
+            controller,
+            self.id(),
+            self.peerListener(),
+            peers,
+            new BrokerRequests(controller)::answer);
+    reports = new DirectoryReports(world, self, controller, activeController);
+    links =
+        new ReplicaLinks(
+            Optional.of(self.incarnation()),
+            new PeerFetch(
+                world,
+                self.id(),
+                controller::image,
+                self.peerListener(),
+                new PeerFetch.Bounds(
+                    settings.fetchMinBytes(),
+                    settings.fetchResponseMaxBytes(),
+                    settings.fetchMaxBytes())),
+            new PeerProposals(self.id(), activeController),
+            reports,
+            new PeerLogEnds(self, controller::image, peers, forClients),
+            settings.lagTimeMaxMs(),
+            settings.fetchWaitMaxMs(),
+            throttles);
+  }
+
+  /** The links for the replicas. */
+  public ReplicaLinks links() {
+    return links;
+  }
+
+  @Override
+  public void close() {
+    reports.close();
+    peers.close();
+    forClients.close();
+  }
+}

@@ -1,0 +1,186 @@
+package io.barnabas.records.replication;
+
+import io.barnabas.control.membership.NodeIdentity;
+import io.barnabas.log.segment.EpochEnd;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.net.peers.Peers;
+import io.barnabas.replica.link.LogEnds;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/**
+ * Asks other brokers for the ends of their own logs, with Kafka's replica id for debugging. A
+ * broker that does not serve the partition can still report its readable end, beside the error.
+ */
+final class PeerLogEnds implements LogEnds {
+  private static final short VERSION = 11;
+  private static final int TIMEOUT_MS = 5_000;
+
+  /** For answers that a page of metrics or a client waits for. */
+  private static final int SHORT_TIMEOUT_MS = 1_000;
+
+  private final NodeIdentity self;
+  private final Supplier<ClusterImage> images;
+  private final Peers peers;
+  private final Peers forClients;
+
+  /**
+   * Sends no request yet.
+   *
+   * @param forClients carries the questions that a page of metrics or a client waits for
+   */
+  PeerLogEnds(NodeIdentity self, Supplier<ClusterImage> images, Peers peers, Peers forClients) {
+    this.self = self;
+    this.images = images;
+    this.peers = peers;
+    this.forClients = forClients;
+  }
+
+  @Override
+  public CompletableFuture<Answer> ask(int broker, TopicIdPartition id) {
+    ClusterImage image = images.get();
+    if (image.broker(broker).isEmpty()) {
+      return CompletableFuture.completedFuture(new Gone());
+    }
+    return self.brokerAddress(image, broker)
+        .map(
+            to ->
+                peers
+                    .send(to, ApiKeys.LIST_OFFSETS, VERSION, request(id), TIMEOUT_MS)
+                    .thenCompose(PeerLogEnds::answer))
+        .orElseGet(() -> failed("its address is not known"));
+  }
+
+  @Override
+  public CompletableFuture<Map<TopicIdPartition, Long>> highWatermarks(
+      int leader, Collection<TopicIdPartition> ids) {
+    return askMany(leader, ListOffsetsRequest.CONSUMER_REPLICA_ID, ids, PeerLogEnds::latest)
+        .thenApply(
+            answers -> {
+              Map<TopicIdPartition, Long> watermarks = new HashMap<>();
+              answers.forEach(
+                  (id, answer) -> {
+                    if (answer.errorCode() == Errors.NONE.code()) {
+                      watermarks.put(id, answer.offset());
+                    }
+                  });
+              return watermarks;
+            });
+  }
+
+  @Override
+  public CompletableFuture<Set<TopicIdPartition>> withoutNewerEpoch(
+      int broker, Map<TopicIdPartition, Integer> leaderEpochs) {
+    return askMany(
+            broker,
+            ListOffsetsRequest.DEBUGGING_REPLICA_ID,
+            leaderEpochs.keySet(),
+            id -> latest(id).setCurrentLeaderEpoch(Objects.requireNonNull(leaderEpochs.get(id))))
+        .thenApply(
+            answers ->
+                answers.entrySet().stream()
+                    .filter(each -> hasNoNewerEpoch(Errors.forCode(each.getValue().errorCode())))
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toSet()));
+  }
+
+  /** UNKNOWN_LEADER_EPOCH comes from a broker that has not even heard of the stated epoch. */
+  private static boolean hasNoNewerEpoch(Errors answer) {
+    return answer == Errors.NONE || answer == Errors.UNKNOWN_LEADER_EPOCH;
+  }
+
+  private CompletableFuture<Map<TopicIdPartition, ListOffsetsPartitionResponse>> askMany(
+      int broker,
+      int replicaId,
+      Collection<TopicIdPartition> ids,
+      Function<TopicIdPartition, ListOffsetsPartition> question) {
+    Map<TopicPartition, TopicIdPartition> byName = new HashMap<>();
+    Map<String, ListOffsetsTopic> topics = new HashMap<>();
+    for (TopicIdPartition id : ids) {
+      byName.put(id.topicPartition(), id);
+      topics
+          .computeIfAbsent(id.topic(), name -> new ListOffsetsTopic().setName(name))
+          .partitions()
+          .add(question.apply(id));
+    }
+    ListOffsetsRequestData request =
+        new ListOffsetsRequestData()
+            .setReplicaId(replicaId)
+            .setTopics(List.copyOf(topics.values()));
+    return self.brokerAddress(images.get(), broker)
+        .map(to -> forClients.send(to, ApiKeys.LIST_OFFSETS, VERSION, request, SHORT_TIMEOUT_MS))
+        .orElseGet(() -> failed("its address is not known"))
+        .thenApply(reply -> byId((ListOffsetsResponseData) reply, byName));
+  }
+
+  private static Map<TopicIdPartition, ListOffsetsPartitionResponse> byId(
+      ListOffsetsResponseData reply, Map<TopicPartition, TopicIdPartition> byName) {
+    Map<TopicIdPartition, ListOffsetsPartitionResponse> answers = new HashMap<>();
+    for (ListOffsetsTopicResponse topic : reply.topics()) {
+      for (ListOffsetsPartitionResponse partition : topic.partitions()) {
+        TopicIdPartition id =
+            byName.get(new TopicPartition(topic.name(), partition.partitionIndex()));
+        if (id != null) {
+          answers.put(id, partition);
+        }
+      }
+    }
+    return answers;
+  }
+
+  private static ListOffsetsPartition latest(TopicIdPartition id) {
+    return new ListOffsetsPartition()
+        .setPartitionIndex(id.partition())
+        .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP);
+  }
+
+  @Override
+  public long brokerEpoch(int broker) {
+    return images.get().broker(broker).map(BrokerImage::epoch).orElse(-1L);
+  }
+
+  private static ListOffsetsRequestData request(TopicIdPartition id) {
+    return new ListOffsetsRequestData()
+        .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID)
+        .setTopics(
+            List.of(new ListOffsetsTopic().setName(id.topic()).setPartitions(List.of(latest(id)))));
+  }
+
+  private static CompletableFuture<Answer> answer(ApiMessage reply) {
+    ListOffsetsPartitionResponse its =
+        ((ListOffsetsResponseData) reply).topics().getFirst().partitions().getFirst();
+    Errors error = Errors.forCode(its.errorCode());
+    if (error == Errors.NONE) {
+      return CompletableFuture.completedFuture(new Whole());
+    }
+    return error == Errors.KAFKA_STORAGE_ERROR && its.offset() >= 0
+        ? CompletableFuture.completedFuture(new Torn(new EpochEnd(its.leaderEpoch(), its.offset())))
+        : failed("it answered " + error);
+  }
+
+  private static <T> CompletableFuture<T> failed(String why) {
+    return CompletableFuture.failedFuture(new IOException(why));
+  }
+}

@@ -1,0 +1,115 @@
+package io.barnabas.records.replication;
+
+import io.barnabas.control.ActiveController;
+import io.barnabas.control.FutureFailures;
+import io.barnabas.net.peers.NotSentException;
+import io.barnabas.replica.link.IsrProposals;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterPartitionRequestData;
+import org.apache.kafka.common.message.AlterPartitionRequestData.BrokerState;
+import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;
+import org.apache.kafka.common.message.AlterPartitionRequestData.TopicData;
+import org.apache.kafka.common.message.AlterPartitionResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Proposes in-sync replicas to the active controller, on this node or another one. Thread-safe. */
+public final class PeerProposals implements IsrProposals {
+  /** After this time the outcome counts as unknown, and the leader proposes again. */
+  private static final int TIMEOUT_MS = 5_000;
+
+  private final int nodeId;
+  private final ActiveController activeController;
+
+  /** Proposes nothing yet. */
+  public PeerProposals(int nodeId, ActiveController activeController) {
+    this.nodeId = nodeId;
+    this.activeController = activeController;
+  }
+
+  @Override
+  public CompletableFuture<List<IsrAnswer>> propose(long brokerEpoch, List<IsrProposal> proposals) {
+    return activeController
+        .ask(request(brokerEpoch, proposals), TIMEOUT_MS)
+        .thenApply(reply -> answers((AlterPartitionResponseData) reply, proposals))
+        .exceptionallyCompose(failure -> notCarriedOut(failure, proposals));
+  }
+
+  private static List<IsrAnswer> refused(Errors error, List<IsrProposal> proposals) {
+    return proposals.stream().map(each -> IsrAnswer.refused(error)).toList();
+  }
+
+  /**
+   * Answers with refusals if the proposals were not sent. Fails otherwise, because the outcome is
+   * unknown.
+   */
+  private static CompletableFuture<List<IsrAnswer>> notCarriedOut(
+      Throwable failure, List<IsrProposal> proposals) {
+    Throwable cause = FutureFailures.cause(failure);
+    return cause instanceof NotSentException
+        ? CompletableFuture.completedFuture(refused(Errors.NOT_CONTROLLER, proposals))
+        : CompletableFuture.failedFuture(cause);
+  }
+
+  private AlterPartitionRequestData request(long brokerEpoch, List<IsrProposal> proposals) {
+    Map<Uuid, TopicData> topics = new LinkedHashMap<>();
+    for (IsrProposal each : proposals) {
+      topics
+          .computeIfAbsent(each.id().topicId(), id -> new TopicData().setTopicId(id))
+          .partitions()
+          .add(
+              new PartitionData()
+                  .setPartitionIndex(each.id().partition())
+                  .setLeaderEpoch(each.leaderEpoch())
+                  .setPartitionEpoch(each.partitionEpoch())
+                  .setNewIsrWithEpochs(
+                      each.isr().stream()
+                          .map(
+                              m ->
+                                  new BrokerState()
+                                      .setBrokerId(m.broker())
+                                      .setBrokerEpoch(m.brokerEpoch()))
+                          .toList()));
+    }
+    return new AlterPartitionRequestData()
+        .setBrokerId(nodeId)
+        .setBrokerEpoch(brokerEpoch)
+        .setTopics(List.copyOf(topics.values()));
+  }
+
+  private record Key(Uuid topicId, int partition) {}
+
+  private static List<IsrAnswer> answers(
+      AlterPartitionResponseData reply, List<IsrProposal> proposals) {
+    if (reply.errorCode() != 0) {
+      return refused(Errors.forCode(reply.errorCode()), proposals);
+    }
+    Map<Key, IsrAnswer> byPartition = new HashMap<>();
+    reply
+        .topics()
+        .forEach(
+            topic ->
+                topic
+                    .partitions()
+                    .forEach(
+                        each ->
+                            byPartition.put(
+                                new Key(topic.topicId(), each.partitionIndex()),
+                                new IsrAnswer(
+                                    Errors.forCode(each.errorCode()),
+                                    each.leaderEpoch(),
+                                    each.isr(),
+                                    each.partitionEpoch()))));
+    return proposals.stream()
+        .map(
+            each ->
+                byPartition.getOrDefault(
+                    new Key(each.id().topicId(), each.id().partition()),
+                    IsrAnswer.refused(Errors.UNKNOWN_SERVER_ERROR)))
+        .toList();
+  }
+}

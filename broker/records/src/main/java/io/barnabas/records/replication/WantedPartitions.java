@@ -1,0 +1,38 @@
+package io.barnabas.records.replication;
+
+import io.barnabas.replica.link.LeaderConnector.FetchOrder;
+import io.barnabas.replica.link.LeaderConnector.Wanted;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The partitions that this node fetches from one leader. They outlast connections and sessions. For
+ * one fetch at a time.
+ */
+final class WantedPartitions {
+  private record Key(Uuid topicId, int partition) {
+    static Key of(TopicIdPartition id) {
+      return new Key(id.topicId(), id.partition());
+    }
+  }
+
+  private final Map<Key, Wanted> all = new LinkedHashMap<>();
+
+  void take(FetchOrder order) {
+    order.unwanted().forEach(id -> all.remove(Key.of(id)));
+    order.changed().forEach(wanted -> all.put(Key.of(wanted.id()), wanted));
+  }
+
+  Collection<Wanted> all() {
+    return all.values();
+  }
+
+  /** Null if this node does not fetch the partition from the leader. */
+  @Nullable Wanted get(Uuid topicId, int partition) {
+    return all.get(new Key(topicId, partition));
+  }
+}

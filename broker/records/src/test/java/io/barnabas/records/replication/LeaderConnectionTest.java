@@ -1,0 +1,110 @@
+package io.barnabas.records.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.replica.link.LeaderConnector.FetchOrder;
+import io.barnabas.world.Connection;
+import io.barnabas.world.Listener;
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedMachine;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.ResponseHeader;
+import org.junit.jupiter.api.Test;
+
+class LeaderConnectionTest {
+  private static final int PORT = 9092;
+  private static final int MIB = 1 << 20;
+
+  /** As long as a reply with a batch that only a raised socket.request.max.bytes allows. */
+  private static final int LONG_MIB = 150;
+
+  @Test
+  void anAnswerMayBeAsLongAsTheLongestBatch() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    RunEnd end =
+        world.run(
+            () -> {
+              SimulatedMachine leader = world.machine("n2");
+              Listener listener = leader.network().listen(new InetSocketAddress(PORT));
+              leader.threads().startVirtual("leader", () -> answer(listener));
+              InetSocketAddress address = InetSocketAddress.createUnresolved(leader.name(), PORT);
+              LeaderConnection line =
+                  new LeaderConnection(
+                      world, "test", 1, () -> Optional.of(address), PeerFetch.Bounds.DEFAULTS);
+              assertThat(line.fetch(new FetchOrder(1, List.of(), List.of(), 500))).isEmpty();
+              line.close();
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
+  }
+
+  /** Answers with an empty message and very many further bytes, which the parser ignores. */
+  private static void answer(Listener listener) {
+    try (Connection connection = listener.accept()) {
+      sayVersions(connection, request(connection));
+      RequestHeader header = request(connection);
+      ByteBuffer reply = ByteBuffer.allocate(MIB).putInt(LONG_MIB * MIB - Integer.BYTES);
+      short headVersion = ApiKeys.FETCH.responseHeaderVersion(header.apiVersion());
+      ByteBufferAccessor out = new ByteBufferAccessor(reply);
+      ObjectSerializationCache cache = new ObjectSerializationCache();
+      ResponseHeader head = new ResponseHeader(header.correlationId(), headVersion);
+      head.data().size(cache, headVersion);
+      head.data().write(out, cache, headVersion);
+      FetchResponseData nothing = new FetchResponseData();
+      nothing.size(cache, header.apiVersion());
+      nothing.write(out, cache, header.apiVersion());
+      connection.write(reply.clear());
+      for (int i = 1; i < LONG_MIB; i++) {
+        connection.write(ByteBuffer.allocate(MIB));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static RequestHeader request(Connection connection) throws IOException {
+    ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
+    fill(connection, length);
+    ByteBuffer frame = ByteBuffer.allocate(length.getInt());
+    fill(connection, frame);
+    return RequestHeader.parse(frame);
+  }
+
+  private static void sayVersions(Connection connection, RequestHeader header) throws IOException {
+    ApiVersionsResponseData versions = new ApiVersionsResponseData();
+    versions
+        .apiKeys()
+        .add(
+            new ApiVersion()
+                .setApiKey(ApiKeys.FETCH.id)
+                .setMaxVersion(ApiKeys.FETCH.latestVersion()));
+    ObjectSerializationCache cache = new ObjectSerializationCache();
+    int bytes = Integer.BYTES + versions.size(cache, header.apiVersion());
+    ByteBuffer reply = ByteBuffer.allocate(Integer.BYTES + bytes);
+    reply.putInt(bytes).putInt(header.correlationId());
+    versions.write(new ByteBufferAccessor(reply), cache, header.apiVersion());
+    connection.write(reply.flip());
+  }
+
+  private static void fill(Connection connection, ByteBuffer target) throws IOException {
+    while (target.hasRemaining()) {
+      if (connection.read(target) < 0) {
+        throw new IOException("the follower has gone");
+      }
+    }
+    target.flip();
+  }
+}

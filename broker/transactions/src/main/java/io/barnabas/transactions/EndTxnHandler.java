@@ -1,0 +1,73 @@
+package io.barnabas.transactions;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.coordinator.Producer;
+import io.barnabas.coordinator.transaction.ProducerAnswer;
+import io.barnabas.net.Call;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * EndTxn, versions 0 to 5: commits or aborts a transaction. Answered when that is decided for good.
+ * The markers are written after that.
+ *
+ * <ul>
+ *   <li>1: a throttle time
+ *   <li>2: PRODUCER_FENCED may be answered
+ *   <li>3: compact encoding
+ *   <li>4: TRANSACTION_ABORTABLE may be answered
+ *   <li>5: the answer has the producer's next epoch, so that each transaction has its own (KIP-890)
+ * </ul>
+ */
+final class EndTxnHandler extends Handler<EndTxnRequestData> {
+  private static final int FIRST_WITH_FENCED = 2;
+  private static final int FIRST_WITH_EPOCH = 5;
+
+  private final Transactions transactions;
+
+  EndTxnHandler(Transactions transactions) {
+    super(ApiKeys.END_TXN, 0, 5);
+    this.transactions = transactions;
+  }
+
+  @Override
+  public void handle(EndTxnRequestData request, Call call) {
+    String id = request.transactionalId();
+    boolean hasEpoch = call.version() >= FIRST_WITH_EPOCH;
+    if (!call.access().allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id)) {
+      call.answer(
+          answer(
+              ProducerAnswer.refusal(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED),
+              call.version()));
+    } else if (id.isEmpty()) {
+      call.answer(answer(ProducerAnswer.refusal(Errors.INVALID_REQUEST), call.version()));
+    } else {
+      Futures.answer(
+          call,
+          transactions.end(
+              id,
+              new Producer(request.producerId(), request.producerEpoch()),
+              request.committed(),
+              Transactions.clientVersion(hasEpoch)),
+          decided -> answer(decided, call.version()),
+          error -> answer(ProducerAnswer.refusal(error), call.version()));
+    }
+  }
+
+  private static EndTxnResponseData answer(ProducerAnswer decided, short version) {
+    EndTxnResponseData answer =
+        new EndTxnResponseData()
+            .setErrorCode(
+                Transactions.forClient(decided.error(), version >= FIRST_WITH_FENCED).code());
+    return version < FIRST_WITH_EPOCH
+        ? answer
+        : answer
+            .setProducerId(decided.producer().id())
+            .setProducerEpoch(decided.producer().epoch());
+  }
+}

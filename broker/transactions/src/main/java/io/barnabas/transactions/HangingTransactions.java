@@ -1,0 +1,247 @@
+package io.barnabas.transactions;
+
+import io.barnabas.log.partition.TransactionEnd;
+import io.barnabas.log.producer.IdleTransaction;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.Clock;
+import io.barnabas.world.World;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Aborts transactions in the partitions that this node leads if no coordinator knows them. Nothing
+ * else would ever end them, and consumers of committed records would wait for ever.
+ *
+ * <p>A transaction counts as unknown if its producer has been silent for longer than any
+ * transaction may be open, and no coordinator knows it in two checks, a minute apart. No
+ * coordinator may change between the checks. So a node that has just lost its role as coordinator,
+ * and does not know that yet, causes no abort. A cluster without {@code __transaction_state} has no
+ * coordinators, so all its open transactions are unknown.
+ */
+public final class HangingTransactions implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HangingTransactions.class);
+  private static final int NO_EPOCH = -1;
+  private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** An open transaction in a partition. */
+  private record Suspect(TopicIdPartition partition, long producerId, long firstOffset) {}
+
+  private final World world;
+  private final Replicas replicas;
+  private final Supplier<ClusterImage> images;
+  private final KnownTransactions known;
+  private final BiFunction<Replica, TransactionEnd, CompletableFuture<?>> ender;
+  private final long maxTimeoutMs;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  private Clock.@Nullable Timer timer;
+  private boolean closed;
+
+  // Only the checking thread uses these.
+  private Set<Suspect> unknown = Set.of();
+  private Optional<Map<Integer, Integer>> coordinators = Optional.empty();
+
+  private HangingTransactions(
+      World world, Replicas replicas, Supplier<ClusterImage> images, Coordinators coordinators) {
+    this.world = world;
+    this.replicas = replicas;
+    this.images = images;
+    known = coordinators.known();
+    ender = coordinators.ender();
+    maxTimeoutMs = coordinators.maxTimeoutMs();
+  }
+
+  /**
+   * How transactions are found and ended.
+   *
+   * @param ender starts to write the marker of a transaction, and tells when it is replicated. Must
+   *     not wait
+   * @param maxTimeoutMs no transaction is open for longer (transaction.max.timeout.ms)
+   */
+  public record Coordinators(
+      KnownTransactions known,
+      BiFunction<Replica, TransactionEnd, CompletableFuture<?>> ender,
+      long maxTimeoutMs) {}
+
+  /** Looks for the first time after a minute. */
+  public static HangingTransactions start(
+      World world, Replicas replicas, Supplier<ClusterImage> images, Coordinators coordinators) {
+    HangingTransactions started = new HangingTransactions(world, replicas, images, coordinators);
+    started.schedule();
+    return started;
+  }
+
+  private void schedule() {
+    lock.lock();
+    try {
+      if (!closed) {
+        timer =
+            world
+                .clock()
+                .schedule(
+                    INTERVAL_NANOS,
+                    () -> world.threads().startVirtual("hanging-transactions", this::run));
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void run() {
+    try {
+      look();
+    } catch (CompletionException e) {
+      LOG.warn(
+          "Silent transactions stay open, because not all coordinators answer: {}",
+          String.valueOf(e.getCause()));
+      forget();
+    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+      LOG.error("A defect: hanging transactions are not found now", e);
+      forget();
+    } finally {
+      schedule();
+    }
+  }
+
+  private void forget() {
+    unknown = Set.of();
+  }
+
+  private void look() {
+    Map<Suspect, Supplier<CompletableFuture<?>>> suspects = suspects();
+    Optional<Map<Integer, Integer>> before = coordinators();
+    if (suspects.isEmpty() || before.isEmpty()) {
+      forget();
+      return;
+    }
+    Set<Long> producers =
+        suspects.keySet().stream().map(Suspect::producerId).collect(Collectors.toSet());
+    Map<Long, Set<TopicPartition>> found = known.of(producers).join();
+    boolean isSure = before.equals(coordinators()) && before.equals(coordinators);
+    Set<Suspect> stillUnknown = new HashSet<>();
+    suspects.forEach(
+        (suspect, end) -> {
+          TopicPartition partition = suspect.partition().topicPartition();
+          if (found.getOrDefault(suspect.producerId(), Set.of()).contains(partition)) {
+            return;
+          }
+          if (isSure && unknown.contains(suspect)) {
+            end(suspect, end);
+          } else {
+            stillUnknown.add(suspect);
+          }
+        });
+    unknown = stillUnknown;
+    coordinators = before;
+  }
+
+  private static void end(Suspect suspect, Supplier<CompletableFuture<?>> end) {
+    try {
+      var _ = end.get().whenComplete((_, failure) -> report(suspect, failure));
+    } catch (ApiException e) {
+      report(suspect, e);
+    }
+  }
+
+  private static void report(Suspect suspect, @Nullable Throwable failure) {
+    if (failure == null) {
+      LOG.warn(
+          "The transaction of producer {}, open in {} since offset {}, was aborted: no coordinator"
+              + " knows it",
+          suspect.producerId(),
+          suspect.partition().topicPartition(),
+          suspect.firstOffset());
+    } else {
+      LOG.info(
+          "The transaction of producer {}, open in {} since offset {}, may still hang. Its abort"
+              + " ended with {}",
+          suspect.producerId(),
+          suspect.partition().topicPartition(),
+          suspect.firstOffset(),
+          Errors.forException(failure));
+    }
+  }
+
+  /** The transactions that may hang, each with the action that aborts it. */
+  private Map<Suspect, Supplier<CompletableFuture<?>>> suspects() {
+    Map<Suspect, Supplier<CompletableFuture<?>>> suspects = new HashMap<>();
+    for (Replica replica : replicas.all()) {
+      if (replica.isLeader() && replica.lastStableOffset() < replica.highWatermark()) {
+        for (IdleTransaction silent : replica.log().silentTransactions(maxTimeoutMs)) {
+          suspects.put(
+              new Suspect(replica.id(), silent.producerId(), silent.firstOffset()),
+              () -> ender.apply(replica, abort(silent)));
+        }
+      }
+    }
+    return suspects;
+  }
+
+  /**
+   * The abort marker, with the epoch of the transaction's records, as an administrator would write
+   * it.
+   */
+  private static TransactionEnd abort(IdleTransaction silent) {
+    return new TransactionEnd(
+        silent.producerId(),
+        silent.producerEpoch(),
+        silent.coordinatorEpoch(),
+        false,
+        1,
+        Optional.of(silent.guard()));
+  }
+
+  /** The leader epochs of all partitions that coordinate; empty if one has no leader. */
+  private Optional<Map<Integer, Integer>> coordinators() {
+    Map<Integer, Integer> epochs = new HashMap<>();
+    images
+        .get()
+        .topicByName(Topic.TRANSACTION_STATE_TOPIC_NAME)
+        .ifPresent(
+            topic ->
+                topic
+                    .partitions()
+                    .forEach((number, partition) -> epochs.put(number, epochOf(partition))));
+    return epochs.containsValue(NO_EPOCH) ? Optional.empty() : Optional.of(epochs);
+  }
+
+  private static int epochOf(PartitionImage partition) {
+    return partition.leader() == PartitionImage.NO_LEADER ? NO_EPOCH : partition.leaderEpoch();
+  }
+
+  /** Ends the checks. */
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      closed = true;
+      if (timer != null) {
+        timer.cancel();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

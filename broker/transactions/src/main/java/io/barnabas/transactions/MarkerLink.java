@@ -1,0 +1,68 @@
+package io.barnabas.transactions;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.coordinator.transaction.MarkerQueues;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** Sends markers to the leaders of partitions, on this node and on others. */
+final class MarkerLink implements MarkerQueues.Brokers {
+  /** The beginning of the client id with which coordinators send their markers. */
+  static final String CLIENT_ID = "barnabas-markers-";
+
+  private static final short VERSION = 2;
+
+  /** A little longer than the leaders' own time limit. */
+  private static final int TIMEOUT_MS = WriteTxnMarkersHandler.TIMEOUT_MS + 5_000;
+
+  /** Each try that a hung disk holds beyond its time limit keeps a thread. */
+  private static final int MOST_APPENDERS = 4;
+
+  private final Semaphore appenders = new Semaphore(MOST_APPENDERS);
+  private final World world;
+  private final int nodeId;
+  private final InternalClient.Brokers brokers;
+
+  MarkerLink(World world, int nodeId, InternalClient.Brokers brokers) {
+    this.world = world;
+    this.nodeId = nodeId;
+    this.brokers = brokers;
+  }
+
+  @Override
+  public CompletableFuture<WriteTxnMarkersResponseData> write(
+      int broker, WriteTxnMarkersRequestData request) {
+    return (broker == nodeId ? writeHere(request) : send(broker, request))
+        .thenApply(WriteTxnMarkersResponseData.class::cast);
+  }
+
+  private CompletableFuture<ApiMessage> send(int broker, WriteTxnMarkersRequestData request) {
+    return brokers.send(broker, ApiKeys.WRITE_TXN_MARKERS, VERSION, request, TIMEOUT_MS);
+  }
+
+  /**
+   * An append waits for a hung disk. The caller may be the thread of another disk, which has just
+   * acknowledged the previous markers.
+   */
+  private CompletableFuture<ApiMessage> writeHere(WriteTxnMarkersRequestData request) {
+    if (!appenders.tryAcquire()) {
+      return CompletableFuture.failedFuture(new IOException("Earlier markers wait for a disk"));
+    }
+    CompletableFuture<CompletableFuture<ApiMessage>> appended = new CompletableFuture<>();
+    Runnable append =
+        () -> {
+          CompletableFuture<ApiMessage> answer = send(nodeId, request);
+          appenders.release();
+          appended.complete(answer);
+        };
+    world.threads().startVirtual("markers", append);
+    return Futures.within(world, TIMEOUT_MS, appended.thenCompose(answer -> answer));
+  }
+}

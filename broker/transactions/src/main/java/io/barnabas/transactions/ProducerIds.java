@@ -1,0 +1,183 @@
+package io.barnabas.transactions;
+
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.cluster.AllocateProducerIds;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.message.AllocateProducerIdsRequestData;
+import org.apache.kafka.common.message.AllocateProducerIdsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands out producer ids that are unique in the cluster. They come from blocks that the controller
+ * allocates. Asks for the next block well before the present one runs out. Thread-safe; never
+ * waits.
+ */
+final class ProducerIds {
+  private static final Logger LOG = LoggerFactory.getLogger(ProducerIds.class);
+
+  /** The most requests that wait for a block. Further producers must ask again. */
+  private static final int MAX_WAITING = 10_000;
+
+  /** A tenth of a block. */
+  private static final long LOW = AllocateProducerIds.BLOCK_LENGTH / 10;
+
+  private static final long NOT_REGISTERED = -1;
+
+  private record Range(long next, long end) {
+    long left() {
+      return end - next;
+    }
+  }
+
+  private record Given(Consumer<OptionalLong> asker, OptionalLong id) {}
+
+  private final Supplier<CompletableFuture<AllocateProducerIds.Block>> allocation;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Queue<Consumer<OptionalLong>> waiting = new ArrayDeque<>();
+  private Range current = new Range(0, 0);
+  private @Nullable Range following;
+  private boolean allocating;
+
+  /** The end of the newest block. Ids below it may have been given out. */
+  private long endId;
+
+  /**
+   * Has no ids yet.
+   *
+   * @param allocation asks the controller for a block; must not wait
+   */
+  ProducerIds(Supplier<CompletableFuture<AllocateProducerIds.Block>> allocation) {
+    this.allocation = allocation;
+  }
+
+  /**
+   * Gives an id, at once on the caller or later on another thread; an empty one if the controller
+   * gives none now.
+   */
+  void next(Consumer<OptionalLong> asker) {
+    List<Given> given = new ArrayList<>(1);
+    boolean allocate;
+    lock.lock();
+    try {
+      if (waiting.size() >= MAX_WAITING) {
+        given.add(new Given(asker, OptionalLong.empty()));
+      } else {
+        waiting.add(asker);
+        giveTo(given);
+      }
+      allocate = mustAllocate();
+    } finally {
+      lock.unlock();
+    }
+    given.forEach(g -> g.asker().accept(g.id()));
+    if (allocate) {
+      allocate();
+    }
+  }
+
+  /** The same as {@link #next(Consumer)}. Fails with COORDINATOR_LOAD_IN_PROGRESS. */
+  CompletableFuture<Long> next() {
+    CompletableFuture<Long> next = new CompletableFuture<>();
+    next(
+        id -> {
+          if (id.isPresent()) {
+            next.complete(id.getAsLong());
+          } else {
+            next.completeExceptionally(
+                new CoordinatorLoadInProgressException("The controller gives no producer ids now"));
+          }
+        });
+    return next;
+  }
+
+  /** Ids from the blocks that the active controller gives this node. */
+  static ProducerIds of(int nodeId, Supplier<ClusterImage> images, InternalClient client) {
+    return new ProducerIds(
+        () -> {
+          MetadataRecord.BrokerImage self = images.get().brokers().get(nodeId);
+          return client
+              .sendToController(
+                  new AllocateProducerIdsRequestData()
+                      .setBrokerId(nodeId)
+                      .setBrokerEpoch(self == null ? NOT_REGISTERED : self.epoch()))
+              .thenApply(answer -> block((AllocateProducerIdsResponseData) answer));
+        });
+  }
+
+  private static AllocateProducerIds.Block block(AllocateProducerIdsResponseData answer) {
+    Errors error = Errors.forCode(answer.errorCode());
+    Optional<String> why = error == Errors.NONE ? Optional.empty() : Optional.of(error.message());
+    return new AllocateProducerIds.Block(
+        error, why, answer.producerIdStart(), answer.producerIdLen());
+  }
+
+  /** Gives ids to the waiting requests in their order, until the ids run out. */
+  private void giveTo(List<Given> given) {
+    while (!waiting.isEmpty()) {
+      if (current.left() == 0) {
+        if (following == null) {
+          return;
+        }
+        current = following;
+        following = null;
+      }
+      given.add(new Given(waiting.remove(), OptionalLong.of(current.next())));
+      current = new Range(current.next() + 1, current.end());
+    }
+  }
+
+  private boolean mustAllocate() {
+    boolean must = !allocating && following == null && current.left() <= LOW;
+    allocating |= must;
+    return must;
+  }
+
+  private void allocate() {
+    var _ = allocation.get().whenComplete(this::allocated);
+  }
+
+  private void allocated(AllocateProducerIds.@Nullable Block block, @Nullable Throwable failure) {
+    List<Given> given = new ArrayList<>();
+    boolean isGood;
+    boolean more;
+    lock.lock();
+    try {
+      allocating = false;
+      isGood = block != null && block.error() == Errors.NONE && block.firstId() >= endId;
+      if (block != null && isGood) {
+        endId = block.firstId() + block.length();
+        following = new Range(block.firstId(), endId);
+        giveTo(given);
+        more = mustAllocate();
+      } else {
+        waiting.forEach(asker -> given.add(new Given(asker, OptionalLong.empty())));
+        waiting.clear();
+        more = false;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (!isGood) {
+      LOG.warn("The controller gave no new producer ids: {}", block == null ? failure : block);
+    }
+    given.forEach(g -> g.asker().accept(g.id()));
+    if (more) {
+      allocate();
+    }
+  }
+}

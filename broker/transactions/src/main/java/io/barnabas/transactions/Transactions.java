@@ -1,0 +1,118 @@
+package io.barnabas.transactions;
+
+import io.barnabas.coordinator.Producer;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.coordinator.transaction.ProducerAnswer;
+import io.barnabas.coordinator.transaction.TransactionCommand;
+import io.barnabas.coordinator.transaction.TransactionsState;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.TransactionTopic;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The handlers' access to the coordinator of transactions.
+ *
+ * @param images gives the newest image, at once
+ * @param producerIds has ids for producers that need a new one
+ */
+record Transactions(
+    Supplier<ClusterImage> images,
+    Coordinator<TransactionsState, TransactionCommand> coordinator,
+    ProducerIds producerIds) {
+  /** As {@link TransactionCommand.Initialise}. */
+  CompletableFuture<ProducerAnswer> initialise(String id, int timeoutMs, Optional<Producer> has) {
+    return submitWithProducerId(
+        newId -> new TransactionCommand.Initialise(id, timeoutMs, has, newId));
+  }
+
+  /** As {@link TransactionCommand.End}. */
+  CompletableFuture<ProducerAnswer> end(
+      String id, Producer producer, boolean commits, int clientVersion) {
+    return submitWithProducerId(
+        newId -> new TransactionCommand.End(id, producer, commits, (short) clientVersion, newId));
+  }
+
+  /**
+   * Draws a new producer id only if the coordinator asks for one. Few commands need it, and an
+   * unused id is lost.
+   */
+  private CompletableFuture<ProducerAnswer> submitWithProducerId(
+      Function<OptionalLong, TransactionCommand> command) {
+    return this.<ProducerAnswer>submit(command.apply(OptionalLong.empty()))
+        .thenCompose(
+            answer ->
+                answer.needsProducerId()
+                    ? producerIds
+                        .next()
+                        .thenCompose(newId -> submit(command.apply(OptionalLong.of(newId))))
+                    : CompletableFuture.completedFuture(answer));
+  }
+
+  /**
+   * Submits a command to the coordinator.
+   *
+   * @return fails as {@link Coordinator#submit}
+   */
+  <A> CompletableFuture<A> submit(TransactionCommand command) {
+    return isServed()
+        ? coordinator.submit(command.id(), command)
+        : CompletableFuture.failedFuture(notCoordinator());
+  }
+
+  /**
+   * Looks at the partition that coordinates a transactional id.
+   *
+   * @throws org.apache.kafka.common.errors.ApiException as {@link Coordinator#read}
+   */
+  <R> R read(String id, Function<TransactionsState, R> reader) {
+    if (!isServed()) {
+      throw notCoordinator();
+    }
+    return coordinator.read(id, reader);
+  }
+
+  /**
+   * Looks at all partitions that this node coordinates.
+   *
+   * @throws org.apache.kafka.common.errors.ApiException as {@link Coordinator#readAll}
+   */
+  <R> List<R> readAll(Function<TransactionsState, R> reader) {
+    return isServed() ? coordinator.readAll(reader) : List.of();
+  }
+
+  /** A topic that would forget transactions is replaced before they begin. */
+  private boolean isServed() {
+    return TransactionTopic.find(images.get()).isPresent();
+  }
+
+  private static NotCoordinatorException notCoordinator() {
+    return new NotCoordinatorException("This node coordinates no transactions");
+  }
+
+  /** The {@code transaction.version} of a client, as the version of its request tells. */
+  static int clientVersion(boolean hasOwnEpochs) {
+    return hasOwnEpochs ? 2 : 0;
+  }
+
+  /**
+   * The error for a client.
+   *
+   * @param knowsFenced whether the client knows PRODUCER_FENCED; older clients get
+   *     INVALID_PRODUCER_EPOCH
+   */
+  static Errors forClient(Errors error, boolean knowsFenced) {
+    return switch (error) {
+      case PRODUCER_FENCED -> knowsFenced ? error : Errors.INVALID_PRODUCER_EPOCH;
+      // The transaction has too many partitions for one record.
+      case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> Errors.UNKNOWN_SERVER_ERROR;
+      default -> error;
+    };
+  }
+}

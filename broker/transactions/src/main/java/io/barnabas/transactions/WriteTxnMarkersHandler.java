@@ -1,0 +1,176 @@
+package io.barnabas.transactions;
+
+import io.barnabas.api.Countdown;
+import io.barnabas.api.Handler;
+import io.barnabas.control.FutureFailures;
+import io.barnabas.log.partition.TransactionEnd;
+import io.barnabas.net.Call;
+import io.barnabas.replica.AppendListener;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerPartitionResult;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * WriteTxnMarkers, versions 1 and 2: ends transactions in partitions. Coordinators send it.
+ * Administrators send it to abort a hanging transaction. Answers when all replicas in sync have the
+ * markers, or REQUEST_TIMED_OUT for markers that take longer than half a minute.
+ *
+ * <ul>
+ *   <li>2: the transaction.version; from 2 on a marker's epoch is above that of its transaction,
+ *       and a late marker is INVALID_PRODUCER_EPOCH (KIP-1228)
+ * </ul>
+ *
+ * The coordinator of groups writes the markers of {@code __consumer_offsets}, as the offsets of the
+ * transaction begin to count with them. Other internal topics are INVALID_TOPIC_EXCEPTION. A marker
+ * without a producer is INVALID_REQUEST.
+ */
+final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
+  /** How long the replication of a marker may take. */
+  static final int TIMEOUT_MS = 30_000;
+
+  private final World world;
+  private final Replicas replicas;
+  private final OffsetMarkers offsets;
+
+  WriteTxnMarkersHandler(World world, Replicas replicas, OffsetMarkers offsets) {
+    super(ApiKeys.WRITE_TXN_MARKERS, 1, 2);
+    this.world = world;
+    this.replicas = replicas;
+    this.offsets = offsets;
+  }
+
+  @Override
+  public void handle(WriteTxnMarkersRequestData request, Call call) {
+    boolean isAdministrator =
+        call.access().shows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    if (!isAdministrator && !call.access().allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
+      call.answer(
+          new WriteTxnMarkersRequest.Builder(request)
+              .build(call.version())
+              .getErrorResponse(0, Errors.CLUSTER_AUTHORIZATION_FAILED.exception())
+              .data());
+      return;
+    }
+    WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
+    long deadlineNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+    List<Writing> all = new ArrayList<>();
+    Countdown countdown =
+        new Countdown(
+            () -> {
+              all.forEach(Writing::settle);
+              call.answer(response);
+            });
+    for (WritableTxnMarker marker : request.markers()) {
+      WritableTxnMarkerResult answered =
+          new WritableTxnMarkerResult().setProducerId(marker.producerId());
+      response.markers().add(answered);
+      for (WritableTxnMarkerTopic topic : marker.topics()) {
+        WritableTxnMarkerTopicResult ofTopic =
+            new WritableTxnMarkerTopicResult().setName(topic.name());
+        answered.topics().add(ofTopic);
+        for (int partition : topic.partitionIndexes()) {
+          Writing writing = new Writing(partition, countdown);
+          all.add(writing);
+          ofTopic.partitions().add(writing.result);
+          countdown.add();
+          if (world.clock().nanoTime() - deadlineNanos < 0) {
+            write(new TopicPartition(topic.name(), partition), marker, writing);
+          } else {
+            // A hung disk has held this request. The coordinator may have sent the marker again.
+            // By now it could end the next transaction of a producer that keeps its epoch.
+            writing.accept(Errors.REQUEST_TIMED_OUT);
+          }
+        }
+      }
+    }
+    countdown.start(world.clock(), TIMEOUT_MS);
+  }
+
+  private void write(TopicPartition partition, WritableTxnMarker marker, Writing writing) {
+    TransactionEnd end =
+        new TransactionEnd(
+            marker.producerId(),
+            marker.producerEpoch(),
+            marker.coordinatorEpoch(),
+            marker.transactionResult(),
+            marker.transactionVersion());
+    try {
+      if (marker.producerId() < 0 || marker.producerEpoch() < 0) {
+        throw new InvalidRequestException("A marker needs the id and the epoch of a producer");
+      }
+      Replica replica = replicas.require(partition);
+      if (partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+        var _ =
+            offsets
+                .write(partition.partition(), end)
+                .whenComplete((done, failure) -> writing.accept(error(failure)));
+      } else if (Topic.isInternal(partition.topic())) {
+        throw new InvalidTopicException("There are no transactions in " + partition.topic());
+      } else {
+        replica.endTransaction(end, OptionalInt.empty()).whenAcknowledged(writing);
+      }
+    } catch (ApiException e) {
+      writing.accept(Errors.forException(e));
+    }
+  }
+
+  /** The coordinator of transactions knows the errors of partitions, not those of groups. */
+  private static Errors error(@Nullable Throwable failure) {
+    Errors error = failure == null ? Errors.NONE : FutureFailures.error(failure);
+    return switch (error) {
+      case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS ->
+          Errors.NOT_LEADER_OR_FOLLOWER;
+      default -> error;
+    };
+  }
+
+  /** One marker in one partition. Any thread may set its outcome. */
+  private static final class Writing implements AppendListener {
+    private final WritableTxnMarkerPartitionResult result;
+    private final Countdown countdown;
+    private volatile Errors outcome = Errors.REQUEST_TIMED_OUT;
+
+    Writing(int partition, Countdown countdown) {
+      result = new WritableTxnMarkerPartitionResult().setPartitionIndex(partition);
+      this.countdown = countdown;
+    }
+
+    @Override
+    public void accept(Errors error) {
+      outcome = error;
+      countdown.done();
+    }
+
+    @Override
+    public boolean hasGivenUp() {
+      return countdown.isOver();
+    }
+
+    void settle() {
+      result.setErrorCode(outcome.code());
+    }
+  }
+}
