@@ -31,7 +31,7 @@ public final class ErrorMessages {
       case AdminException e -> text;
       case UnknownTopicOrPartitionException e -> "There is no such topic or partition.";
       case TimeoutException e ->
-          sentence("The cluster did not answer in time: " + text)
+          sentence("The cluster did not respond in time: " + text)
               + " See 'barnabas cluster status'.";
       case SslAuthenticationException e -> failedHandshake(e);
       case ApiException e -> sentence(text.strip().replaceAll("\\.$", "") + code(e));

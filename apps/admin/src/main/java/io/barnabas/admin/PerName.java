@@ -47,7 +47,7 @@ public final class PerName {
     then.run();
     if (!failures.isEmpty()) {
       String lines = String.join("\n", failures);
-      // The advice about missing rights follows from the cause.
+      // The advice about missing ACLs follows from the cause.
       throw refusals.isEmpty()
           ? new AdminException(lines)
           : new AdminException(lines, refusals.getFirst());

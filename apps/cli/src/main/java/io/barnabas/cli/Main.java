@@ -6,8 +6,7 @@ import java.util.Optional;
 
 /**
  * The program's entry. A plain {@code start} runs without the command line library. The library's
- * classes are too old for the JVM's cache, and loading them would take longer than starting the
- * node.
+ * classes are too old for the AOT cache, and loading them would take longer than starting the node.
  */
 public final class Main {
   private static final int FAILURE = 1;

@@ -11,8 +11,8 @@ import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Says which rights a command needs, after the access rules have refused it. Kafka's errors name
- * only the kind of the resource.
+ * Says which operations a command needs, after the ACLs have refused it. Kafka's errors name only
+ * the kind of the resource.
  */
 final class MissingRights {
   /** The kinds of resources. A kind's name is also the label of the arguments that name one. */
@@ -38,7 +38,7 @@ final class MissingRights {
 
   private MissingRights() {}
 
-  /** Lines to follow the failure's sentence; empty if the access rules did not cause it. */
+  /** Lines to follow the failure's sentence; empty if the ACLs did not cause it. */
   static String advice(CommandSpec command, Throwable failure) {
     Optional<Throwable> refusal =
         Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
@@ -159,9 +159,9 @@ final class MissingRights {
                 operation ->
                     "'barnabas acls test --user NAME --%s %s'".formatted(options, operation))
             .collect(Collectors.joining(" and "));
-    return "\nThe command needs the %s %s on %s.\nAn administrator sees which rule decides with %s."
+    return "\nThe command needs the %s %s on %s.\nAn administrator sees which ACL decides with %s."
         .formatted(
-            need.operations().size() == 1 ? "right" : "rights",
+            need.operations().size() == 1 ? "operation" : "operations",
             String.join(" and ", need.operations()),
             resource,
             tests);

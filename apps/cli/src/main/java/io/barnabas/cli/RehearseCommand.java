@@ -22,12 +22,12 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code barnabas rehearse} runs once what a kind of process does. The JVM learns from this run
- * which classes belong into its cache. The launcher runs this command on first use.
+ * which classes belong into its AOT cache. The launcher runs this command on first use.
  */
 @Command(
     name = "rehearse",
     hidden = true,
-    description = "Run each command once, to fill the JVM's cache.")
+    description = "Run each command once, to train the AOT cache.")
 final class RehearseCommand implements Callable<Integer> {
   private static final int CLUSTER_SIZE = 2;
   private static final int PAGE_PART_BYTES = 64 * 1024;
@@ -157,7 +157,7 @@ final class RehearseCommand implements Callable<Integer> {
               "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:" + ports[id - 1],
               "controller.quorum.voters=" + String.join(",", voters),
               "log.dirs=" + directory.resolve("node" + id));
-      // The nodes start at the same time, because founding the cluster needs both.
+      // The nodes start at the same time, because bootstrapping the quorum needs both.
       started.add(CompletableFuture.supplyAsync(() -> ForegroundNode.start(settings).node()));
     }
     try {

@@ -51,7 +51,8 @@ class CommandsTest {
   @Test
   void argumentsThatCannotBeAreWrongUsage() {
     assertThat(Commands.run("consume", "t", "--from", "nowhere")).isEqualTo(2);
-    assertThat(err()).contains("'nowhere' is no place to begin", "See barnabas consume --help.");
+    assertThat(err())
+        .contains("'nowhere' is not a position in a log", "See barnabas consume --help.");
     err.reset();
     assertThat(Commands.run("topics", "list", "-b", "foo")).isEqualTo(2);
     assertThat(err()).startsWith("The address 'foo' is not like host:port.");

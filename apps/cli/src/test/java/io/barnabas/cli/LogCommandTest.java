@@ -151,14 +151,14 @@ class LogCommandTest {
   @Test
   void verifyChecksTheJournal() throws IOException {
     List<Path> journal = leaveAJournal();
-    assertThat(run(0, "verify", directory).getLast()).endsWith("nothing is damaged.");
+    assertThat(run(0, "verify", directory).getLast()).endsWith("nothing is corrupt.");
     byte[] bytes = Files.readAllBytes(journal.getFirst());
     bytes[4096 + 70] ^= 1;
     Files.write(journal.getFirst(), bytes);
     for (Path named : List.of(directory, journal.getLast())) {
       List<String> lines = run(1, "verify", named);
       assertThat(lines.getFirst()).isEqualTo(directory + "/journal.*: round 2 is missing");
-      assertThat(lines.getLast()).endsWith("1 place damaged.");
+      assertThat(lines.getLast()).endsWith("1 place corrupt.");
     }
     for (Path file : journal) {
       Files.delete(file);
@@ -253,7 +253,7 @@ class LogCommandTest {
     assertThat(run(0, "verify", directory))
         .singleElement()
         .asString()
-        .matches("\\d+ files with 3 batches, 4 records, .* of batches: nothing is damaged\\.");
+        .matches("\\d+ files with 3 batches, 4 records, .* of batches: nothing is corrupt\\.");
   }
 
   @Test
@@ -268,14 +268,14 @@ class LogCommandTest {
         .startsWith(log + ": at byte 0 is a batch that does not match its checksum, ");
     List<String> dumped = run(1, "dump", log);
     assertThat(dumped).hasSize(2);
-    assertThat(dumped.getFirst()).startsWith("DAMAGED: at byte 0 is a batch that");
+    assertThat(dumped.getFirst()).startsWith("CORRUPT: at byte 0 is a batch that");
     assertThat(dumped.getLast()).startsWith("offsets 1 to 2 at byte ");
     assertThat(run(1, "verify", "--json", log))
         .anyMatch(line -> line.contains("\"type\":\"damage\",\"position\":0,"))
         .last()
         .asString()
         .startsWith("{\"type\":\"totals\",");
-    assertThat(run(1, "offsets", log)).last().asString().startsWith("1 place damaged");
+    assertThat(run(1, "offsets", log)).last().asString().startsWith("1 place corrupt");
   }
 
   @Test
@@ -308,6 +308,7 @@ class LogCommandTest {
     assertThat(refused(1, "offsets", empty))
         .isEqualTo("There are no files of a log in %s.".formatted(empty));
     assertThat(refused(2, "dump")).contains("See barnabas log dump --help.");
-    assertThat(refused(2, "offsets", "--time", "soon", directory)).startsWith("'soon' is no time");
+    assertThat(refused(2, "offsets", "--time", "soon", directory))
+        .startsWith("'soon' is not a time");
   }
 }

@@ -86,19 +86,19 @@ class MembershipCommandsTest {
 
   @Test
   void aControllerGetsAVoteLosesItAndIsForgotten() {
-    assertThat(terminal.errors(1, "cluster add-controller 7")).contains("Node 7 does not follow");
+    assertThat(terminal.errors(1, "cluster add-controller 7"))
+        .contains("Node 7 is not an observer");
     // The node registers as a controller apart from its registration as a broker.
-    terminal.await("cluster add-controller 2", "Node 2 has a vote now.\n"::equals);
+    terminal.await("cluster add-controller 2", "Node 2 is a voter now.\n"::equals);
     terminal.await("cluster add-controller 2 --json", "{\"node\":2,\"changed\":false}\n"::equals);
     terminal.await("cluster ready-to-stop 2", why -> why.contains("2 of the 2 controllers must"));
     assertThat(terminal.output("cluster remove-controller 2"))
-        .isEqualTo("Node 2 has no vote any more.\nThe quorum has 1 voter, and none may fail.\n");
+        .isEqualTo("Node 2 is not a voter any more.\nThe quorum has 1 voter, and none may fail.\n");
     terminal.await("cluster ready-to-stop 2", "Node 2 may be stopped now.\n"::equals);
     assertThat(terminal.errors(1, "cluster unregister 2")).contains("Node 2 runs.");
     stop(2);
     terminal.await("cluster status", status -> status.contains("fenced"));
-    assertThat(terminal.output("cluster unregister 2"))
-        .isEqualTo("The cluster has forgotten node 2.\n");
+    assertThat(terminal.output("cluster unregister 2")).isEqualTo("Node 2 is unregistered.\n");
     terminal.await("cluster status", status -> status.contains(" 1 node,"));
   }
 
@@ -114,7 +114,7 @@ class MembershipCommandsTest {
   @Test
   void aRunningControllerIsNotUnregistered() throws Exception {
     stop(2);
-    terminal.await("cluster unregister 2", "The cluster has forgotten node 2.\n"::equals);
+    terminal.await("cluster unregister 2", "Node 2 is unregistered.\n"::equals);
     start(2, "controller");
     assertThat(terminal.errors(1, "cluster unregister 2")).contains("Node 2 runs");
   }
@@ -130,8 +130,7 @@ class MembershipCommandsTest {
     stop(2);
     terminal.await("cluster status", status -> status.contains("fenced"));
     changeReplicas(1);
-    assertThat(terminal.output("cluster remove-broker 2"))
-        .endsWith("The cluster has forgotten node 2.\n");
+    assertThat(terminal.output("cluster remove-broker 2")).endsWith("Node 2 is unregistered.\n");
   }
 
   /** A command may ask any node, so each node must know the last change first. */

@@ -143,7 +143,8 @@ class OperatorCommandsTest {
     assertThat(admin.errors(2, "quotas set producer_byte_rate=1")).contains("Say for which");
     assertThat(admin.errors(2, "quotas set --user a --default-user producer_byte_rate=1"))
         .contains("not both");
-    assertThat(admin.errors(2, "quotas set --user a request_percentage=NaN")).contains("no number");
+    assertThat(admin.errors(2, "quotas set --user a request_percentage=NaN"))
+        .contains("not a number");
     assertThat(admin.errors(1, "quotas set --user a speed=1")).contains("speed");
   }
 
@@ -156,8 +157,8 @@ class OperatorCommandsTest {
     assertThat(admin.output("tokens list"))
         .contains(id + "  alice  scheduler")
         .doesNotContain(hmac);
-    assertThat(alice.output("tokens renew " + id)).startsWith("The token " + id + " ends at ");
-    assertThat(admin.output("tokens expire " + id)).startsWith("The token " + id + " ended at ");
+    assertThat(alice.output("tokens renew " + id)).startsWith("The token " + id + " expires at ");
+    assertThat(admin.output("tokens expire " + id)).startsWith("The token " + id + " expired at ");
     assertThat(alice.errors(1, "tokens renew " + id)).contains("There is no token " + id);
     assertThat(alice.errors(1, "tokens create --owner bob")).contains("AUTHORIZATION_FAILED");
   }
@@ -214,7 +215,7 @@ class OperatorCommandsTest {
     assertThat(admin.errors(2, "cluster move-to-disk 1 " + first)).contains("Say which replicas");
     assertThat(admin.output("cluster move-to-disk 1 %s --from %s".formatted(first, second)))
         .isEqualTo("Began to move 2 replicas to %s.\n".formatted(first));
-    admin.await("cluster moves", "No replica is on the move.\n"::equals);
+    admin.await("cluster moves", "No replica is being moved.\n"::equals);
     assertThat(admin.output("cluster disks --topics"))
         .contains(first.toString())
         .doesNotContain(second.toString());

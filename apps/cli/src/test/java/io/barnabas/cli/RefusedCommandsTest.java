@@ -50,8 +50,8 @@ class RefusedCommandsTest {
         .contains(
             """
             orders: Topic authorization failed (TOPIC_AUTHORIZATION_FAILED).
-            The command needs the right delete on the topic orders.
-            An administrator sees which rule decides with \
+            The command needs the operation delete on the topic orders.
+            An administrator sees which ACL decides with \
             'barnabas acls test --user NAME --topic orders delete'.
             """);
   }

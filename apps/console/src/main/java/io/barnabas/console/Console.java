@@ -123,7 +123,7 @@ public final class Console implements AutoCloseable {
     return server.map(HttpServer::address);
   }
 
-  /** Ends all answers. Safe to repeat. */
+  /** Ends all responses. Safe to repeat. */
   @Override
   public void close() {
     server.ifPresent(HttpServer::close);

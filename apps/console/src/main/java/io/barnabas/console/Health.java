@@ -34,7 +34,7 @@ final class Health {
 
   private Optional<String> obstacle(NodeParts parts) {
     if (parts.isDiskHung()) {
-      return Optional.of("A disk of the node does not answer.");
+      return Optional.of("A disk of the node is hung.");
     }
     return parts
         .controller()

@@ -76,8 +76,7 @@ class ConsoleTest {
           node.world().threads().sleep(NOTICED_NANOS);
           long began = node.world().clock().nanoTime();
           assertThat(node.get("/live").status()).isEqualTo(200);
-          assertThat(node.get("/ready"))
-              .isEqualTo(new Page(503, "A disk of the node does not answer.\n"));
+          assertThat(node.get("/ready")).isEqualTo(new Page(503, "A disk of the node is hung.\n"));
           assertThat(node.get("/status").body()).contains("\"diskHung\":true");
           assertThat(node.get("/metrics").body())
               .contains("\nbarnabas_log_directory_unanswered_seconds{directory=\"/data\"} ");

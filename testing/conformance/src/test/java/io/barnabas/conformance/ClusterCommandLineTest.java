@@ -59,7 +59,7 @@ class ClusterCommandLineTest {
     assertThat(result.errors()).isEmpty();
     assertThat(result.exitCode()).isZero();
     assertThat(result.output())
-        .contains(topic + "-", " is where it should be (", "The cluster is balanced.");
+        .contains(topic + "-", " is reassigned (", "The cluster is balanced.");
     assertThat(onNode(topic, 3)).isPositive();
     assertThat(run("cluster", "balance", "--json").output()).contains("\"moves\":[]");
     assertThat(records(run("consume", topic, "--json").output())).isEqualTo(records(before));
@@ -145,7 +145,7 @@ class ClusterCommandLineTest {
     CommandLine.Result result = at(port, "cluster", "status");
     assertThat(result.exitCode()).isEqualTo(1);
     assertThat(result.errors())
-        .startsWith("No broker answers at " + port + ": ")
+        .startsWith("No broker responds at " + port + ": ")
         .contains("controllers", "clients have another one, see listeners");
   }
 
@@ -162,7 +162,7 @@ class ClusterCommandLineTest {
             return result.exitCode() == 3 && result.output().contains("\"activeController\":null");
           });
       String status = at(left, "cluster", "status").output();
-      assertThat(status).contains("as " + left + " knew them last").containsPattern("no answer");
+      assertThat(status).contains("as " + left + " knew them last").containsPattern("no response");
       if (subject.isBarnabas()) {
         assertThat(status)
             .contains(

@@ -143,7 +143,8 @@ class FoundedAnewClusterTest {
           .contains("last change", "cannot be reached", "Nothing was changed", "--give-up 1,2.");
       CommandLine.Result recovered = recover(3, "--give-up", "1,2");
       assertThat(recovered.exitCode()).isZero();
-      assertThat(recovered.output()).contains("begins anew with what node 3 has (founding 1)");
+      assertThat(recovered.output())
+          .contains("has a new quorum with the metadata of node 3 (generation 1)");
 
       cluster.node(2).relaunch();
       Thread.sleep(3_000);

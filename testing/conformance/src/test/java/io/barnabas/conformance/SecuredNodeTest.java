@@ -219,7 +219,7 @@ class SecuredNodeTest {
         CommandLine.run(secrets, "secret\n".getBytes(StandardCharsets.UTF_8), command);
     assertThat(result.output())
         .as(result.errors())
-        .isEqualTo(user + " can log in with the new password.\n");
+        .isEqualTo(user + " can authenticate with the new password.\n");
     return result;
   }
 

@@ -61,7 +61,7 @@ record AdminReassignmentClient(Admin admin) implements ReassignmentClient {
   }
 
   /**
-   * Empty if the node does not answer. It may be down, and the move may still finish without it.
+   * Empty if the node does not respond. It may be down, and the move may still finish without it.
    */
   private static Optional<Map<TopicPartition, Long>> sizes(
       KafkaFuture<Map<String, LogDirDescription>> answer) {

@@ -103,7 +103,7 @@ public final class BalanceExecution {
         if (!moving.contains(copying.id())) {
           waiting.remove(copying);
           done++;
-          progress.accept("%s is where it should be (%s of %s)".formatted(copying.id(), done, of));
+          progress.accept("%s is reassigned (%s of %s)".formatted(copying.id(), done, of));
         }
       }
       if (!waiting.isEmpty()) {

@@ -15,7 +15,7 @@ public record BrokerRemoval(int node, int movedPartitions) {
   private static final long PAUSE_MS = 500;
 
   /**
-   * Moves a broker's replicas away, removes it from the voters, waits until it is stopped, and
+   * Moves a broker's replicas down, removes it from the voters, waits until it is stopped, and
    * unregisters it. May be repeated after an interruption.
    */
   public static BrokerRemoval run(
@@ -32,7 +32,7 @@ public record BrokerRemoval(int node, int movedPartitions) {
     BalanceExecution.of(admin, bytesPerSecond, progress)
         .move(moves, input.moving(), BalanceExecution.AT_ONCE);
     if (Voters.remove(admin, id).isChanged()) {
-      progress.accept("Node %s has no vote any more.".formatted(id));
+      progress.accept("Node %s is not a voter any more.".formatted(id));
       progress.accept(Voters.tolerance(Voters.countWithout(admin, id)));
     }
     if (Brokers.runs(admin, id)) {
@@ -55,7 +55,7 @@ public record BrokerRemoval(int node, int movedPartitions) {
     }
     if (Voters.has(admin, id)) {
       throw new AdminException(
-          "Node %s has a vote. First take it away: 'barnabas cluster remove-controller %s'."
+          "Node %s is a voter. First run 'barnabas cluster remove-controller %s'."
               .formatted(id, id));
     }
     if (Brokers.find(admin, id).isEmpty() && Voters.observes(admin, id)) {

@@ -81,7 +81,7 @@ public final class LeaderElections {
     return failures;
   }
 
-  /** The cluster's answer does not name the preferred leaders. */
+  /** The cluster's response does not name the preferred leaders. */
   private static List<Refusal> explain(Admin admin, Map<TopicPartition, Throwable> failures) {
     List<String> names = failures.keySet().stream().map(TopicPartition::topic).distinct().toList();
     Map<String, KafkaFuture<TopicDescription>> topics =
@@ -124,9 +124,9 @@ public final class LeaderElections {
     if (running.stream().noneMatch(node -> node.id() == preferred)) {
       state = "is down";
     } else if (partition.isr().stream().noneMatch(node -> node.id() == preferred)) {
-      state = "is not in sync";
+      state = "is not in the ISR";
     } else {
-      state = "is in sync, but may not lead now";
+      state = "is in the ISR, but may not lead now";
     }
     String reason = "Node %s %s (PREFERRED_LEADER_NOT_AVAILABLE).".formatted(preferred, state);
     return new Refusal(id, reason, OptionalInt.of(preferred));

@@ -9,7 +9,7 @@ import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The requests that are needed to move partitions. Each method waits for the answer. */
+/** The requests that are needed to move partitions. Each method waits for the response. */
 interface ReassignmentClient {
   /** Begins to move partitions to these replicas. */
   void move(Map<TopicPartition, List<Integer>> targets);
@@ -23,9 +23,9 @@ interface ReassignmentClient {
   /** Changes settings. */
   void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes);
 
-  /** The bytes of each partition on each node. Leaves out nodes that do not answer. */
+  /** The bytes of each partition on each node. Leaves out nodes that do not respond. */
   Map<Integer, Map<TopicPartition, Long>> sizes(Set<Integer> nodes);
 
-  /** Pauses before the next question. */
+  /** Pauses before the next poll. */
   void pause();
 }

@@ -35,7 +35,7 @@ public final class Brokers {
         find(admin, id)
             .orElseThrow(() -> new AdminException("The cluster has no broker %s.".formatted(id)));
     if (broker.isFenced()) {
-      throw new AdminException("Node %s is away. Start it first.".formatted(id));
+      throw new AdminException("Node %s is fenced. Start it first.".formatted(id));
     }
   }
 

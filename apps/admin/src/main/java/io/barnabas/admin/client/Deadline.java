@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /**
  * The time until which one command waits for silent nodes. All its waits share this deadline, so
  * that the command ends within two seconds. A slow machine or network gets more time, because a
- * late answer is better than one that calls a healthy node silent. Not thread-safe.
+ * late response is better than one that calls a healthy node silent. Not thread-safe.
  */
 public final class Deadline {
   /**
@@ -57,7 +57,7 @@ public final class Deadline {
 
   /**
    * Begins a wait, and returns how long it may last in milliseconds. It may always last as long as
-   * the command has so far waited for a processor and for answers that came.
+   * the command has so far waited for a processor and for responses that came.
    */
   public int beginWait() {
     waitBeganMs = uptimeMs.getAsLong();
@@ -65,7 +65,7 @@ public final class Deadline {
     return Math.clamp(Math.max(endMs - waitBeganMs, delayedMs), SHORTEST_WAIT_MS, LONGEST_WAIT_MS);
   }
 
-  /** Notes that the last wait has ended without its answer. */
+  /** Notes that the last wait has ended without its response. */
   public void waitRanOut() {
     lostMs += uptimeMs.getAsLong() - waitBeganMs;
   }

@@ -96,7 +96,7 @@ public final class NodeClient implements Closeable {
 
   /**
    * Connects to several nodes at the same time. A node that has sent a byte runs, so it gets five
-   * seconds for its handshake and login.
+   * seconds for its handshake and authentication.
    *
    * @param silenceLimitMs how long to wait for a node's first byte
    * @return the nodes that are ready for a request
@@ -138,7 +138,7 @@ public final class NodeClient implements Closeable {
    * Asks one node.
    *
    * @param limitMs how long the node may take to connect and to answer
-   * @throws SocketTimeoutException if the node does not answer in time
+   * @throws SocketTimeoutException if the node does not respond in time
    * @throws IOException if the connection fails
    * @throws RuntimeException if the node does not serve the request, or does not trust this client
    */
@@ -147,7 +147,7 @@ public final class NodeClient implements Closeable {
     long beganMs = waitedMs();
     AbstractResponse answer = askAll(List.of(node), () -> request, limitMs).get(node.id());
     if (answer == null) {
-      String problem = "%s:%s does not answer".formatted(node.host(), node.port());
+      String problem = "%s:%s does not respond".formatted(node.host(), node.port());
       throw waitedMs() - beganMs >= limitMs
           ? new SocketTimeoutException(problem)
           : new EOFException(problem);
@@ -158,7 +158,7 @@ public final class NodeClient implements Closeable {
   /**
    * Asks several nodes at the same time.
    *
-   * @return the answers that came in time, by node id
+   * @return the responses that came in time, by node id
    */
   public Map<Integer, AbstractResponse> askAll(
       Collection<Node> nodes, Supplier<AbstractRequest.Builder<?>> request, int limitMs) {
@@ -215,7 +215,7 @@ public final class NodeClient implements Closeable {
   }
 
   /**
-   * Closes connections with unanswered requests. Answers come in order, so the next request would
+   * Closes connections with unanswered requests. Responses come in order, so the next request would
    * wait for them.
    */
   private void forget(Set<String> unanswered) {

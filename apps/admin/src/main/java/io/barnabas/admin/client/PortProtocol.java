@@ -12,29 +12,31 @@ import java.util.Arrays;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The protocol at a port. Kafka's clients only report, after a while, that no answer came. So the
- * port gets an ApiVersions request in its oldest form, and the answer shows which kind of server
+ * The protocol at a port. Kafka's clients only report, after a while, that no response came. So the
+ * port gets an ApiVersions request in its oldest form, and the response shows which kind of server
  * listens there.
  */
 public enum PortProtocol {
   /** A broker. */
   BROKER(""),
-  /** The port takes connections, but does not answer in time. The node may be starting. */
+  /** The port takes connections, but does not respond in time. The node may be starting. */
   SILENT(""),
   /** The port takes connections. It was not asked, because the clients are set to use TLS. */
   UNASKED(""),
   /** A controller of Apache Kafka. */
   CONTROLLER("this is a port for controllers; clients have another one, see listeners"),
   /** The quorum's port of a Barnabas controller, which speaks HTTP/2. */
-  QUORUM("controllers agree on metadata at this port; clients have another one, see listeners"),
+  QUORUM("this is the port of the metadata quorum; clients have another one, see listeners"),
   /** The port expects TLS, but the clients are not set to use it. */
-  TLS("this port wants TLS: name a file with security.protocol=SSL or SASL_SSL in --client-config"),
+  TLS(
+      "this port requires TLS: name a file with security.protocol=SSL or SASL_SSL in"
+          + " --client-config"),
   /** A web server. */
-  HTTP("a web server answers there, such as a node's http.listener; see listeners"),
+  HTTP("a web server responds there, such as a node's http.listener; see listeners"),
   /** The connection ends at once. */
   CLOSED("the server there closes the connection of a Kafka client"),
   /** Anything else. */
-  FOREIGN("something answers there that is not a broker");
+  FOREIGN("the server there is not a broker");
 
   /** A running node answers sooner. A starting node may stay silent for long. */
   private static final int ANSWER_LIMIT_MS = 300;

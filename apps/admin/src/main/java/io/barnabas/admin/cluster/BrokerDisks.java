@@ -12,7 +12,9 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
  * @param bytes of all its replicas
  */
 public record BrokerDisks(long bytes, List<String> failed, List<String> full) {
-  /** A node that refuses records waits for this much room, or for this part of a small disk. */
+  /**
+   * A node that refuses records waits for this much free space, or for this part of a small disk.
+   */
   private static final long ENOUGH_BYTES = 128L << 20;
 
   private static final long ENOUGH_PART = 32;

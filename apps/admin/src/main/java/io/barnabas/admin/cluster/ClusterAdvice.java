@@ -37,7 +37,7 @@ final class ClusterAdvice {
               : List.of(
                   "Start %s again: %s".formatted(controllers(silent), needed),
                   "If their disks are lost for good, 'barnabas cluster recover --help' says how to"
-                      + " go on without them.");
+                      + " recover without them.");
     };
   }
 
@@ -64,7 +64,7 @@ final class ClusterAdvice {
         view.members(Member.State.SILENT).stream().filter(Member::isBroker).toList();
     if (!silent.isEmpty()) {
       advice.add(
-          "This machine gets no answer from %s. If the cluster does not fence the node soon, see"
+          "This machine gets no response from %s. If the cluster does not fence the node soon, see"
                   .formatted(nodes(silent))
               + " advertised.listeners there.");
     }
@@ -83,14 +83,14 @@ final class ClusterAdvice {
         quorum.silent().stream().filter(voter -> !fenced.contains(voter.id())).toList();
     if (!silent.isEmpty()) {
       advice.add(
-          "The active controller hears nothing from %s. Start it, or see its log."
+          "The active controller gets no response from %s. Start it, or see its log."
               .formatted(controllers(silent)));
     }
     for (int id : quorum.withoutVote()) {
       advice.add(
-          ("Node %s has the controller role but is no voter: run 'barnabas cluster add-controller"
-                  + " %s'. If that is intended, restart it with process.roles=broker, or stop it"
-                  + " and remove it from the cluster.")
+          ("Node %s has the controller role but is not a voter: run 'barnabas cluster"
+               + " add-controller %s'. If that is intended, restart it with process.roles=broker,"
+               + " or stop it and remove it from the cluster.")
               .formatted(id, id));
     }
     IntendedVoters intended = quorum.intended();
@@ -146,7 +146,7 @@ final class ClusterAdvice {
     return frozen.isEmpty()
         ? List.of()
         : List.of(
-            "This machine gets no answer from %s. See the log output there, and restart a node"
+            "This machine gets no response from %s. See the log output there, and restart a node"
                     .formatted(nodes(frozen))
                 + " that hangs.");
   }

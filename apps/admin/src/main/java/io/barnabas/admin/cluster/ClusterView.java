@@ -50,7 +50,7 @@ public record ClusterView(
    * A node.
    *
    * @param address where clients reach the node, as host:port; "-" if they do not
-   * @param disks empty if it does not answer
+   * @param disks empty if it does not respond
    * @param lag how many entries of the cluster's metadata it has not got yet; empty if that is
    *     unknown
    */
@@ -82,11 +82,11 @@ public record ClusterView(
     public enum State {
       /** The node takes part. */
       OK,
-      /** The cluster knows that the node is away, or not yet back. */
+      /** The cluster knows that the node is down, or not yet back. */
       FENCED,
       /**
-       * The node does not answer. The cluster may not have noticed yet, or only this machine cannot
-       * reach the node.
+       * The node does not respond. The cluster may not have noticed yet, or only this machine
+       * cannot reach the node.
        */
       SILENT
     }
@@ -116,7 +116,7 @@ public record ClusterView(
     boolean isTold = quorum.state() != QuorumView.State.UNTOLD || cluster.controllerId() < 0;
     OptionalInt active = isTold ? quorum.leader() : OptionalInt.of(cluster.controllerId());
     OptionalInt reassigning = active.isPresent() ? node.reassigning() : OptionalInt.empty();
-    // This question comes last, because a silent broker uses up the time until the deadline.
+    // This request comes last, because a silent broker uses up the time until the deadline.
     Map<Integer, BrokerDisks> disks = node.disks(worthAsking(brokers.values(), quorum));
     return new ClusterView(
         cluster.clusterId(),
@@ -128,8 +128,8 @@ public record ClusterView(
   }
 
   /**
-   * The brokers that are not known to be away. Without an active controller no broker gets fenced,
-   * so the voters that the asked node cannot reach count as away.
+   * The brokers that are not known to be down. Without an active controller no broker gets fenced,
+   * so the voters that the asked node cannot reach count as down.
    */
   static List<Node> worthAsking(Collection<Node> brokers, QuorumView quorum) {
     return brokers.stream()
@@ -218,7 +218,9 @@ public record ClusterView(
     return TopicSummary.underReplicated(partitions());
   }
 
-  /** How many partitions are led by a node that does not answer, as far as the asked node knows. */
+  /**
+   * How many partitions are led by a node that does not respond, as far as the asked node knows.
+   */
   public long ledInSilence() {
     return members.stream()
         .filter(member -> member.state() == Member.State.SILENT)

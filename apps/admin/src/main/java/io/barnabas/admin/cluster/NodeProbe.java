@@ -47,7 +47,7 @@ public final class NodeProbe implements Closeable {
   private static final int ID = Integer.MAX_VALUE;
 
   /**
-   * The limit for questions that a running node answers from its memory. The deadline does not cut
+   * The limit for requests that a running node answers from its memory. The deadline does not cut
    * these short: the command has nothing to show without them.
    */
   private static final int ANSWER_LIMIT_MS = 5_000;
@@ -63,7 +63,7 @@ public final class NodeProbe implements Closeable {
   private final Deadline deadline;
   private final NodeClient client;
 
-  /** Prepares a client for the node. The first question connects. */
+  /** Prepares a client for the node. The first request connects. */
   public NodeProbe(
       InetSocketAddress address, PortProtocol port, Properties config, Deadline deadline) {
     this.config = config;
@@ -84,7 +84,7 @@ public final class NodeProbe implements Closeable {
    * @throws AdminException if the node has sent nothing by the deadline
    */
   QuorumView quorum() {
-    // On a listener with logins, a starting node also looks like a broker.
+    // On a listener with SASL, a starting node also looks like a broker.
     boolean mayBeStarting = port != PortProtocol.BROKER || logsIn();
     // Older releases of Apache Kafka close the connection on the newest version of the request.
     return (mayBeStarting ? quorumOfStarting() : Optional.<QuorumView>empty())
@@ -177,7 +177,7 @@ public final class NodeProbe implements Closeable {
   private AdminException silence() {
     String how = port == PortProtocol.UNASKED ? " over TLS" : "";
     return new AdminException(
-        "%s takes connections, but does not answer%s.".formatted(address(), how)
+        "%s accepts connections, but does not respond%s.".formatted(address(), how)
             + " If it is a node's port, the node is starting or hangs: see its log output.");
   }
 
@@ -193,7 +193,7 @@ public final class NodeProbe implements Closeable {
                       deadline.beginWait()))
               .data().topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
     } catch (IOException e) {
-      // Only the active controller knows the number, and it does not answer.
+      // Only the active controller knows the number, and it does not respond.
       deadline.waitRanOut();
       return OptionalInt.empty();
     }

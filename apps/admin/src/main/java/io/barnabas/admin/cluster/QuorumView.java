@@ -47,9 +47,9 @@ public record QuorumView(
     STARTING,
     /** The node is starting, and belongs to none yet. */
     NO_CLUSTER,
-    /** The node does not answer the question in time. */
+    /** The node does not respond in time. */
     UNKNOWN,
-    /** The node's release cannot answer the question. */
+    /** The node's release does not support the request. */
     UNTOLD
   }
 
@@ -62,7 +62,7 @@ public record QuorumView(
    */
   public record Controller(int id, Optional<String> address, OptionalLong end, boolean isSilent) {}
 
-  /** A view without facts, for the states UNKNOWN and UNTOLD. */
+  /** A view without data, for the states UNKNOWN and UNTOLD. */
   static QuorumView without(State reason) {
     return new QuorumView(
         reason,
@@ -82,14 +82,14 @@ public record QuorumView(
   }
 
   /**
-   * Reads an answer.
+   * Reads a response.
    *
-   * @throws AdminException if the access rules do not let this client ask
+   * @throws AdminException if the ACLs do not let this client ask
    */
   static QuorumView of(DescribeQuorumResponseData answer) {
     if (answer.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
       throw new AdminException(
-          "The access rules do not let this user describe the cluster. Log in as one that may, with"
+          "The ACLs do not let this user describe the cluster. Authenticate as another user with"
               + " --client-config.",
           Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
     }

@@ -87,7 +87,7 @@ public final class StopCheck {
             .filter(each -> each.id() != node && each.state() != Member.State.OK)
             .toList();
     if (!away.isEmpty()) {
-      obstacles.add("The cluster already does without %s.".formatted(ClusterAdvice.nodes(away)));
+      obstacles.add("The cluster is already missing %s.".formatted(ClusterAdvice.nodes(away)));
     }
     controllers();
   }
@@ -129,8 +129,10 @@ public final class StopCheck {
         }
       }
     }
-    add(unavailable, "would have no leader, because no other replica is in sync");
-    add(refusing, "would refuse producers with acks=all, because too few replicas are in sync");
+    add(unavailable, "would have no leader, because no other replica is in the ISR");
+    add(
+        refusing,
+        "would refuse producers with acks=all, because the ISR would be below min.insync.replicas");
   }
 
   private void add(List<String> partitions, String reason) {

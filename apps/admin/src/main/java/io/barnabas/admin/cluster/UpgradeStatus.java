@@ -28,13 +28,13 @@ public record UpgradeStatus(
       return now;
     }
     if (progress.leftMs().isPresent()) {
-      return "%s It goes to %s in %s; until then nodes can go back to the release before."
+      return "%s It is upgraded to %s in %s; until then nodes can be rolled back."
           .formatted(now, progress.newest(), time(progress.leftMs().getAsLong()));
     }
     return progress.obstacle().isEmpty()
-        ? "%s All nodes can go to %s, and no time is set for that."
-            .formatted(now, progress.newest())
-        : "%s It does not go to %s yet. %s".formatted(now, progress.newest(), progress.obstacle());
+        ? "%s All nodes support %s, and no upgrade is scheduled.".formatted(now, progress.newest())
+        : "%s It is not upgraded to %s yet. %s"
+            .formatted(now, progress.newest(), progress.obstacle());
   }
 
   private static String time(long ms) {

@@ -17,7 +17,7 @@ import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Gives nodes a vote in the quorum of the controllers, and takes it away. */
+/** Adds voters to the metadata quorum, and removes them. */
 public final class Voters {
   /** The request must name an address. The quorum ignores it, because it knows its followers. */
   private static final RaftVoterEndpoint KNOWN_TO_THE_QUORUM =
@@ -34,7 +34,7 @@ public final class Voters {
   public record Change(int node, boolean isChanged) {}
 
   /**
-   * Gives a node a vote.
+   * Adds a voter.
    *
    * @throws AdminException if the node does not follow the quorum
    */
@@ -52,8 +52,8 @@ public final class Voters {
             .orElseThrow(
                 () ->
                     new AdminException(
-                        ("Node %s does not follow the controllers. Start it with the role"
-                                + " controller and their addresses in controller.quorum.voters.")
+                        ("Node %s is not an observer of the quorum. Start it with the controller"
+                                + " role, and with the voters in controller.quorum.voters.")
                             .formatted(id)));
     Blocking.await(
         admin.addRaftVoter(id, observer.replicaDirectoryId(), Set.of(KNOWN_TO_THE_QUORUM)).all());
@@ -61,7 +61,7 @@ public final class Voters {
   }
 
   /**
-   * Takes a node's vote away.
+   * Removes a voter.
    *
    * @throws AdminException if most of the other voters do not run
    */
@@ -79,7 +79,7 @@ public final class Voters {
     return voter.isPresent();
   }
 
-  /** Whether a node has a vote. */
+  /** Whether a node is a voter. */
   public static boolean has(Admin admin, int id) {
     return withId(Blocking.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id)
         .isPresent();

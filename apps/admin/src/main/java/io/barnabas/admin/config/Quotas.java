@@ -83,7 +83,8 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
       return (double) Sizes.parseRate(value);
     }
     throw new InvalidArgumentException(
-        ("The value of %s is no number: '%s'." + " Only quotas named like *_byte_rate take a unit.")
+        ("The value of %s is not a number: '%s'."
+                + " Only quotas named like *_byte_rate take a unit.")
             .formatted(name, value));
   }
 

@@ -12,7 +12,7 @@ final class GroupErrors {
   private GroupErrors() {}
 
   /**
-   * Waits for the answer to a request about a group.
+   * Waits for the response to a request about a group.
    *
    * @throws AdminException if there is no such group, or if the request needs a group without
    *     members
@@ -31,7 +31,7 @@ final class GroupErrors {
       throw new AdminException(hasMembers(group), e);
     } catch (IllegalArgumentException e) {
       // Kafka's client has no exception class of its own for this case.
-      throw new AdminException("The members of " + group + " are no consumers.", e);
+      throw new AdminException("The members of " + group + " are not consumers.", e);
     }
   }
 

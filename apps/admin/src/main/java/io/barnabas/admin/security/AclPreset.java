@@ -18,8 +18,8 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The access rules that well-known programs need for their own topics, groups and transactions. The
- * rules for the topics that users copy or process are not among them.
+ * The ACLs that well-known programs need for their own topics, groups and transactions. The ACLs
+ * for the topics that users copy or process are not among them.
  */
 public enum AclPreset {
   /**
@@ -89,7 +89,7 @@ public enum AclPreset {
 
   /**
    * MirrorMaker 2 at the cluster to which it copies. The name is the alias of the other cluster.
-   * MirrorMaker may not copy access rules: with that right it could allow itself everything.
+   * MirrorMaker may not copy ACLs: with that operation it could allow itself everything.
    */
   MIRROR_TARGET("mirror-target", "alias of the source cluster", null) {
     @Override
@@ -189,7 +189,7 @@ public enum AclPreset {
   }
 
   /**
-   * The access rules of this preset for one user.
+   * The ACLs of this preset for one user.
    *
    * @param principal the user, such as User:alice
    * @param host the address from which the program connects; * means any
@@ -207,10 +207,10 @@ public enum AclPreset {
     return rules.all();
   }
 
-  /** Adds the rules for a program with this name. */
+  /** Adds the ACLs for a program with this name. */
   abstract void addTo(Rules rules, String name);
 
-  /** Collects rules that allow something to one user. */
+  /** Collects ACLs that allow something to one user. */
   public record Rules(String principal, String host, List<AclBinding> all) {
     void addTopic(String name, AclOperation... operations) {
       add(ResourceType.TOPIC, name, PatternType.LITERAL, operations);

@@ -36,8 +36,8 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 public final class Acls {
   /**
-   * An admin client with this id may manage the rules even where they are not enforced. Kafka's
-   * tools may not.
+   * An admin client with this id may manage ACLs even where they are not enforced. Kafka's tools
+   * may not.
    */
   public static final String CLIENT_ID = "barnabas-acls";
 

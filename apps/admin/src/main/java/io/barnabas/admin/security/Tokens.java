@@ -83,7 +83,8 @@ public final class Tokens {
    * Ends the tokens that a user owns or has asked for. A token that names the user only as a
    * renewer belongs to the job of another user, and stays.
    *
-   * @return their ids; empty if this client has no login with which it may ask for tokens
+   * @return their ids; empty if this client is not authenticated in a way that allows token
+   *     requests
    */
   static Optional<List<String>> expireAllOf(Admin admin, String name) {
     KafkaPrincipal user = user(name);

@@ -62,7 +62,7 @@ public final class Users {
     }
   }
 
-  /** Deletes the passwords first, so that no new login can ask for further tokens. */
+  /** Deletes the passwords first, so that no new connection can ask for further tokens. */
   public static Deleted delete(Admin admin, String user) {
     List<ScramCredentialInfo> credentials = credentials(admin, user);
     for (ScramCredentialInfo credential : credentials) {
@@ -80,7 +80,9 @@ public final class Users {
     return new Deleted(user, !credentials.isEmpty(), ended);
   }
 
-  /** None for a user that logs in otherwise, or that is deleted already. It may have tokens. */
+  /**
+   * None for a user that authenticates otherwise, or that is deleted already. It may have tokens.
+   */
   private static List<ScramCredentialInfo> credentials(Admin admin, String user) {
     try {
       return Blocking.await(admin.describeUserScramCredentials(List.of(user)).description(user))

@@ -61,9 +61,9 @@ public sealed interface LogPosition {
         .orElseThrow(
             () ->
                 new InvalidArgumentException(
-                    "'%s' is no place to begin: say beginning, end, an offset, -N for the last N"
+                    "'%s' is not a position in a log: say beginning, end, an offset,"
                             .formatted(text)
-                        + " records, a time such as 2026-11-21T13:00:00Z, or a duration such as"
-                        + " 1h30m or 7d."));
+                        + " -N for the last N records, a time such as 2026-11-21T13:00:00Z,"
+                        + " or a duration such as 1h30m or 7d."));
   }
 }

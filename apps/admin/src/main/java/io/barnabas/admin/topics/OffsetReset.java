@@ -55,7 +55,7 @@ public sealed interface OffsetReset {
     return known
         .committed()
         .orElseThrow(
-            () -> new AdminException("Nothing is committed for %s to be moved.".formatted(id)));
+            () -> new AdminException("%s has no committed offset to shift.".formatted(id)));
   }
 
   private static long atTime(Known known) {

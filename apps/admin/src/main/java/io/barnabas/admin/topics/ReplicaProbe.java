@@ -49,7 +49,7 @@ public final class ReplicaProbe implements Closeable {
       OptionalLong startOffset,
       OptionalLong endOffset,
       OptionalLong highWatermark) {
-    /** The progress of a replica that does not answer. */
+    /** The progress of a replica that does not respond. */
     static final Progress UNKNOWN =
         new Progress(
             OptionalInt.empty(), OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty());
@@ -73,7 +73,7 @@ public final class ReplicaProbe implements Closeable {
       Map<Integer, ListOffsetsPartitionResponse> ends = ends(node, topic, partitions);
       return progress(node, topic, id, ends);
     } catch (IOException e) {
-      // The node is away or silent. The output still shows the cluster's view of its replicas.
+      // The node is down or silent. The output still shows the cluster's view of its replicas.
       return Map.of();
     }
   }

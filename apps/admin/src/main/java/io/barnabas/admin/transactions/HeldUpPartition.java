@@ -74,7 +74,7 @@ public record HeldUpPartition(
 
   /**
    * The producer of the oldest open transaction in a partition. Empty if the transaction has ended
-   * meanwhile, or the partition's leader does not answer.
+   * meanwhile, or the partition's leader does not respond.
    */
   private static Optional<ProducerState> producer(
       DescribeProducersResult answers, TopicPartition id) {

@@ -137,9 +137,7 @@ class BalanceExecutionTest {
     assertThat(cluster.settings).isEmpty();
     assertThat(told)
         .containsExactly(
-            "t-0 is where it should be (1 of 2)",
-            "t-1 is where it should be (2 of 2)",
-            "The cluster is balanced.");
+            "t-0 is reassigned (1 of 2)", "t-1 is reassigned (2 of 2)", "The cluster is balanced.");
   }
 
   @Test
@@ -171,7 +169,7 @@ class BalanceExecutionTest {
     run(0, 10, Map.of(U0, way), move(P0, List.of(1), List.of(2)));
     // Not before the other one had arrived, as the fake would say.
     assertThat(cluster.asked).hasSize(2).first().asString().startsWith("move {t-0=[2]}");
-    assertThat(told).startsWith("u-0 is where it should be (1 of 1)");
+    assertThat(told).startsWith("u-0 is reassigned (1 of 1)");
     assertThat(cluster.settings).isEmpty();
   }
 
@@ -185,8 +183,8 @@ class BalanceExecutionTest {
         .containsExactly(
             "1.0 MiB of 6.0 MiB copied, 2 partitions under way",
             "1.0 MiB of 6.0 MiB copied, 2 partitions under way",
-            "t-0 is where it should be (1 of 2)",
-            "t-1 is where it should be (2 of 2)",
+            "t-0 is reassigned (1 of 2)",
+            "t-1 is reassigned (2 of 2)",
             "The cluster is balanced.");
   }
 }

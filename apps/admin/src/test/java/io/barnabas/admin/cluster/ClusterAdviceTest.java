@@ -81,8 +81,8 @@ class ClusterAdviceTest {
       assertThat(ClusterAdvice.of(quorum(state, 2, 3)))
           .containsExactly(
               "Start nodes 2 and 3 again: 2 of the 3 controllers must run.",
-              "If their disks are lost for good, 'barnabas cluster recover --help' says how to go"
-                  + " on without them.");
+              "If their disks are lost for good, 'barnabas cluster recover --help' says how to"
+                  + " recover without them.");
     }
   }
 
@@ -146,7 +146,7 @@ class ClusterAdviceTest {
     assertThat(ClusterAdvice.of(view))
         .singleElement()
         .asString()
-        .startsWith("The active controller hears nothing from node 3.");
+        .startsWith("The active controller gets no response from node 3.");
   }
 
   private static ReplicaState heard(int id, long atMs) {
@@ -215,8 +215,8 @@ class ClusterAdviceTest {
     assertThat(ClusterAdvice.of(view(quorum(State.LEADERLESS, 3), topic("t", 2), members)))
         .containsExactly(
             WAIT,
-            "This machine gets no answer from node 2. See the log output there, and restart a node"
-                + " that hangs.");
+            "This machine gets no response from node 2. See the log output there, and restart a"
+                + " node that hangs.");
   }
 
   @Test

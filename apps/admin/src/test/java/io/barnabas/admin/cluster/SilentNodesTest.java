@@ -38,7 +38,7 @@ class SilentNodesTest {
           new NodeProbe(address(frozen), PortProtocol.UNASKED, config(frozen, "SSL"), deadline)) {
         assertThatThrownBy(node::quorum)
             .isInstanceOf(AdminException.class)
-            .hasMessageContaining("takes connections, but does not answer over TLS.");
+            .hasMessageContaining("accepts connections, but does not respond over TLS.");
       }
       assertThat(waitingConnections(frozen)).isEqualTo(1);
     }

@@ -81,13 +81,13 @@ class StopCheckTest {
     ClusterView late = three(nodes(1, 2, 3), nodes(1, 2), Member.State.OK);
     assertThat(StopCheck.obstacles(late, STOPPED, TWO_IN_SYNC))
         .containsExactly(
-            "1 partition (t-0) would refuse producers with acks=all, because too few replicas are"
-                + " in sync.");
+            "1 partition (t-0) would refuse producers with acks=all, because the ISR would be below"
+                + " min.insync.replicas.");
     assertThat(StopCheck.obstacles(late, 3, TWO_IN_SYNC)).isEmpty();
     ClusterView single = three(nodes(2), nodes(2), Member.State.OK);
     assertThat(StopCheck.obstacles(single, STOPPED, Map.of()))
         .containsExactly(
-            "1 partition (t-0) would have no leader, because no other replica is in sync.");
+            "1 partition (t-0) would have no leader, because no other replica is in the ISR.");
   }
 
   @Test
@@ -95,7 +95,7 @@ class StopCheckTest {
     ClusterView view = three(nodes(1, 2), nodes(1, 2), Member.State.FENCED);
     assertThat(StopCheck.obstacles(view, STOPPED, Map.of()))
         .containsExactly(
-            "The cluster already does without node 3.",
+            "The cluster is already missing node 3.",
             "2 of the 3 controllers must run, and only 1 would.");
   }
 
@@ -105,6 +105,6 @@ class StopCheckTest {
     assertThat(StopCheck.obstacles(view, STOPPED, Map.of()))
         .containsExactly(
             "It is the only controller.",
-            "1 partition (t-0) would have no leader, because no other replica is in sync.");
+            "1 partition (t-0) would have no leader, because no other replica is in the ISR.");
   }
 }

@@ -19,12 +19,13 @@ class UpgradeStatusTest {
     assertThat(sentence(1, OptionalLong.empty()))
         .isEqualTo("The cluster is at barnabas.version 1.");
     assertThat(sentence(0, OptionalLong.empty()))
-        .endsWith("It does not go to 1 yet. Broker 3 is fenced.");
+        .endsWith("It is not upgraded to 1 yet. Broker 3 is fenced.");
     assertThat(
             UpgradeStatus.sentence(
                 new UpgradeProgress((short) 0, (short) 1, OptionalLong.empty(), "")))
-        .endsWith("All nodes can go to 1, and no time is set for that.");
-    assertThat(sentence(0, OptionalLong.of(86_340_000))).contains("It goes to 1 in 23 h 59 min;");
+        .endsWith("All nodes support 1, and no upgrade is scheduled.");
+    assertThat(sentence(0, OptionalLong.of(86_340_000)))
+        .contains("It is upgraded to 1 in 23 h 59 min;");
     assertThat(sentence(0, OptionalLong.of(1))).contains("in 1 minute;");
   }
 

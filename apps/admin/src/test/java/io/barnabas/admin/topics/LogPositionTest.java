@@ -46,6 +46,6 @@ class LogPositionTest {
   void nothingElse(String text) {
     assertThatThrownBy(() -> LogPosition.parse(text))
         .isInstanceOf(InvalidArgumentException.class)
-        .hasMessageContaining("no place to begin");
+        .hasMessageContaining("not a position in a log");
   }
 }

@@ -47,6 +47,6 @@ class OffsetResetTest {
     assertThat(reset.offset(ID, known(OptionalLong.of(12), -1))).isEqualTo(offset);
     assertThatThrownBy(() -> reset.offset(ID, known(OptionalLong.empty(), -1)))
         .isInstanceOf(AdminException.class)
-        .hasMessage("Nothing is committed for t-0 to be moved.");
+        .hasMessage("t-0 has no committed offset to shift.");
   }
 }

@@ -89,7 +89,7 @@ record Addresses(List<String> all) {
     }
     if (isSomethingThere) {
       throw new AdminException(
-          "No broker answers at %s. Say where one is with --bootstrap."
+          "No broker responds at %s. Say where one is with --bootstrap."
               .formatted(String.join("; ", problems.values())));
     }
     throw new AdminException(

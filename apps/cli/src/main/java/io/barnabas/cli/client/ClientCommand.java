@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 public abstract class ClientCommand implements Callable<Integer> {
   @Mixin private ClientFactory cluster = new ClientFactory();
 
-  @Option(names = "--json", description = "Print JSON, for programs.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
   @SuppressWarnings("unused") // The parser acts on it.

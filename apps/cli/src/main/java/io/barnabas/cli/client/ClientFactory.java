@@ -33,7 +33,7 @@ public final class ClientFactory {
       names = {"-b", "--bootstrap", "--bootstrap-server"},
       paramLabel = "HOST:PORT",
       description = {
-        "Where the cluster is; several addresses with commas between them.",
+        "The bootstrap servers, separated by commas.",
         "Default: $BARNABAS_BOOTSTRAP, else bootstrap.servers in the client's file, else"
             + " 127.0.0.1:9092."
       })
@@ -162,7 +162,7 @@ public final class ClientFactory {
     return unchecked();
   }
 
-  /** Whether the clients log in with a password or a token. */
+  /** Whether the clients authenticate with a password or a token. */
   public boolean usesSasl() {
     return file().protocol().startsWith("SASL");
   }

@@ -19,10 +19,10 @@ import picocli.CommandLine.Option;
     description = {
       "Show which partitions should move to other nodes, and why. The plan evens out"
           + " replicas and leaders among the nodes, and spreads replicas over racks.",
-      "--execute carries out the plan."
+      "--execute runs the plan."
     })
 final class ClusterBalance extends ClientCommand.WithAdmin {
-  @Option(names = "--execute", description = "Carry out the plan, and wait for its end.")
+  @Option(names = "--execute", description = "Run the plan, and wait until it has finished.")
   private boolean execute;
 
   @Mixin private ThrottleOption throttle = new ThrottleOption();
@@ -57,7 +57,7 @@ final class ClusterBalance extends ClientCommand.WithAdmin {
   private void print(Output out, Rebalance plan) {
     if (!plan.underWay().isEmpty()) {
       out.line(
-          "%s on the way to other nodes already."
+          "%s already being reassigned."
               .formatted(Amounts.countIs(plan.underWay().size(), "partition")));
     }
     Table loads = new Table(">NODE", "RACK", ">REPLICAS", ">THEN", ">PREFERRED LEADER OF", ">THEN");

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas cluster client-metrics}. */
 @Command(
     name = "client-metrics",
-    description = "Choose which of their own metrics clients push to the nodes.",
+    description = "Choose which metrics clients push to the brokers (KIP-714).",
     subcommands = {
       ClusterClientMetrics.Show.class,
       ClusterClientMetrics.Subscribe.class,
@@ -52,7 +52,7 @@ final class ClusterClientMetrics extends CommandGroup {
         index = "1..*",
         arity = "1..*",
         paramLabel = "PREFIX",
-        description = "The beginnings of the metrics' names, or * for all.")
+        description = "Prefixes of metric names, or * for all.")
     private List<String> metrics = new ArrayList<>();
 
     @Option(

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas cluster features}. */
 @Command(
     name = "features",
-    description = "Show and change the levels of features, such as barnabas.version.",
+    description = "Show and change feature levels, such as barnabas.version.",
     subcommands = {
       ClusterFeatures.Show.class,
       ClusterFeatures.Upgrade.class,

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas cluster log-level}. */
 @Command(
     name = "log-level",
-    description = "Show how much a broker's loggers write, or change that until the node stops.")
+    description = "Show a broker's log levels, or change them until the node restarts.")
 final class ClusterLogLevel extends ClientCommand.WithAdmin {
   @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
   private int id;

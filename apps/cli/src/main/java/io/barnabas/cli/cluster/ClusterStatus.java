@@ -19,9 +19,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = {
-      "Show what a node knows of its cluster: the nodes, the controllers, and the topics.",
-      "The exit code is 0 if all nodes and voters are there, no disk is full or failed, and all"
-          + " partitions have their leaders and replicas; 3 if not; 1 if no node answers."
+      "Show the cluster as one node sees it: brokers, the quorum, and partition health.",
+      "The exit code is 0 if all brokers and voters are up, no disk is full or failed, and no"
+          + " partition is offline or under-replicated; 3 if not; 1 if no node responds."
     })
 final class ClusterStatus extends ClientCommand {
   private static final int UNHEALTHY = 3;
@@ -55,7 +55,7 @@ final class ClusterStatus extends ClientCommand {
     out.line(quorum.sentence());
     Table table = new Table(">CONTROLLER", "ADDRESS", "STATE");
     for (QuorumView.Controller voter : quorum.voters()) {
-      table.add(voter.id(), voter.address(), voter.isSilent() ? "no answer" : "ok");
+      table.add(voter.id(), voter.address(), voter.isSilent() ? "no response" : "ok");
     }
     if (!quorum.voters().isEmpty()) {
       out.line(table);
@@ -75,7 +75,7 @@ final class ClusterStatus extends ClientCommand {
     out.line(partitions(view));
     int reassigning = view.reassigning().orElse(0);
     if (reassigning > 0) {
-      out.line(Amounts.countIs(reassigning, "partition") + " on the way to other nodes.");
+      out.line(Amounts.countIs(reassigning, "partition") + " being reassigned.");
     }
     out.line(controller(view));
     view.quorum().upgrade().map(UpgradeStatus::sentence).ifPresent(out::line);
@@ -93,7 +93,7 @@ final class ClusterStatus extends ClientCommand {
     }
     if (view.ledInSilence() > 0) {
       known.add(
-          "%s led by nodes that do not answer."
+          "%s led by nodes that do not respond."
               .formatted(Amounts.countIs(view.ledInSilence(), "partition")));
     }
     if (!known.isEmpty()) {
@@ -108,7 +108,7 @@ final class ClusterStatus extends ClientCommand {
     QuorumView quorum = view.quorum();
     if (view.activeController().isEmpty()) {
       return quorum.sentence().isEmpty()
-          ? "The node does not say in time which controller is active."
+          ? "The node did not report in time which controller is active."
           : "Nothing can be changed. " + quorum.sentence();
     }
     return "Node %s is the active controller%s."
@@ -148,7 +148,7 @@ final class ClusterStatus extends ClientCommand {
     return switch (state) {
       case OK -> "ok";
       case FENCED -> "fenced";
-      case SILENT -> "no answer";
+      case SILENT -> "no response";
     };
   }
 }

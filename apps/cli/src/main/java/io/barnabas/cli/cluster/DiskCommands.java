@@ -76,9 +76,9 @@ final class DiskCommands {
   @Command(
       name = "move-to-disk",
       description = {
-        "Begin to move replicas to another data directory of their node. They are served"
-            + " meanwhile.",
-        "'barnabas cluster moves' shows how far they are. A move back calls a move off."
+        "Start moving replicas to another data directory of their broker (JBOD). They stay"
+            + " available.",
+        "'barnabas cluster moves' shows the progress. To cancel a move, move the replicas back."
       })
   static final class MoveToDisk extends ClientCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
@@ -87,7 +87,7 @@ final class DiskCommands {
     @Parameters(
         index = "1",
         paramLabel = "DIRECTORY",
-        description = "Where they go, as 'barnabas cluster disks' names it.")
+        description = "The target directory, as 'barnabas cluster disks' names it.")
     private String target = "";
 
     @Option(
@@ -117,7 +117,7 @@ final class DiskCommands {
   }
 
   /** {@code barnabas cluster moves}. */
-  @Command(name = "moves", description = "Show the replicas on their way to other nodes or disks.")
+  @Command(name = "moves", description = "Show the ongoing reassignments and moves between disks.")
   static final class Moves extends ClientCommand.WithAdmin {
 
     @Override
@@ -125,7 +125,7 @@ final class DiskCommands {
       List<ReplicaMove> moves = ReplicaMove.list(admin);
       Table table = new Table("TOPIC", ">PARTITION", "MOVES");
       moves.forEach(move -> table.add(move.id().topic(), move.id().partition(), text(move)));
-      out.show(moves, table, "No replica is on the move.");
+      out.show(moves, table, "No replica is being moved.");
     }
 
     private static String text(ReplicaMove move) {

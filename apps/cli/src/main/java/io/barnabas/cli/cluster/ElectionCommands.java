@@ -19,7 +19,7 @@ final class ElectionCommands {
   @Command(
       name = "elect-leaders",
       description = {
-        "Let the preferred leader of each partition lead now, such as after the restart of a node.",
+        "Run a preferred leader election for all partitions, such as after a restart.",
         "The exit code is 3 if some preferred leaders cannot lead, and 1 if the request fails."
       })
   static final class Preferred extends ClientCommand.WithAdmin {
@@ -65,7 +65,7 @@ final class ElectionCommands {
   @Command(
       name = "elect-unclean",
       description = {
-        "Let a replica that is not in sync lead a partition without a leader.",
+        "Run an unclean election: a replica outside the ISR leads an offline partition.",
         "Acknowledged records that this replica lacks are lost."
       })
   static final class Unclean extends ClientCommand.WithAdmin {

@@ -22,8 +22,9 @@ final class MembershipCommands {
   @Command(
       name = "ready-to-stop",
       description = {
-        "Say whether a node may be stopped now, such as for an upgrade.",
-        "The exit code is 0 if clients can go on without it, 3 if not, 1 if no node answers."
+        "Check whether a node may be stopped now, such as in a rolling upgrade.",
+        "The exit code is 0 if the cluster stays available without it, 3 if not, 1 if no node"
+            + " responds."
       })
   static final class ReadyToStop extends ClientCommand {
     private static final int NOT_READY = 3;
@@ -59,7 +60,7 @@ final class MembershipCommands {
   /** {@code barnabas cluster add-controller}. */
   @Command(
       name = "add-controller",
-      description = "Give a vote to a running node with the role controller.")
+      description = "Make a running node with the controller role a voter.")
   static final class AddController extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
     private int id;
@@ -68,14 +69,14 @@ final class MembershipCommands {
     protected void run(Admin admin, Output out) {
       Voters.Change change = Voters.add(admin, id);
       out.show(
-          change, "Node %s has a vote %s.".formatted(id, change.isChanged() ? "now" : "already"));
+          change, "Node %s is a voter %s.".formatted(id, change.isChanged() ? "now" : "already"));
     }
   }
 
   /** {@code barnabas cluster remove-controller}. */
   @Command(
       name = "remove-controller",
-      description = "Take a controller's vote away. A broker stays a broker.")
+      description = "Remove a controller from the voters. A broker stays a broker.")
   static final class RemoveController extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "NODE", description = "The node.id of the controller.")
     private int id;
@@ -86,7 +87,8 @@ final class MembershipCommands {
       out.show(
           change,
           () -> {
-            out.line("Node %s has no vote%s.".formatted(id, change.isChanged() ? " any more" : ""));
+            out.line(
+                "Node %s is not a voter%s.".formatted(id, change.isChanged() ? " any more" : ""));
             out.line(Voters.tolerance(Voters.countWithout(admin, id)));
           });
     }
@@ -96,8 +98,8 @@ final class MembershipCommands {
   @Command(
       name = "remove-broker",
       description = {
-        "Remove a broker for good: copy its replicas to other brokers, take its vote away if it is"
-            + " a controller, wait until it is stopped, and unregister it.",
+        "Remove a broker permanently: copy its replicas to other brokers, remove it from the voters"
+            + " if it is a controller, wait until it is stopped, and unregister it.",
         "The command can be repeated if it was interrupted."
       })
   static final class RemoveBroker extends ClientCommand.WithAdmin {
@@ -111,7 +113,7 @@ final class MembershipCommands {
     protected void run(Admin admin, Output out) {
       out.show(
           BrokerRemoval.run(admin, id, throttle.bytesPerSecond(), out::progress),
-          "The cluster has forgotten node %s.".formatted(id));
+          "Node %s is unregistered.".formatted(id));
     }
   }
 
@@ -119,8 +121,8 @@ final class MembershipCommands {
   @Command(
       name = "unregister",
       description = {
-        "Make the cluster forget a node that is gone for good. Partitions do not wait for it any"
-            + " more, so records that only this node has are given up.",
+        "Unregister a node that is permanently gone. Partitions stop waiting for it, so records"
+            + " that only this node has are lost.",
         "For a broker that runs, use remove-broker: it copies the replicas first. After this"
             + " command, remove-broker gives the partitions other replicas."
       })
@@ -131,7 +133,7 @@ final class MembershipCommands {
     @Override
     protected void run(Admin admin, Output out) {
       BrokerRemoval.unregister(admin, id);
-      out.show(Map.of("node", id), "The cluster has forgotten node %s.".formatted(id));
+      out.show(Map.of("node", id), "Node %s is unregistered.".formatted(id));
     }
   }
 }

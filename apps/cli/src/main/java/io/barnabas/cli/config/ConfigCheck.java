@@ -12,13 +12,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,7 +37,7 @@ final class ConfigCheck implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "FILE", description = "A properties file.")
   private Path file = Path.of("");
 
-  @Option(names = "--json", description = "Print JSON, for programs.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
   @SuppressWarnings("unused") // The parser acts on it.
@@ -52,6 +51,11 @@ final class ConfigCheck implements Callable<Integer> {
    */
   private record Line(int number, GivenSetting setting) {}
 
+  /** Programs take {@code starts} for the outcome of the check, which unknown names fail. */
+  private record Verdict(boolean starts, List<JsonLine> settings) {}
+
+  private record JsonLine(Optional<Integer> line, String name, String use, String sentence) {}
+
   @Override
   public Integer call() {
     List<Line> lines = lines(PropertiesFile.entries(file));
@@ -59,11 +63,7 @@ final class ConfigCheck implements Callable<Integer> {
     boolean passes = starts && lines.stream().noneMatch(ConfigCheck::isUnknown);
     Output out = new Output(System.out, json);
     if (json) {
-      Map<String, Object> all = new LinkedHashMap<>();
-      // Programs take this key for the outcome of the check, which unknown names fail.
-      all.put("starts", passes);
-      all.put("settings", lines.stream().map(ConfigCheck::json).toList());
-      out.json(all);
+      out.json(new Verdict(passes, lines.stream().map(ConfigCheck::json).toList()));
     } else {
       print(lines, out);
       out.line(verdict(lines, starts, passes));
@@ -148,13 +148,12 @@ final class ConfigCheck implements Callable<Integer> {
     };
   }
 
-  private static Map<String, @Nullable Object> json(Line line) {
-    Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("line", line.number() == 0 ? null : line.number());
-    json.put("name", line.setting().shownName());
+  private static JsonLine json(Line line) {
     Use use = isUnknown(line) ? Use.WRONG : line.setting().use();
-    json.put("use", use.name().toLowerCase(Locale.ROOT).replace('_', ' '));
-    json.put("sentence", line.setting().sentence());
-    return json;
+    return new JsonLine(
+        Optional.of(line.number()).filter(number -> number > 0),
+        line.setting().shownName(),
+        use.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+        line.setting().sentence());
   }
 }

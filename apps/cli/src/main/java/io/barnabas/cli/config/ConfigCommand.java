@@ -6,6 +6,6 @@ import picocli.CommandLine.Command;
 /** {@code barnabas config}. */
 @Command(
     name = "config",
-    description = "Look at a file with settings: no node is needed, and nothing is changed.",
+    description = "Check a settings file: no node is needed, and nothing is changed.",
     subcommands = ConfigCheck.class)
 public final class ConfigCommand extends CommandGroup {}

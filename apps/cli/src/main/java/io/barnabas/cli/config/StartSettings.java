@@ -21,7 +21,9 @@ import org.slf4j.LoggerFactory;
 public final class StartSettings {
   private static final Logger LOG = LoggerFactory.getLogger(StartSettings.class);
 
-  /** With a file from the time of ZooKeeper, three brokers would found three separate clusters. */
+  /**
+   * With a file from the time of ZooKeeper, three brokers would bootstrap three separate clusters.
+   */
   private static final String OLD_CLUSTER = "zookeeper.connect";
 
   /** Limits that an operator may believe to hold. */
@@ -130,7 +132,7 @@ public final class StartSettings {
             .map(one -> String.valueOf(lines.get(one.name())))
             .collect(Collectors.joining(", "));
     String all =
-        numbers.isEmpty() ? named : named + " These lines are no settings: " + numbers + ".";
+        numbers.isEmpty() ? named : named + " These lines are not settings: " + numbers + ".";
     return all.isEmpty() ? "" : "Unknown settings are ignored." + all;
   }
 

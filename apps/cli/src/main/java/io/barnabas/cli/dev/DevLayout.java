@@ -52,12 +52,12 @@ final class DevLayout {
     String first = members.getFirst().address();
     if (port.isPresent() && !first.equals(HOST + ":" + port.getAsInt())) {
       throw new InvalidArgumentException(
-          "The cluster in %s has its ports already, from %s on: leave --port away."
+          "The cluster in %s has its ports already, from %s on: omit --port."
               .formatted(directory, first));
     }
     if (nodes.orElse(existing) != existing) {
       throw new InvalidArgumentException(
-          "The cluster in %s has %s nodes: leave --nodes away.".formatted(directory, existing));
+          "The cluster in %s has %s nodes: omit --nodes.".formatted(directory, existing));
     }
     return members;
   }
@@ -114,8 +114,7 @@ final class DevLayout {
     if (first.isPresent()) {
       if (first.getAsInt() < 1 || first.getAsInt() + count - 1 > MAX_PORT) {
         throw new InvalidArgumentException(
-            "The option --port must leave room for %s ports below %s."
-                .formatted(count, MAX_PORT + 1));
+            "The option --port must leave %s ports below %s.".formatted(count, MAX_PORT + 1));
       }
       return following(count, first.getAsInt());
     }

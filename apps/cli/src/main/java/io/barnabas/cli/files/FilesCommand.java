@@ -31,11 +31,11 @@ abstract class FilesCommand implements Callable<Integer> {
       paramLabel = "FILE",
       arity = "1..*",
       description =
-          "Files of a log, folders of partitions, or data directories. A data directory"
+          "Log files, partition directories, or data directories. A data directory"
               + " stands for all its partitions.")
   private List<Path> paths = List.of();
 
-  @Option(names = "--json", description = "Print JSON, for programs.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
   @SuppressWarnings("unused") // The parser acts on it.
@@ -44,7 +44,7 @@ abstract class FilesCommand implements Callable<Integer> {
 
   private final Disk disk = RealWorld.create().disk();
 
-  /** Carries out the command. Returns whether the files were undamaged. */
+  /** Carries out the command. Returns whether the files were intact. */
   abstract boolean run(List<Path> named, Output out) throws IOException;
 
   @Override
@@ -81,7 +81,7 @@ abstract class FilesCommand implements Callable<Integer> {
                         + " leader-epoch-checkpoint, partition.metadata."));
   }
 
-  /** The named files and folders. Each data directory is followed by its partitions. */
+  /** The named files and directories. Each data directory is followed by its partitions. */
   final List<Path> expanded(List<Path> named) throws IOException {
     List<Path> all = new ArrayList<>();
     for (Path path : named) {
@@ -113,7 +113,7 @@ abstract class FilesCommand implements Callable<Integer> {
     return disk.list(folder).stream().anyMatch(name -> FileKind.of(name).isPresent());
   }
 
-  /** The files of these kinds, among the named files and in the named folders. */
+  /** The files of these kinds, among the named files and in the named directories. */
   final List<Path> files(List<Path> named, Predicate<FileKind> wanted) throws IOException {
     List<Path> files = new ArrayList<>();
     for (Path path : expanded(named)) {
@@ -127,7 +127,8 @@ abstract class FilesCommand implements Callable<Integer> {
       } else if (wanted.test(kind(path))) {
         files.add(path);
       } else {
-        throw new AdminException("%s has no batches: name .log files or folders.".formatted(path));
+        throw new AdminException(
+            "%s has no batches: name .log files or directories.".formatted(path));
       }
     }
     return files;

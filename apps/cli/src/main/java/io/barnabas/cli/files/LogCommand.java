@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "log",
     description = {
-      "Look at a log's files: no node is needed, and nothing is changed.",
+      "Inspect a log's files: no node is needed, and nothing is changed.",
       "While a node runs, its newest file may end in the middle of a batch."
     },
     subcommands = {LogDump.class, LogVerify.class, LogOffsets.class})

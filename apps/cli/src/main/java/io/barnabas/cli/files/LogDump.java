@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     name = "dump",
     description = {
       "Show the batches of a log, and the entries of its other files.",
-      "Damaged bytes are marked, and make the exit code 1."
+      "Corrupt bytes are marked, and make the exit code 1."
     })
 final class LogDump extends FilesCommand {
   @Option(
@@ -55,7 +55,7 @@ final class LogDump extends FilesCommand {
 
   private void damaged(Corruption damage, Output out) {
     isGood = false;
-    show(damage, "DAMAGED: " + damage.sentence(), out);
+    show(damage, "CORRUPT: " + damage.sentence(), out);
   }
 
   private void dump(Path file, Output out) throws IOException {

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
     name = "offsets",
     description = {
       "Show which offsets and times are in which file; or find where an offset or a time is.",
-      "The exit code is 1 if something in the files is damaged."
+      "The exit code is 1 if a file is corrupt."
     })
 final class LogOffsets extends FilesCommand {
   private static final Comparator<Path> BY_OFFSET =
@@ -57,7 +57,7 @@ final class LogOffsets extends FilesCommand {
                 + " 2026-11-21T13:00:00Z or a number of milliseconds since 1970.")
     private @Nullable String time;
 
-    /** Whether a later file in the same folder begins at or before the wanted offset. */
+    /** Whether a later file in the same directory begins at or before the wanted offset. */
     private boolean isBehind(Path later) {
       return offset != null && FileKind.baseOffset(later).orElse(Long.MAX_VALUE) <= offset;
     }
@@ -100,7 +100,7 @@ final class LogOffsets extends FilesCommand {
       if (damaged > 0) {
         out.line(
             Amounts.count(damaged, "place")
-                + " damaged, which 'barnabas log verify' names; nothing in them is counted.");
+                + " corrupt, which 'barnabas log verify' names; nothing in them is counted.");
       }
     }
     return damaged == 0;
@@ -163,7 +163,7 @@ final class LogOffsets extends FilesCommand {
     if (!passed.isEmpty() && !out.isJson()) {
       out.line(
           Amounts.count(passed.size(), "place")
-              + " before are damaged, where an earlier one may have been; 'barnabas log verify'"
+              + " before it are corrupt, and may have held an earlier record; 'barnabas log verify'"
               + " names them.");
     }
     return passed.isEmpty();
@@ -211,6 +211,7 @@ final class LogOffsets extends FilesCommand {
         .orElseThrow(
             () ->
                 new InvalidArgumentException(
-                    "'%s' is no time: write it such as 2026-11-21T13:00:00Z.".formatted(text)));
+                    "'%s' is not a time: use a form such as 2026-11-21T13:00:00Z."
+                        .formatted(text)));
   }
 }

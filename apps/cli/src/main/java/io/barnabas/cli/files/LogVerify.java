@@ -18,9 +18,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "verify",
     description = {
-      "Compare the files with their checksums and with each other, and name the"
-          + " damaged parts.",
-      "The exit code is 0 if nothing is damaged, else 1."
+      "Compare the files with their checksums and with each other, and name the corrupt parts.",
+      "The exit code is 0 if nothing is corrupt, else 1."
     })
 final class LogVerify extends FilesCommand {
   @Override
@@ -56,8 +55,8 @@ final class LogVerify extends FilesCommand {
                 Amounts.count(totals.records(), "record"),
                 Amounts.bytes(totals.bytes()),
                 damaged == 0
-                    ? "nothing is damaged"
-                    : Amounts.count(damaged, "place") + " damaged"));
+                    ? "nothing is corrupt"
+                    : Amounts.count(damaged, "place") + " corrupt"));
     return damaged == 0;
   }
 

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas groups}. */
 @Command(
     name = "groups",
-    description = "List, describe, reset, configure and delete groups of consumers.",
+    description = "List, describe, reset, configure and delete consumer groups.",
     subcommands = {
       GroupsCommand.Show.class,
       GroupsCommand.Describe.class,
@@ -96,7 +96,7 @@ public final class GroupsCommand extends CommandGroup {
           .orElseThrow(
               () ->
                   new InvalidArgumentException(
-                      "'%s' is no %s of a group: say one of %s."
+                      "'%s' is not a %s of a group: say one of %s."
                           .formatted(
                               text,
                               what,
@@ -109,7 +109,7 @@ public final class GroupsCommand extends CommandGroup {
   /** {@code barnabas groups describe}. */
   @Command(
       name = "describe",
-      description = "Show groups: the reader, the committed offset and the lag of each partition.")
+      description = "Show groups: the owner, the committed offset and the lag of each partition.")
   static final class Describe extends ClientCommand {
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The groups.")
     private List<String> names = List.of();
@@ -212,7 +212,7 @@ public final class GroupsCommand extends CommandGroup {
         description = "Add this number to the committed offsets. It may be negative.")
     private @Nullable Long shift;
 
-    @Option(names = "--execute", description = "Do it.")
+    @Option(names = "--execute", description = "Make the changes. Default: only show them.")
     private boolean execute;
 
     @Override

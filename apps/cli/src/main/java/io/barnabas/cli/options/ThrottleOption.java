@@ -9,7 +9,8 @@ public final class ThrottleOption {
   @Option(
       names = "--throttle",
       paramLabel = "RATE",
-      description = "The most that each node copies in a second, such as 20MiB. Default: no limit.")
+      description =
+          "The replication throttle of each broker, per second, such as 20MiB. Default: no limit.")
   private @Nullable String rate;
 
   /** The limit for each node; 0 for none. */

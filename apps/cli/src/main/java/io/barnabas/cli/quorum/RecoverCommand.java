@@ -2,6 +2,7 @@ package io.barnabas.cli.quorum;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.json.Json;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.options.PropertiesFile;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -32,12 +34,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "recover",
     description = {
-      "Bring a cluster back when most of its controllers are lost for good.",
+      "Recover a cluster that has permanently lost the majority of its voters.",
       "",
       "Run it on a controller that still has its data, while that node is stopped, with the"
           + " settings that it starts with. Without --give-up it changes nothing, and shows this"
           + " node's metadata and the possible losses. If several controllers still have their"
-          + " data, go on with the one whose last change is the newest. Compare the epochs first,"
+          + " data, use the one whose last change is the newest. Compare the epochs first,"
           + " then the entries.",
       "",
       "Afterwards start this node first, then the others: they join it, whatever is on their"
@@ -63,11 +65,11 @@ public final class RecoverCommand implements Callable<Integer> {
       paramLabel = "ID",
       split = ",",
       description =
-          "Give up these controllers and their last decisions, and found the cluster"
-              + " anew. Name all other controllers, such as 2,3.")
+          "Give up these controllers and their newest metadata records, and bootstrap a new quorum."
+              + " Name all other controllers, such as 2,3.")
   private List<Integer> givenUp = List.of();
 
-  @Option(names = "--json", description = "Print JSON, for programs.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
   @SuppressWarnings("unused") // The parser acts on it.
@@ -80,13 +82,11 @@ public final class RecoverCommand implements Callable<Integer> {
     try (ClusterRecovery recovery = ClusterRecovery.open(RealWorld.create(), settings())) {
       Report report = recovery.report();
       if (givenUp.isEmpty()) {
-        tell(out, json(report), text(report));
+        tell(out, json(report, OptionalInt.empty()), text(report));
       } else {
         refuseUnlessLost(report);
         int founding = recovery.foundAnew();
-        Map<String, @Nullable Object> all = json(report);
-        all.put("founding", founding);
-        tell(out, all, outcome(report, founding));
+        tell(out, json(report, OptionalInt.of(founding)), outcome(report, founding));
       }
       return 0;
     } catch (StartupException | IOException e) {
@@ -96,22 +96,14 @@ public final class RecoverCommand implements Callable<Integer> {
     }
   }
 
-  private static void tell(Output out, Map<String, @Nullable Object> forPrograms, String text) {
-    if (out.isJson()) {
-      out.json(forPrograms);
-    } else {
-      text.lines().forEach(out::line);
-    }
+  private static void tell(Output out, Outcome outcome, String text) {
+    out.show(outcome, () -> text.lines().forEach(out::line));
   }
 
   private static String outcome(Report report, int founding) {
-    return "The cluster "
-        + report.clusterId()
-        + " begins anew with what node "
-        + report.nodeId()
-        + " has (founding "
-        + founding
-        + ").\nStart this node first, then the others: they join it, whatever is on their disks.";
+    return "The cluster %s has a new quorum with the metadata of node %s (generation %s).\n"
+            .formatted(report.clusterId(), report.nodeId(), founding)
+        + "Start this node first, then the others: they join it, whatever is on their disks.";
   }
 
   private NodeSettings settings() {
@@ -146,8 +138,8 @@ public final class RecoverCommand implements Callable<Integer> {
   private static String reachable(List<Other> running) {
     return "These controllers can be reached, and may have newer metadata: "
         + names(running)
-        + ". Start this node: the cluster goes on by itself if most controllers have their data. If"
-        + " it does not, stop all controllers and repeat this command.";
+        + ". Start this node: the cluster recovers by itself if a majority of the controllers have"
+        + " their data. If it does not, stop all controllers and repeat this command.";
   }
 
   private static String names(List<Other> controllers) {
@@ -167,7 +159,7 @@ public final class RecoverCommand implements Callable<Integer> {
     text.append(others).append("\n\n");
     if (report.running().isEmpty()) {
       losses(report).forEach(line -> text.append(line).append('\n'));
-      text.append("\nNothing was changed. To bring the cluster back with what this node has, add");
+      text.append("\nNothing was changed. To recover the cluster with this node's metadata, add");
       text.append(" --give-up ").append(ids(report.others())).append('.');
     } else {
       text.append("Nothing was changed. ").append(reachable(report.running()));
@@ -178,16 +170,16 @@ public final class RecoverCommand implements Callable<Integer> {
   private static List<String> losses(Report report) {
     List<String> losses = new ArrayList<>();
     losses.add("What may be lost:");
-    losses.add("- what the cluster decided after that change: new topics, settings, votes");
+    losses.add("- metadata records after that change: new topics, settings, voters");
     losses.add("- records that were written while this node was stopped or behind");
     List<String> partitions = report.elsewhere();
     if (!partitions.isEmpty()) {
       int more = partitions.size() - MOST_NAMED;
       losses.add(
-          "- partitions that have no replica in sync on this node: they stay offline until a broker"
-              + " that had one in sync is back with its disk. Once all of these are back with empty"
-              + " disks, or unregistered, the newest replica that is left leads; a partition"
-              + " without any is lost: "
+          "- partitions that have no in-sync replica on this node: they stay offline until a broker"
+              + " of their ISR is back with its disk. Once all of these are back with empty disks,"
+              + " or unregistered, the newest replica that is left leads; a partition without any"
+              + " is lost: "
               + partitions.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
               + (more > 0 ? " and " + more + " more" : ""));
     }
@@ -205,31 +197,41 @@ public final class RecoverCommand implements Callable<Integer> {
     return other.hasMetadata() ? "can be reached" : "cannot be reached";
   }
 
-  private static Map<String, @Nullable Object> json(Report report) {
-    Map<String, @Nullable Object> all = new LinkedHashMap<>();
-    all.put("clusterId", report.clusterId());
-    all.put("node", report.nodeId());
-    all.put("directory", report.directory().toString());
-    all.put("lastEpoch", report.lastEpoch());
-    all.put("lastEntry", report.lastEntry());
-    all.put("topics", report.topics());
-    all.put("partitions", report.partitions());
-    all.put("withoutReplicaInSync", report.elsewhere());
-    all.put(
-        "controllers",
-        report.others().stream()
+  private record Outcome(
+      String clusterId,
+      int node,
+      Path directory,
+      long lastEpoch,
+      long lastEntry,
+      long topics,
+      long partitions,
+      List<String> withoutReplicaInSync,
+      List<Controller> controllers,
+      @Json.OmitEmpty OptionalInt founding) {}
+
+  private record Controller(int node, String address, boolean isReachable, boolean isEmpty) {}
+
+  private static Outcome json(Report it, OptionalInt founding) {
+    List<Controller> controllers =
+        it.others().stream()
             .map(
-                other ->
-                    Map.of(
-                        "node",
-                        other.nodeId(),
-                        "address",
-                        other.address(),
-                        "reachable",
-                        other.hasMetadata() || other.waits(),
-                        "empty",
-                        other.waits()))
-            .toList());
-    return all;
+                each ->
+                    new Controller(
+                        each.nodeId(),
+                        each.address(),
+                        each.hasMetadata() || each.waits(),
+                        each.waits()))
+            .toList();
+    return new Outcome(
+        it.clusterId(),
+        it.nodeId(),
+        it.directory(),
+        it.lastEpoch(),
+        it.lastEntry(),
+        it.topics(),
+        it.partitions(),
+        it.elsewhere(),
+        controllers,
+        founding);
   }
 }

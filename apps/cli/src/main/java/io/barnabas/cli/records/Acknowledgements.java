@@ -49,7 +49,7 @@ final class Acknowledgements {
   }
 
   /**
-   * Notes that a line was written. The offset is -1 if the broker sent no answer, as with acks=0.
+   * Notes that a line was written. The offset is -1 if the broker sent no response, as with acks=0.
    */
   void acknowledged(long line, int partition, long offset) {
     lock.lock();
@@ -84,7 +84,7 @@ final class Acknowledgements {
   }
 
   /**
-   * Whether the record was certainly not written. After other errors only the answer may be lost.
+   * Whether the record was certainly not written. After other errors only the response may be lost.
    */
   private static boolean isRefusal(Exception reason) {
     return reason instanceof ApiException && !(reason instanceof RetriableException);

@@ -98,7 +98,7 @@ public final class ConsumeCommand extends ClientCommand {
 
   @Option(
       names = "--committed",
-      description = "Leave out the records of open and aborted transactions.")
+      description = "Skip the records of open and aborted transactions (read_committed).")
   private boolean committed;
 
   @Override

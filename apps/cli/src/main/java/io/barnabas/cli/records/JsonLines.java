@@ -65,7 +65,7 @@ final class JsonLines implements LineFormat {
               .formatted(number, where),
           e);
     } catch (IllegalArgumentException e) {
-      throw new AdminException("Line %s is no record: %s.".formatted(number, e.getMessage()), e);
+      throw new AdminException("Line %s is not a record: %s.".formatted(number, e.getMessage()), e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

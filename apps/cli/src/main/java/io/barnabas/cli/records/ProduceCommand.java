@@ -126,12 +126,13 @@ public final class ProduceCommand extends ClientCommand {
       names = "--acks",
       paramLabel = "REPLICAS",
       defaultValue = "all",
-      description = "The replicas to wait for: ${COMPLETION-CANDIDATES}. Default: all in sync.")
+      description =
+          "The replicas to wait for: ${COMPLETION-CANDIDATES}. Default: all, the whole ISR.")
   private Acks acks = Acks.all;
 
   @Option(
       names = "--no-idempotence",
-      description = "Do not protect against records that are written twice or out of order.")
+      description = "Disable idempotence. Retries may then duplicate or reorder records.")
   private boolean noIdempotence;
 
   @Option(

@@ -153,7 +153,7 @@ final class WritableTopic {
               .formatted(failure.line(), leaderless(failure.partition()));
         }
       } catch (ApiException | AdminException e) {
-        // The cluster does not answer now, so the producer's error is the only explanation.
+        // The cluster does not respond now, so the producer's error is the only explanation.
         return failure.sentence();
       }
     }

@@ -27,9 +27,9 @@ import picocli.CommandLine.Parameters;
       "",
       "Use it when the newer files are lost. Put the copy in the place of the data directories, run"
           + " this command with all of them, then start the node. The cluster compares the copies"
-          + " of all nodes, and goes on with the newest records and the newest cluster metadata"
+          + " of all nodes, and continues with the newest records and the newest cluster metadata"
           + " that any of them has. Without this command the cluster may wait for files"
-          + " that are lost, or go on with older metadata than one of the nodes has."
+          + " that are lost, or continue with older metadata than one of the nodes has."
     })
 public final class RestoreCommand implements Callable<Integer> {
   private static final String IDENTITY = "meta.properties";
@@ -142,7 +142,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private static void explain(boolean hasMetadata) {
     System.out.println("Do the same with every other node whose files are lost, then start all.");
     if (hasMetadata) {
-      System.out.println("The controllers go on once all of them have started.");
+      System.out.println("The controllers elect a leader once all of them have started.");
     }
     System.out.println("A partition is served once all brokers that have a replica have started.");
   }

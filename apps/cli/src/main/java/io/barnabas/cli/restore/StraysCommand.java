@@ -18,12 +18,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "strays",
     description = {
-      "Bring back stray partitions: those on the disks of a node that it does not know.",
+      "Recover stray partitions: those on a node's disks that its metadata does not list.",
       "",
-      "Use it when the node's quorum/ is lost, or when an older release has renamed the folders"
-          + " of partitions to ...-stray, also in the directory of an Apache Kafka broker. No"
-          + " record is changed or deleted. If you still have the old quorum/, stop the node and"
-          + " put that in place first: it has the topics' settings.",
+      "Use it when the node's quorum/ is lost, or when an older release has renamed partition"
+          + " directories to ...-stray, also in the directory of an Apache Kafka broker. No record"
+          + " is changed or deleted. If you still have the old quorum/, stop the node and put that"
+          + " in place first: it has the topics' settings.",
       "",
       "A node of a cluster gets back the replicas that the cluster's metadata has on it. Do that on"
           + " all nodes before you start any.",
@@ -38,7 +38,7 @@ public final class StraysCommand implements Callable<Integer> {
           "All data directories of a stopped node, as in its log.dirs, and its metadata.log.dir.")
   private List<Path> directories = List.of();
 
-  @Option(names = "--execute", description = "Do it.")
+  @Option(names = "--execute", description = "Make the changes. Default: only show them.")
   private boolean execute;
 
   @SuppressWarnings("unused") // The parser acts on it.
@@ -77,7 +77,7 @@ public final class StraysCommand implements Callable<Integer> {
       case COMES_BACK -> "comes back as it was";
       case WITHOUT_SETTINGS -> "comes back; its settings are lost, and it keeps all records";
       case NAME_IS_TAKEN -> "stays away: another topic has its name. Delete that one first";
-      case IS_THERE_TWICE -> "stays away: several folders have records of the same partition";
+      case IS_THERE_TWICE -> "stays away: several directories have records of the same partition";
       case IS_NO_REPLICA -> "stays away: the cluster has no such replica on this node";
       case HAS_GONE_ON ->
           "stays away: other replicas would overrule it. Make this node its only one first";

@@ -11,7 +11,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that name the resource of an access rule, such as {@code --topic orders}. */
+/** The options that name the resource of an ACL, such as {@code --topic orders}. */
 final class AclResource {
   @Option(names = "--topic", paramLabel = "NAME", description = "A topic; * means all.")
   private @Nullable String topic;
@@ -40,7 +40,9 @@ final class AclResource {
       description = "A delegation token, for describe; * means all.")
   private @Nullable String delegationToken;
 
-  @Option(names = "--prefix", description = "All names that begin with the given one.")
+  @Option(
+      names = "--prefix",
+      description = "Match all resources whose names start with the given name.")
   private boolean prefix;
 
   /** The resource that the options name; empty if they name none. */
@@ -67,7 +69,7 @@ final class AclResource {
       }
     }
     if (count > 1) {
-      throw new InvalidArgumentException("A rule is about one resource: name only one.");
+      throw new InvalidArgumentException("An ACL is for one resource: name only one.");
     }
     return found;
   }
@@ -100,8 +102,8 @@ final class AclResource {
   }
 
   /**
-   * A filter for rules about the named resource. Without {@code --prefix} it also finds the rules
-   * for prefixes and for * that cover the resource. If no resource is named, it finds all rules.
+   * A filter for ACLs about the named resource. Without {@code --prefix} it also finds the ACLs for
+   * prefixes and for * that cover the resource. If no resource is named, it finds all ACLs.
    */
   ResourcePatternFilter filter() {
     return find()

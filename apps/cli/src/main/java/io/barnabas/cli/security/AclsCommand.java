@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas acls}. */
 @Command(
     name = "acls",
-    description = "List, create, delete and test access rules (ACLs).",
+    description = "List, create, delete and test ACLs.",
     subcommands = {
       AclsCommand.Show.class,
       AclsCommand.Create.class,
@@ -47,11 +47,9 @@ public final class AclsCommand extends CommandGroup {
   }
 
   /** {@code barnabas acls list}. */
-  @Command(
-      name = "list",
-      description = "List the access rules: all, or those of a user or for a resource.")
+  @Command(name = "list", description = "List all ACLs, or those of one user or resource.")
   static final class Show extends ClientCommand {
-    @Option(names = "--user", paramLabel = "NAME", description = "Only the rules of this user.")
+    @Option(names = "--user", paramLabel = "NAME", description = "Only the ACLs of this user.")
     private @Nullable String user;
 
     @Mixin private AclResource resource = new AclResource();
@@ -61,7 +59,7 @@ public final class AclsCommand extends CommandGroup {
       ResourcePatternFilter resources = resource.filter();
       Optional<String> principal = Optional.ofNullable(user).map(Acl::principalOf);
       try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
-        print(Acls.list(admin, resources, principal), "There are no such rules.", out);
+        print(Acls.list(admin, resources, principal), "There are no such ACLs.", out);
       }
     }
   }
@@ -71,7 +69,7 @@ public final class AclsCommand extends CommandGroup {
       name = "create",
       description = {
         "Allow a user operations on a resource, or deny them.",
-        "A rule that denies overrides all rules that allow."
+        "A deny ACL overrides all allow ACLs."
       })
   static final class Create extends ClientCommand {
     @Option(
@@ -124,14 +122,14 @@ public final class AclsCommand extends CommandGroup {
       name = "grant",
       description = {
         "Allow a user what Connect, Streams, MirrorMaker, Schema Registry or a console needs.",
-        "Connectors and applications also need rules for their topics: see 'acls create'."
+        "Connectors and applications also need ACLs for their topics: see 'acls create'."
       })
   static final class Grant extends ClientCommand {
     @Option(
         names = "--user",
         required = true,
         paramLabel = "NAME",
-        description = "The user as which the program logs in.")
+        description = "The user that the program authenticates as.")
     private String user = "";
 
     @Option(
@@ -169,12 +167,11 @@ public final class AclsCommand extends CommandGroup {
   @Command(
       name = "delete",
       description = {
-        "Delete access rules, and show the deleted rules.",
-        "A rule must name exactly the given resource. Naming a topic does not delete a"
-            + " rule for a prefix."
+        "Delete ACLs, and show the deleted ones.",
+        "An ACL must match the resource exactly: --topic alone does not delete a prefixed ACL."
       })
   static final class Delete extends ClientCommand {
-    @Option(names = "--user", paramLabel = "NAME", description = "Only the rules of this user.")
+    @Option(names = "--user", paramLabel = "NAME", description = "Only the ACLs of this user.")
     private @Nullable String user;
 
     @Mixin private AclResource resource = new AclResource();
@@ -182,7 +179,7 @@ public final class AclsCommand extends CommandGroup {
     @Parameters(
         paramLabel = "OPERATION",
         arity = "0..*",
-        description = "Only the rules for these operations.")
+        description = "Only the ACLs for these operations.")
     private List<String> operations = List.of();
 
     @Override
@@ -196,7 +193,7 @@ public final class AclsCommand extends CommandGroup {
           pattern.map(ResourcePattern::toFilter).orElse(ResourcePatternFilter.ANY);
       Optional<String> principal = Optional.ofNullable(user).map(Acl::principalOf);
       try (Admin admin = cluster.admin(Acls.CLIENT_ID)) {
-        print(Acls.delete(admin, exactly, principal, wanted), "There were no such rules.", out);
+        print(Acls.delete(admin, exactly, principal, wanted), "There were no such ACLs.", out);
       }
     }
   }
@@ -205,7 +202,7 @@ public final class AclsCommand extends CommandGroup {
   @Command(
       name = "test",
       description = {
-        "Say whether a user may do something, and which rule decides.",
+        "Check whether a user may perform an operation, and show the ACL that decides.",
         "The exit code is 0 if the user may, 1 if not."
       })
   static final class Check extends ClientCommand {
@@ -242,7 +239,7 @@ public final class AclsCommand extends CommandGroup {
                     Acl.text(pattern),
                     reason(decision)));
         if (!decision.isEnforced() && !out.isJson()) {
-          out.line("The cluster does not enforce its rules yet: authorizer.class.name is not set.");
+          out.line("The cluster does not enforce its ACLs yet: authorizer.class.name is not set.");
         }
       }
     }
@@ -255,11 +252,11 @@ public final class AclsCommand extends CommandGroup {
     private static String reason(Acls.Decision decision) {
       return switch (decision.reason()) {
         case SUPER_USER -> "super.users names this user";
-        case NO_RULES -> "there is no rule for this resource";
-        case NO_RULE_FITS -> "no rule allows it";
+        case NO_RULES -> "there is no ACL for this resource";
+        case NO_RULE_FITS -> "no ACL allows it";
         case RULE -> {
           Acl acl = decision.rule().orElseThrow();
-          yield "a rule says '%s %s %s on %s from %s'"
+          yield "an ACL says '%s %s %s on %s from %s'"
               .formatted(
                   acl.permission(),
                   acl.principal(),

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas tokens}. */
 @Command(
     name = "tokens",
-    description = "Create, list, renew and end delegation tokens.",
+    description = "Create, list, renew and expire delegation tokens.",
     subcommands = {
       TokensCommand.Create.class,
       TokensCommand.Show.class,
@@ -32,24 +32,25 @@ import picocli.CommandLine.Parameters;
 public final class TokensCommand extends CommandGroup {
 
   /** {@code barnabas tokens create}. */
-  @Command(name = "create", description = "Ask for a token, and print its id and its HMAC.")
+  @Command(name = "create", description = "Create a token, and print its id and its HMAC.")
   static final class Create extends ClientCommand.WithAdmin {
     @Option(
         names = "--owner",
         paramLabel = "USER",
-        description = "The user that the token stands for. Default: the one that asks.")
+        description = "The token's owner. Default: the authenticated user.")
     private @Nullable String owner;
 
     @Option(
         names = "--renewer",
         paramLabel = "USER",
-        description = "A user that may renew and end the token. May be repeated.")
+        description = "A user that may renew and expire the token. May be repeated.")
     private List<String> renewers = new ArrayList<>();
 
     @Option(
         names = "--lifetime",
         paramLabel = "TIME",
-        description = "No renewal makes it last longer, such as 2d. Default: the nodes' limit.")
+        description =
+            "The maximum lifetime, renewals included, such as 2d. Default: the nodes' limit.")
     private @Nullable String lifetime;
 
     @Override
@@ -62,9 +63,9 @@ public final class TokensCommand extends CommandGroup {
       out.show(
           created,
           () -> {
-            out.line("ID    " + created.token().id());
-            out.line("HMAC  " + created.hmac());
-            out.line("ENDS  " + Amounts.time(created.token().expiryMs()));
+            out.line("ID       " + created.token().id());
+            out.line("HMAC     " + created.hmac());
+            out.line("EXPIRES  " + Amounts.time(created.token().expiryMs()));
           });
     }
   }
@@ -75,7 +76,7 @@ public final class TokensCommand extends CommandGroup {
     @Override
     protected void run(Admin admin, Output out) {
       List<Tokens.Token> tokens = Tokens.list(admin);
-      Table table = new Table("ID", "OWNER", "RENEWERS", "ENDS");
+      Table table = new Table("ID", "OWNER", "RENEWERS", "EXPIRES");
       for (Tokens.Token each : tokens) {
         table.add(
             each.id(),
@@ -94,7 +95,7 @@ public final class TokensCommand extends CommandGroup {
   }
 
   /** {@code barnabas tokens renew}. */
-  @Command(name = "renew", description = "Let a token last longer, within its lifetime.")
+  @Command(name = "renew", description = "Renew a token, up to its maximum lifetime.")
   static final class Renew extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The token's id.")
     private String id = "";
@@ -102,7 +103,7 @@ public final class TokensCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin()) {
-        confirm(Tokens.renew(admin, id), "ends", out);
+        confirm(Tokens.renew(admin, id), "expires", out);
       }
     }
   }
@@ -110,7 +111,7 @@ public final class TokensCommand extends CommandGroup {
   /** {@code barnabas tokens expire}. */
   @Command(
       name = "expire",
-      description = "End a token now. An operator can end those of other users.")
+      description = "Expire a token now. An operator can expire the tokens of other users.")
   static final class Expire extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The token's id.")
     private String id = "";
@@ -118,7 +119,7 @@ public final class TokensCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin(Tokens.OPERATOR_CLIENT_ID)) {
-        confirm(Tokens.expire(admin, id), "ended", out);
+        confirm(Tokens.expire(admin, id), "expired", out);
       }
     }
   }

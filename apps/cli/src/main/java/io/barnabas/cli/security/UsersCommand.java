@@ -30,19 +30,19 @@ import picocli.CommandLine.Parameters;
 /** {@code barnabas users}. */
 @Command(
     name = "users",
-    description = "List, create and delete the users that log in with SCRAM.",
+    description = "List, create and delete SCRAM users.",
     subcommands = {UsersCommand.Show.class, UsersCommand.Create.class, UsersCommand.Delete.class})
 public final class UsersCommand extends CommandGroup {
 
   /** {@code barnabas users list}. */
-  @Command(name = "list", description = "List the users that can log in with SCRAM.")
+  @Command(name = "list", description = "List the SCRAM users.")
   static final class Show extends ClientCommand.WithAdmin {
     @Override
     protected void run(Admin admin, Output out) {
       List<Users.User> users = Users.list(admin);
       Table table = new Table("USER", "MECHANISMS");
       users.forEach(each -> table.add(each.user(), String.join(", ", each.mechanisms())));
-      out.show(users, table, "There are no users that log in with SCRAM.");
+      out.show(users, table, "There are no SCRAM users.");
     }
   }
 
@@ -51,7 +51,7 @@ public final class UsersCommand extends CommandGroup {
       name = "create",
       description = {
         "Create a user, or give one a new password.",
-        "The user can log in with SCRAM-SHA-256 and SCRAM-SHA-512."
+        "The user can authenticate with SCRAM-SHA-256 and SCRAM-SHA-512."
       })
   static final class Create extends ClientCommand {
 
@@ -71,11 +71,10 @@ public final class UsersCommand extends CommandGroup {
       try (Admin admin = cluster.admin()) {
         Users.setPassword(admin, user, password());
       }
-      out.show(Map.of("user", user), "%s can log in with the new password.".formatted(user));
+      out.show(Map.of("user", user), "%s can authenticate with the new password.".formatted(user));
       if (!cluster.usesSasl()) {
         System.err.println(
-            "This listener asks for no password. Only listeners with SASL_SSL or SASL_PLAINTEXT"
-                + " do.");
+            "This listener asks for no password. Only SASL_SSL and SASL_PLAINTEXT listeners do.");
       }
     }
 
@@ -108,9 +107,9 @@ public final class UsersCommand extends CommandGroup {
   @Command(
       name = "delete",
       description = {
-        "Delete users, and end the delegation tokens that they own or have asked for.",
+        "Delete users, and expire the delegation tokens that they own or requested.",
         "Only a super user or a user with describe-tokens on the owner finds these tokens.",
-        "Open connections with a password stay until they must log in again."
+        "Open connections stay until they must reauthenticate."
       })
   static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "USER", arity = "1..*", description = "The users' names.")
@@ -141,15 +140,16 @@ public final class UsersCommand extends CommandGroup {
             out.line(
                 deleted.hadPassword()
                     ? "Deleted " + user + "."
-                    : user + " has no password of SCRAM.");
+                    : user + " has no SCRAM credentials.");
             deleted
                 .endedTokens()
                 .ifPresentOrElse(
-                    ids -> ids.forEach(id -> out.line("Ended the delegation token " + id + ".")),
+                    ids -> ids.forEach(id -> out.line("Expired the delegation token " + id + ".")),
                     () ->
                         out.line(
-                            "If this user has delegation tokens, they go on. To end them, run this"
-                                + " command again with a password or a certificate."));
+                            "If this user has delegation tokens, they stay valid. To expire them,"
+                                + " run this command again, authenticated with a password or a"
+                                + " certificate."));
           });
     }
   }

@@ -85,9 +85,9 @@ public final class TopicsCommand extends CommandGroup {
     @Option(
         names = "--replicas",
         description = {
-          "Also show each replica as its node reports it: the leader epoch, the start and"
-              + " the end of its log, and its high watermark.",
-          "A node that is away reports nothing. A replica that is behind may report no"
+          "Also show each replica as its node reports it: the leader epoch, the log start offset,"
+              + " the log end offset and the high watermark.",
+          "A node that is down reports nothing. A replica that is behind may report no"
               + " high watermark."
         })
     private boolean replicas;
@@ -111,7 +111,7 @@ public final class TopicsCommand extends CommandGroup {
                   Amounts.count(topic.replicationFactor(), "replica"),
                   topic.id()));
       topic.settings().forEach((name, value) -> out.line("  " + name + "=" + value));
-      Table table = new Table(">PARTITION", ">LEADER", "REPLICAS", "IN SYNC", ">START", ">END");
+      Table table = new Table(">PARTITION", ">LEADER", "REPLICAS", "ISR", ">START", ">END");
       for (TopicView.Partition each : topic.partitions()) {
         table.add(
             each.partition(),
@@ -168,13 +168,13 @@ public final class TopicsCommand extends CommandGroup {
     @Option(
         names = {"-p", "--partitions"},
         paramLabel = "N",
-        description = "How many partitions each has. Default: the cluster's setting.")
+        description = "The number of partitions. Default: the cluster's setting.")
     private @Nullable Integer partitions;
 
     @Option(
         names = {"-r", "--replicas"},
         paramLabel = "N",
-        description = "How many replicas each partition has. Default: the cluster's setting.")
+        description = "The replication factor. Default: the cluster's setting.")
     private @Nullable Short replicas;
 
     @Option(
@@ -183,7 +183,7 @@ public final class TopicsCommand extends CommandGroup {
         description = "A setting of the topics, such as retention.ms=7d. May be repeated.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    @Option(names = "--if-not-exists", description = "Leave topics alone that exist.")
+    @Option(names = "--if-not-exists", description = "Skip topics that already exist.")
     private boolean ifNotExists;
 
     @Override
@@ -228,10 +228,7 @@ public final class TopicsCommand extends CommandGroup {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String name = "";
 
-    @Parameters(
-        index = "1",
-        paramLabel = "TOTAL",
-        description = "How many partitions it has afterwards.")
+    @Parameters(index = "1", paramLabel = "TOTAL", description = "The new number of partitions.")
     private int total;
 
     @Override
@@ -245,16 +242,14 @@ public final class TopicsCommand extends CommandGroup {
   /** {@code barnabas topics replicas}. */
   @Command(
       name = "replicas",
-      description = "Change the number of a topic's replicas, and wait until they are copied.")
+      description =
+          "Change a topic's replication factor, and wait until the new replicas are in sync.")
   static final class Replicas extends ClientCommand.WithAdmin {
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String name = "";
 
-    @Parameters(
-        index = "1",
-        paramLabel = "COUNT",
-        description = "The replicas of each partition afterwards.")
+    @Parameters(index = "1", paramLabel = "COUNT", description = "The new replication factor.")
     private int count;
 
     @Mixin private ThrottleOption throttle = new ThrottleOption();
@@ -277,7 +272,7 @@ public final class TopicsCommand extends CommandGroup {
       name = "trim",
       aliases = "delete-records",
       description = {
-        "Delete the oldest records of topics for good.",
+        "Permanently delete the oldest records of topics.",
         "Without --execute the command only shows what it would delete."
       })
   static final class DeleteRecords extends ClientCommand.WithAdmin {
@@ -298,7 +293,7 @@ public final class TopicsCommand extends CommandGroup {
         })
     private String before = "";
 
-    @Option(names = "--execute", description = "Do it.")
+    @Option(names = "--execute", description = "Make the changes. Default: only show them.")
     private boolean execute;
 
     @Option(names = "--force", description = "Also trim internal topics.")
@@ -338,7 +333,7 @@ public final class TopicsCommand extends CommandGroup {
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics.")
     private List<String> names = List.of();
 
-    @Option(names = "--if-exists", description = "Say nothing about topics that do not exist.")
+    @Option(names = "--if-exists", description = "Skip topics that do not exist.")
     private boolean ifExists;
 
     @Option(

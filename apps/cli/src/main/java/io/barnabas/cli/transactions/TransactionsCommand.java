@@ -39,7 +39,7 @@ public final class TransactionsCommand extends CommandGroup {
       name = "list",
       description = {
         "List the open transactions, the oldest first, with the partitions that they hold up.",
-        "Consumers of committed records wait in these partitions until the transaction ends."
+        "In these partitions, read_committed consumers wait until the transaction ends."
       })
   static final class Show extends ClientCommand.WithAdmin {
     @Option(
@@ -110,9 +110,7 @@ public final class TransactionsCommand extends CommandGroup {
   /** {@code barnabas transactions abort}. */
   @Command(
       name = "abort",
-      description = {
-        "Abort transactions. Their producers can write nothing more, and must be started anew."
-      })
+      description = {"Abort transactions. Their producers are fenced, and must be restarted."})
   static final class Abort extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "TRANSACTION", arity = "0..*", description = "The transactional ids.")
     private List<String> ids = List.of();

@@ -47,8 +47,8 @@ class ElectionCommandsTest {
     assertThat(output(ORDERS, false))
         .contains(
             "- orders-0: Node 2 is down (PREFERRED_LEADER_NOT_AVAILABLE).",
-            "- orders-1: Node 3 is not in sync (PREFERRED_LEADER_NOT_AVAILABLE).",
-            "- orders-2: Node 4 is in sync, but may not lead now"
+            "- orders-1: Node 3 is not in the ISR (PREFERRED_LEADER_NOT_AVAILABLE).",
+            "- orders-2: Node 4 is in the ISR, but may not lead now"
                 + " (PREFERRED_LEADER_NOT_AVAILABLE).");
     assertThat(output(ORDERS, true)).contains("NOT_AVAILABLE).\",\"preferredLeader\":2}");
   }

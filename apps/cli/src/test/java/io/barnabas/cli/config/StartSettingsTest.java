@@ -68,7 +68,7 @@ class StartSettingsTest {
   void aKeyThatWasPastedWithoutBackslashesIsNotPrinted() throws IOException {
     StartSettings settings = settings(PASTED_KEY, Map.of());
     assertThat(settings.warning(settings.read().given()).orElseThrow())
-        .contains("These lines are no settings: 2, 3, 4, 5.")
+        .contains("These lines are not settings: 2, 3, 4, 5.")
         .doesNotContain(SECRETS);
     assertThatThrownBy(settings(PASTED_KEY + "node.id=x", Map.of())::read)
         .message()

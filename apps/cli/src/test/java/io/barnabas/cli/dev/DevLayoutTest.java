@@ -105,6 +105,6 @@ class DevLayoutTest {
   void portsThatCannotBeAreRefused() {
     assertThatThrownBy(() -> DevLayout.open(directory, NONE, OptionalInt.of(65_531)))
         .isInstanceOf(InvalidArgumentException.class)
-        .hasMessage("The option --port must leave room for 9 ports below 65536.");
+        .hasMessage("The option --port must leave 9 ports below 65536.");
   }
 }

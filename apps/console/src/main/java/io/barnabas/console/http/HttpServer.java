@@ -32,7 +32,7 @@ public final class HttpServer implements AutoCloseable {
   /** The most long pages at a time. Each has a thread, and a row for each replica in the heap. */
   static final int MAX_LONG_PAGES = 4;
 
-  /** The time limit for a request and its answer together. */
+  /** The time limit for a request and its response together. */
   static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** The pause after a failed accept: the cause, such as too many open files, will not end soon. */
@@ -50,7 +50,7 @@ public final class HttpServer implements AutoCloseable {
 
   private final WorldThread accepting;
 
-  /** Finds the answer for the path of a request. */
+  /** Finds the response for the path of a request. */
   @FunctionalInterface
   public interface Pages {
     /** Gives the reply once. */
@@ -89,7 +89,7 @@ public final class HttpServer implements AutoCloseable {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException e) {
-        LOG.debug("No HTTP connection can be accepted at the moment", e);
+        LOG.debug("Cannot accept HTTP connections at the moment", e);
         world.threads().sleep(ACCEPT_PAUSE_NANOS);
       }
     }
@@ -115,7 +115,7 @@ public final class HttpServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("The HTTP connection of {} broke", connection.remoteAddress(), e);
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
-      LOG.error("A defect: an HTTP request could not be answered", e);
+      LOG.error("Unexpected error in an HTTP request", e);
     } finally {
       limit.cancel();
       connection.close();

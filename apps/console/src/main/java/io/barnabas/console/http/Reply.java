@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 
-/** The answer to one request. One of the methods is called, once. */
+/** The response to one request. One of the methods is called, once. */
 public final class Reply {
-  /** The page is in the answer. */
+  /** The page is in the response. */
   public static final String OK = "200 OK";
 
   /** There is no page at this path. */

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param method such as GET; empty if this is not an HTTP request
  * @param path without the query
- * @param isModern whether the client speaks HTTP 1.1, and so takes answers in chunks
+ * @param isModern whether the client speaks HTTP 1.1, and so takes responses in chunks
  * @param host empty if the header is missing
  */
 record RequestHead(String method, String path, boolean isModern, String host) {
@@ -68,7 +68,7 @@ record RequestHead(String method, String path, boolean isModern, String host) {
     return method.equals("GET") || isHeadOnly();
   }
 
-  /** Whether the client wants the head of the answer without its body. */
+  /** Whether the client wants the head of the response without its body. */
   boolean isHeadOnly() {
     return method.equals("HEAD");
   }

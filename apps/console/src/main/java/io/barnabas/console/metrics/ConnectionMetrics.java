@@ -9,7 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The connections of a node: their number, their clients' libraries and their waiting answers. */
+/**
+ * The connections of a node: their number, their clients' libraries and their waiting responses.
+ */
 final class ConnectionMetrics {
   /** Clients choose the names of their libraries, so the page takes only this many. */
   private static final int MAX_LIBRARIES = 100;
@@ -58,17 +60,17 @@ final class ConnectionMetrics {
     text.single(
         "kafka_network_requestchannel_requestqueuesize",
         MetricType.GAUGE,
-        "Long requests that have arrived and wait for room in the heap.",
+        "Large requests that wait for heap memory.",
         (double) counters.count("queued-requests").sum());
     text.single(
         "kafka_network_requestchannel_responsequeuesize",
         MetricType.GAUGE,
-        "Answers that are ready and wait for their turn.",
+        "Responses that are ready and wait in the response queue.",
         server.waitingAnswers());
     text.single(
         "barnabas_network_buffer_bytes",
         MetricType.GAUGE,
-        "Memory outside the heap that connections use for requests and answers.",
+        "Memory outside the heap that connections use for requests and responses.",
         (double) server.usedBufferBytes());
   }
 

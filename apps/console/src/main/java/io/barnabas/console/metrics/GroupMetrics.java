@@ -170,7 +170,7 @@ final class GroupMetrics {
     byLeader.forEach(
         (leader, ids) ->
             answers.add(
-                // Groups have no lag while the leader does not answer.
+                // Groups have no lag while the leader does not respond.
                 parts
                     .replicas()
                     .highWatermarks(leader, List.copyOf(ids))

@@ -158,7 +158,7 @@ public final class Metrics {
         text);
     ofFetchers(
         "minfetchrate",
-        "Fetches in a second from the leader that answers least often.",
+        "Fetches in a second from the leader that responds least often.",
         following.minFetchesPerSecond(),
         text);
   }
@@ -174,7 +174,7 @@ public final class Metrics {
     text.begin(
         "barnabas_log_directory_unanswered_seconds",
         MetricType.GAUGE,
-        "Time for which the disk of a data directory has not answered.");
+        "Time for which the disk of a data directory has been hung.");
     for (LogDirectory each : parts.directories().all()) {
       text.sample(labels(each), each.busyNanos() / SECOND_NANOS);
     }
@@ -182,7 +182,7 @@ public final class Metrics {
       text.begin(
           "barnabas_log_directory_free_bytes",
           MetricType.GAUGE,
-          "Room on the disk of a data directory.");
+          "Free disk space of a data directory.");
       sizes(parts, text, world.disk()::usableBytes);
       text.begin(
           "barnabas_log_directory_size_bytes",

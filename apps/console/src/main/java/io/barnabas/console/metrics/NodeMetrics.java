@@ -89,7 +89,7 @@ public final class NodeMetrics {
     traffic(
         "FailedFetchRequestsPerSec",
         "requests",
-        "Reads that failed because of the disk or damaged data.",
+        "Reads that failed because of the disk or corrupt data.",
         TrafficCounters.Kind.FAILED_READS);
   }
 
@@ -142,7 +142,7 @@ public final class NodeMetrics {
     addCounter(
         new KafkaName("server", type, "IncrementalFetchSessionEvictionsPerSec"),
         "evictions",
-        "Fetch sessions that were ended for lack of room.",
+        "Fetch sessions that were evicted from the cache.",
         "fetch-session-evictions");
   }
 
@@ -162,7 +162,7 @@ public final class NodeMetrics {
         "server",
         type,
         "UnderReplicatedPartitions",
-        "Partitions that this node leads, with replicas out of sync.",
+        "Partitions that this node leads, with replicas outside the ISR.",
         () -> counts.get().underReplicated());
     add(
         "server",
@@ -174,7 +174,7 @@ public final class NodeMetrics {
         "server",
         type,
         "AtMinIsrPartitionCount",
-        "Partitions that this node leads, without a replica to spare.",
+        "Partitions that this node leads, with an ISR of exactly min.insync.replicas.",
         () -> counts.get().atMinimum());
     add(
         "server",
@@ -185,12 +185,12 @@ public final class NodeMetrics {
     addCounter(
         new KafkaName("server", type, "IsrShrinksPerSec"),
         "shrinks",
-        "Partitions of this leader that lost an in-sync replica.",
+        "ISR shrinks of the partitions that this node leads.",
         "isr-shrinks");
     addCounter(
         new KafkaName("server", type, "IsrExpandsPerSec"),
         "expands",
-        "Partitions of this leader that got an in-sync replica.",
+        "ISR expansions of the partitions that this node leads.",
         "isr-expansions");
     add(
         "log",
@@ -238,18 +238,18 @@ public final class NodeMetrics {
         "controller",
         type,
         "ActiveBrokerCount",
-        "Brokers that take part.",
+        "Unfenced brokers.",
         () -> ClusterCounts.ofBrokers(parts.controller()).activeBrokers());
     add(
         "controller",
         type,
         "FencedBrokerCount",
-        "Brokers that are away.",
+        "Fenced brokers.",
         () -> ClusterCounts.ofBrokers(parts.controller()).fencedBrokers());
     addCounter(
         new KafkaName("controller", "ControllerStats", "UncleanLeaderElectionsPerSec"),
         "elections",
-        "Elections of leaders that may lack acknowledged records.",
+        "Unclean leader elections, which may lose acknowledged records.",
         "unclean-leader-elections");
   }
 

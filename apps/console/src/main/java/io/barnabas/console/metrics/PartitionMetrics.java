@@ -92,9 +92,8 @@ final class PartitionMetrics {
 
   private void logs(MetricText text) throws IOException {
     text.gauge("kafka_log_log_size", "Bytes of a replica.", replicas, BYTES);
-    text.gauge("kafka_log_log_logstartoffset", "First offset of a replica.", replicas, START);
-    text.gauge(
-        "kafka_log_log_logendoffset", "Offset that a replica's next record gets.", replicas, END);
+    text.gauge("kafka_log_log_logstartoffset", "Log start offset of a replica.", replicas, START);
+    text.gauge("kafka_log_log_logendoffset", "Log end offset of a replica.", replicas, END);
     text.gauge("kafka_log_log_numlogsegments", "Segments of a replica.", replicas, SEGMENTS);
   }
 
@@ -102,19 +101,21 @@ final class PartitionMetrics {
     text.gauge(CLUSTER + "replicascount", "Replicas of a partition.", led, REPLICAS);
     text.gauge(CLUSTER + "insyncreplicascount", "In-sync replicas of a partition.", led, IN_SYNC);
     text.gauge(
-        CLUSTER + "underreplicated", "1 if a replica is out of sync.", led, UNDER_REPLICATED);
+        CLUSTER + "underreplicated",
+        "1 if a partition is under-replicated.",
+        led,
+        UNDER_REPLICATED);
     text.gauge(CLUSTER + "underminisr", "1 if a partition refuses acks=all.", led, UNDER_MINIMUM);
     text.gauge(
-        CLUSTER + "atminisr", "1 if a partition has no in-sync replica to spare.", led, AT_MINIMUM);
+        CLUSTER + "atminisr",
+        "1 if a partition's ISR has exactly min.insync.replicas.",
+        led,
+        AT_MINIMUM);
   }
 
   private void offsets(MetricText text) throws IOException {
-    text.gauge(
-        EXPORTER + "current_offset",
-        "Offset behind the last replicated record.",
-        led,
-        HIGH_WATERMARK);
-    text.gauge(EXPORTER + "oldest_offset", "First offset of a partition.", led, START);
+    text.gauge(EXPORTER + "current_offset", "High watermark of a partition.", led, HIGH_WATERMARK);
+    text.gauge(EXPORTER + "oldest_offset", "Log start offset of a partition.", led, START);
     text.gauge(EXPORTER + "leader", "Node that leads a partition.", led, LEADER);
     text.gauge(
         EXPORTER + "leader_is_preferred", "1 if the preferred replica leads.", led, IS_PREFERRED);
@@ -122,7 +123,7 @@ final class PartitionMetrics {
     text.gauge(EXPORTER + "in_sync_replica", "In-sync replicas of a partition.", led, IN_SYNC);
     text.gauge(
         EXPORTER + "under_replicated_partition",
-        "1 if a replica is out of sync.",
+        "1 if a partition is under-replicated.",
         led,
         UNDER_REPLICATED);
   }

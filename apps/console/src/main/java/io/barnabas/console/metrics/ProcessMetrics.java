@@ -113,7 +113,7 @@ final class ProcessMetrics {
     text.single(
         "jvm_threads_daemon",
         MetricType.GAUGE,
-        "The system threads that do not keep the process alive.",
+        "The daemon threads.",
         threads.getDaemonThreadCount());
     text.single(
         "jvm_threads_peak",
@@ -124,7 +124,7 @@ final class ProcessMetrics {
     text.single(
         "jvm_threads_deadlocked",
         MetricType.GAUGE,
-        "The system threads that wait for each other for ever.",
+        "The deadlocked platform threads.",
         deadlocked == null ? 0 : deadlocked.length);
     states(threads, text);
     // The second is the older name.

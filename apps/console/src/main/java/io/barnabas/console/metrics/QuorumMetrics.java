@@ -40,7 +40,7 @@ final class QuorumMetrics {
     QuorumStatus status = parts.controller().quorumStatus();
     OptionalInt leader = status.leadership().leaderId();
     boolean leads = leader.isPresent() && leader.getAsInt() == nodeId;
-    text.begin(PREFIX + "current_state", MetricType.UNTYPED, "Part of this node in the quorum.");
+    text.begin(PREFIX + "current_state", MetricType.UNTYPED, "Role of this node in the quorum.");
     text.sample(Labels.of("current_state", state(status, leads)), 1);
     gauge(
         text,
@@ -80,9 +80,12 @@ final class QuorumMetrics {
         "incoming_byte",
         "Bytes of the requests at the quorum's port.",
         "quorum-request-bytes");
-    traffic(text, "response", "Answers that left the quorum's port.", "quorum-answers");
+    traffic(text, "response", "Responses sent from the quorum's port.", "quorum-answers");
     traffic(
-        text, "outgoing_byte", "Bytes of the answers at the quorum's port.", "quorum-answer-bytes");
+        text,
+        "outgoing_byte",
+        "Bytes of the responses at the quorum's port.",
+        "quorum-answer-bytes");
   }
 
   private void traffic(MetricText text, String name, String meaning, String counter)

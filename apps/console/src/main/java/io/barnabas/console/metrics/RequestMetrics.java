@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The number of requests, their errors and the time to their answers, by API. For one thread at a
+ * The number of requests, their errors and the time to their responses, by API. For one thread at a
  * time.
  */
 final class RequestMetrics {
@@ -37,7 +37,7 @@ final class RequestMetrics {
         text,
         "totaltimems",
         "request-time",
-        "Milliseconds from the last byte of a request to the first of its answer, within the last"
+        "Milliseconds from the last byte of a request to the first of its response, within the last"
             + " two minutes.");
     times(
         text,
@@ -53,17 +53,17 @@ final class RequestMetrics {
         text,
         "responsequeuetimems",
         "answer-queue-time",
-        "Milliseconds that a ready answer waited for its turn.");
+        "Milliseconds that a response waited in the response queue.");
     times(
         text,
         "requestqueuetimems",
         "request-queue-time",
-        "Milliseconds that a request waited for room in the heap, from samples.");
+        "Milliseconds that a request waited for heap memory, from samples.");
     times(
         text,
         "responsesendtimems",
         "answer-send-time",
-        "Milliseconds from the first byte of an answer until its last was sent, from samples.");
+        "Milliseconds from the first byte of a response until its last was sent, from samples.");
   }
 
   private void counts(MetricText text, String metric) throws IOException {
@@ -72,7 +72,7 @@ final class RequestMetrics {
   }
 
   private void errors(MetricText text, String metric) throws IOException {
-    text.begin(PREFIX + metric, MetricType.COUNTER, "Error codes in answers, by API.");
+    text.begin(PREFIX + metric, MetricType.COUNTER, "Error codes in responses, by API.");
     byApi(text, "request-errors", "error");
   }
 

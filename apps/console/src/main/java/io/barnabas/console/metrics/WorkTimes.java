@@ -27,7 +27,7 @@ final class WorkTimes {
     text.begin(
         EVENTS + "processingtimems",
         MetricType.SUMMARY,
-        "Milliseconds from the beginning of a decision to its answer.");
+        "Milliseconds from the beginning of a decision to its response.");
     recent.summary(counters.durations("controller-processing-time"), Map.of(), text);
     RecentTimes.Period elections = recent.of("quorum-election");
     String leaderless = "Milliseconds in which this node knew no leader of the quorum.";

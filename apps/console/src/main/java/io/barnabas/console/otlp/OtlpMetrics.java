@@ -10,7 +10,7 @@ import java.util.Map;
  * does not ask for. The numbers of the fields are those of OpenTelemetry's metrics.proto.
  */
 public final class OtlpMetrics {
-  /** Texts are cut here. No topic has a longer name. */
+  /** Texts are truncated here. No topic has a longer name. */
   private static final int MAX_TEXT_BYTES = 256;
 
   private static final int MAX_ATTRIBUTES = 16;

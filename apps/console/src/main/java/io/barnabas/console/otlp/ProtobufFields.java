@@ -59,7 +59,7 @@ final class ProtobufFields {
 
   private ByteBuffer need(long bytes) {
     if (bytes < 0 || bytes > message.remaining()) {
-      throw new InvalidRecordException("a field is cut short");
+      throw new InvalidRecordException("a field is truncated");
     }
     return message;
   }
