@@ -3,7 +3,7 @@ package io.barnabas.cli;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.json.Json;
-import io.barnabas.cli.cluster.ClusterInfoCommand;
+import io.barnabas.cli.cluster.ClusterCommand;
 import io.barnabas.cli.config.ConfigCommand;
 import io.barnabas.cli.dev.DevCommand;
 import io.barnabas.cli.files.LogCommand;
@@ -80,7 +80,7 @@ final class Commands implements Callable<Integer> {
     all.put("quotas", QuotasCommand::new);
     all.put("tokens", TokensCommand::new);
     all.put("transactions", TransactionsCommand::new);
-    all.put("cluster", ClusterInfoCommand::new);
+    all.put("cluster", ClusterCommand::new);
     all.put("log", LogCommand::new);
     all.put("restore", RestoreCommand::new);
     all.put("strays", StraysCommand::new);
@@ -162,7 +162,7 @@ final class Commands implements Callable<Integer> {
       Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
     PrintWriter err = command.getErr();
     String sentence =
-        ErrorMessages.of(failure) + MissingRights.advice(command.getCommandSpec(), failure);
+        ErrorMessages.of(failure) + AclAdvice.advice(command.getCommandSpec(), failure);
     boolean isForPrograms = command.getParseResult().hasMatchedOption("--json");
     err.println(isForPrograms ? Json.of(Map.of("error", sentence)) : sentence);
     boolean isWrongUsage = failure instanceof InvalidArgumentException;

@@ -77,7 +77,9 @@ final class RehearseCommand implements Callable<Integer> {
       System.out.println(ForegroundNode.readyLine(node, settings));
       RehearsedClients clients = new RehearsedClients(bootstrap(node), directory);
       boolean isWell = kind == Kind.NODE ? clients.useNodeFromOutside() : clients.useNode();
-      if (kind != Kind.COMMANDS) {
+      if (kind == Kind.COMMANDS) {
+        isWell &= clients.useJson();
+      } else {
         scrape(started.console().address().orElseThrow());
         copy(data, directory.resolve("crashed"));
       }

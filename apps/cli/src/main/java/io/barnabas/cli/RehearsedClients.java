@@ -48,9 +48,9 @@ record RehearsedClients(String bootstrap, Path directory) {
         List.of("--help"),
         List.of("topics", "create", topic, "-p", "3"),
         List.of("produce", topic, lines, "-k", ":"),
-        List.of("produce", topic, lines, "-z", "lz4", "--json"),
+        List.of("produce", topic, lines, "-z", "lz4"),
         List.of("consume", topic),
-        List.of("consume", topic, "--json", "--from", "-10"),
+        List.of("consume", topic, "--from", "-10"),
         List.of("topics", "list"),
         List.of("topics", "describe", topic),
         List.of("topics", "config", "get", topic),
@@ -59,6 +59,13 @@ record RehearsedClients(String bootstrap, Path directory) {
         List.of("topics", "create", "deleted"),
         List.of("topics", "delete", "deleted"),
         List.of("produce", topic, lines));
+  }
+
+  /** Only for the cache of the commands: a node that writes no JSON must not load Jackson. */
+  boolean useJson() throws IOException {
+    return run(
+        List.of("produce", "rehearsal", lines(), "--json"),
+        List.of("consume", "rehearsal", "--json", "--from", "-10"));
   }
 
   /** Needs two brokers. */

@@ -1,6 +1,6 @@
 /**
  * The arguments and output of {@code barnabas cluster}. Start at {@link
- * io.barnabas.cli.cluster.ClusterInfoCommand}.
+ * io.barnabas.cli.cluster.ClusterCommand}.
  */
 @NullMarked
 package io.barnabas.cli.cluster;

@@ -9,8 +9,8 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * A logger with a changeable level. {@link Lines} writes its messages. Messages contain clients'
- * text, so each one is escaped and shortened here. Thread-safe.
+ * A logger with a changeable level. {@link SimpleLoggers} writes its messages. Messages contain
+ * clients' text, so each one is escaped and shortened here. Thread-safe.
  */
 final class NodeLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1L;
@@ -64,7 +64,7 @@ final class NodeLogger extends LegacyAbstractLogger {
       String message,
       Object @Nullable [] arguments,
       @Nullable Throwable cause) {
-    LoggingEventBuilder event = Lines.of(name).atLevel(level);
+    LoggingEventBuilder event = SimpleLoggers.of(name).atLevel(level);
     if (cause != null) {
       event = event.setCause(PrintableFailure.of(cause, MAX_MESSAGE_LENGTH));
     }

@@ -39,7 +39,7 @@ public final class NodeLoggingProvider implements SLF4JServiceProvider {
     System.setProperty(DEFAULT, "trace");
     loggers = new NodeLoggers(levels);
     if (!"OFF".equals(levels.get("root"))) {
-      Lines.prepare();
+      SimpleLoggers.prepare();
     }
   }
 

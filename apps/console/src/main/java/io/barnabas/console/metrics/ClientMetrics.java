@@ -125,7 +125,7 @@ public final class ClientMetrics implements ClientMetricsReceiver {
     text.single(
         "barnabas_client_metrics_omitted_total",
         MetricType.COUNTER,
-        "Pushes of clients for which this page had no room.",
+        "Pushes of client metrics that exceeded this page's limit.",
         (double) omittedSoFar);
     for (Map.Entry<String, List<Sample>> each : byMetric.entrySet()) {
       boolean onlyGrows = each.getValue().getFirst().onlyGrows();

@@ -24,7 +24,8 @@ final class QuotaMetrics {
   private static final String QUOTA = "kafka_server_quota_";
   private static final String ACCEPTED = "connection_accept_rate";
   private static final String PAUSED = "connection_accept_throttle_time";
-  private static final String PAUSE_OF_CLIENTS = "Average pause of clients, in milliseconds.";
+  private static final String PAUSE_OF_CLIENTS =
+      "Average throttle time of clients, in milliseconds.";
 
   private QuotaMetrics() {}
 
@@ -104,14 +105,14 @@ final class QuotaMetrics {
     text.begin(
         SOCKETS + PAUSED,
         MetricType.GAUGE,
-        "Average pause of a listener before a connection, in milliseconds.");
+        "Average throttle time of a listener before a connection, in milliseconds.");
     for (var each : ofListeners.entrySet()) {
       text.sample(Labels.of("listener", each.getKey()), each.getValue().averagePauseMs(nowNanos));
     }
     text.begin(
         SOCKETS + "ip_" + PAUSED,
         MetricType.GAUGE,
-        "Average pause of an address before its connection is served, in milliseconds.");
+        "Average throttle time of an address before its connection is served, in milliseconds.");
     for (var each : ofHosts.entrySet()) {
       text.sample(Labels.of("ip", each.getKey()), each.getValue().averagePauseMs(nowNanos));
     }

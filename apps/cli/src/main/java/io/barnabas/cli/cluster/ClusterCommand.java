@@ -1,7 +1,7 @@
 package io.barnabas.cli.cluster;
 
 import io.barnabas.cli.options.CommandGroup;
-import io.barnabas.cli.quorum.RecoverCommand;
+import io.barnabas.cli.restore.RecoverCommand;
 import picocli.CommandLine.Command;
 
 /** {@code barnabas cluster}. */
@@ -28,4 +28,4 @@ import picocli.CommandLine.Command;
       MembershipCommands.Unregister.class,
       RecoverCommand.class
     })
-public final class ClusterInfoCommand extends CommandGroup {}
+public final class ClusterCommand extends CommandGroup {}

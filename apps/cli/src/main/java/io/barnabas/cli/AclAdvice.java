@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * Says which operations a command needs, after the ACLs have refused it. Kafka's errors name only
  * the kind of the resource.
  */
-final class MissingRights {
+final class AclAdvice {
   /** The kinds of resources. A kind's name is also the label of the arguments that name one. */
   private enum Kind {
     TOPIC("topic"),
@@ -36,7 +36,7 @@ final class MissingRights {
   /** Operations on one kind of resources, in the words of {@code acls test}. */
   private record Need(Kind kind, List<String> operations) {}
 
-  private MissingRights() {}
+  private AclAdvice() {}
 
   /** Lines to follow the failure's sentence; empty if the ACLs did not cause it. */
   static String advice(CommandSpec command, Throwable failure) {

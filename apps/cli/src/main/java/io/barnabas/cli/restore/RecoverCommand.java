@@ -1,4 +1,4 @@
-package io.barnabas.cli.quorum;
+package io.barnabas.cli.restore;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;

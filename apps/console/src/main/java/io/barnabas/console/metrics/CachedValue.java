@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the type of the value
  */
-final class Recent<V> {
+final class CachedValue<V> {
   /** A value and the time at which it was read. */
   record Reading<V>(long atNanos, V value) {}
 
@@ -26,7 +26,7 @@ final class Recent<V> {
    *
    * @param clock nanoseconds
    */
-  Recent(LongSupplier clock) {
+  CachedValue(LongSupplier clock) {
     this.clock = clock;
   }
 

@@ -8,12 +8,12 @@ import org.slf4j.simple.SimpleLoggerFactory;
  * The loggers of slf4j-simple, which write the lines. Its format of dates reads all locales of the
  * JDK, which takes a tenth of a start. So it is set up only for the first line. Thread-safe.
  */
-final class Lines {
+final class SimpleLoggers {
   private static final class Loaded {
     static final ILoggerFactory LOGGERS = new SimpleLoggerFactory();
   }
 
-  private Lines() {}
+  private SimpleLoggers() {}
 
   /** The logger of this name. It writes every message that it gets. */
   static Logger of(String name) {
