@@ -44,7 +44,7 @@ public final class EarlyMetrics {
    */
   private static final class IdleProcessors {
     private final Clock clock;
-    private final CachedValue<Long> recentIdleNanos;
+    private final WindowBaseline<Long> recentIdleNanos;
     private final ReentrantLock lock = new ReentrantLock();
 
     // Under the lock.
@@ -55,7 +55,7 @@ public final class EarlyMetrics {
 
     IdleProcessors(Clock clock) {
       this.clock = clock;
-      recentIdleNanos = new CachedValue<>(clock::nanoTime);
+      recentIdleNanos = new WindowBaseline<>(clock::nanoTime);
       readAtNanos = clock.nanoTime();
       cpuNanos = ProcessMetrics.cpuNanos();
       var _ = recentIdleNanos.since(0L);
@@ -85,7 +85,7 @@ public final class EarlyMetrics {
       lock.lock();
       try {
         long now = idleNanos();
-        CachedValue.Reading<Long> before = recentIdleNanos.since(now);
+        WindowBaseline.Reading<Long> before = recentIdleNanos.since(now);
         double elapsedNanos = clock.nanoTime() - before.atNanos();
         return elapsedNanos > 0 ? Math.clamp((now - before.value()) / elapsedNanos, 0, 1) : 1;
       } finally {

@@ -24,16 +24,16 @@ final class QuorumMetrics {
   private final Counters counters;
   private final LongSupplier clock;
   private final Durations commits;
-  private final CachedValue<Commits> recentCommits;
-  private final CachedValue<Long> recentIndex;
+  private final WindowBaseline<Commits> recentCommits;
+  private final WindowBaseline<Long> recentIndex;
 
   QuorumMetrics(int nodeId, Counters counters, LongSupplier clock) {
     this.nodeId = nodeId;
     this.counters = counters;
     this.clock = clock;
     commits = counters.durations("metadata-commit");
-    recentCommits = new CachedValue<>(clock);
-    recentIndex = new CachedValue<>(clock);
+    recentCommits = new WindowBaseline<>(clock);
+    recentIndex = new WindowBaseline<>(clock);
   }
 
   void write(NodeParts parts, MetricText text) throws IOException {
@@ -119,7 +119,7 @@ final class QuorumMetrics {
   }
 
   private void rates(long index, boolean leads, MetricText text) throws IOException {
-    CachedValue.Reading<Long> before = recentIndex.since(index);
+    WindowBaseline.Reading<Long> before = recentIndex.since(index);
     double seconds = (clock.getAsLong() - before.atNanos()) / SECOND_NANOS;
     double rate = seconds > 0 ? (index - before.value()) / seconds : 0;
     gauge(

@@ -22,7 +22,7 @@ final class RecentTimes {
 
   private final Counters counters;
   private final LongSupplier clock;
-  private final Map<Durations, CachedValue<Period>> recent = new HashMap<>();
+  private final Map<Durations, WindowBaseline<Period>> recent = new HashMap<>();
 
   /** The durations of some period. */
   static final class Period {
@@ -74,7 +74,7 @@ final class RecentTimes {
   private Period of(Durations durations) {
     Period present = new Period(durations.buckets(), durations.totalNanos());
     Period before =
-        recent.computeIfAbsent(durations, _ -> new CachedValue<>(clock)).since(present).value();
+        recent.computeIfAbsent(durations, _ -> new WindowBaseline<>(clock)).since(present).value();
     return before.equals(present) ? present : present.without(before);
   }
 

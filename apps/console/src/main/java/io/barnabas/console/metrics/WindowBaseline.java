@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the type of the value
  */
-final class CachedValue<V> {
+final class WindowBaseline<V> {
   /** A value and the time at which it was read. */
   record Reading<V>(long atNanos, V value) {}
 
@@ -26,7 +26,7 @@ final class CachedValue<V> {
    *
    * @param clock nanoseconds
    */
-  CachedValue(LongSupplier clock) {
+  WindowBaseline(LongSupplier clock) {
     this.clock = clock;
   }
 
