@@ -59,11 +59,6 @@ final class OffsetMap {
     return new OffsetMap(Math.max(2, slots), Math.max(1, most), firstOffset - 1);
   }
 
-  /** The number of keys. */
-  int size() {
-    return size;
-  }
-
   /** The offset up to which all records are in the map. */
   long latestOffset() {
     return latestOffset;

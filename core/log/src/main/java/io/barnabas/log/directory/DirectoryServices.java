@@ -181,11 +181,6 @@ public final class DirectoryServices {
     }
   }
 
-  /** Writes a file for which space is kept when the disk is full. */
-  void write(ReservedSpace.Writing writing) throws IOException {
-    reserve.write(writing);
-  }
-
   /**
    * Writes how far each log is on disk and where it starts.
    *

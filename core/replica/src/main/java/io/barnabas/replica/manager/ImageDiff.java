@@ -78,11 +78,6 @@ final class ImageDiff {
     return !unfinished.isEmpty();
   }
 
-  /** The last applied image. */
-  ClusterImage done() {
-    return done;
-  }
-
   /** The defaults for topic settings. */
   Map<String, String> defaults() {
     return defaults;
