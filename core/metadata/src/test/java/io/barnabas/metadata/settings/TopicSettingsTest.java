@@ -63,7 +63,7 @@ class TopicSettingsTest {
         "follower.replication.throttled.replicas | 0:1,* | Must be the literal '*' or a list",
         "remote.storage.enable | true | The only value is false: there is no tiered storage",
         "local.retention.ms | 1000 | The only value is -2: there is no tiered storage",
-        "compression.zstd.level | 5 | The only value is 3: records are compressed at the usual",
+        "compression.zstd.level | 5 | The only value is 3: records are compressed at the default",
         "retention.msec | 1 | Unknown topic config name: retention.msec (retention.ms?)",
         "retention | 1 | Unknown topic config name: retention (retention.ms?)",
         "log.retention.hours | 1 | Unknown topic config name: log.retention.hours (retention.ms?)",
