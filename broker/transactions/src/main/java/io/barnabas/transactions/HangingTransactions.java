@@ -189,7 +189,7 @@ public final class HangingTransactions implements AutoCloseable {
     Map<Suspect, Supplier<CompletableFuture<?>>> suspects = new HashMap<>();
     for (Replica replica : replicas.all()) {
       if (replica.isLeader() && replica.lastStableOffset() < replica.highWatermark()) {
-        for (IdleTransaction silent : replica.log().silentTransactions(maxTimeoutMs)) {
+        for (IdleTransaction silent : replica.log().idleTransactions(maxTimeoutMs)) {
           suspects.put(
               new Suspect(replica.id(), silent.producerId(), silent.firstOffset()),
               () -> ender.apply(replica, abort(silent)));

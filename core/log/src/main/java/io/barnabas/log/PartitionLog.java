@@ -86,7 +86,7 @@ public final class PartitionLog {
    * The open transactions whose producers have written nothing here for some time, by this node's
    * clock.
    */
-  public List<IdleTransaction> silentTransactions(long forMs) {
+  public List<IdleTransaction> idleTransactions(long forMs) {
     return parts.producers().idleTransactions(forMs);
   }
 

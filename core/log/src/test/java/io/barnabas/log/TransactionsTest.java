@@ -353,8 +353,8 @@ class TransactionsTest {
         log -> {
           write(log, 5, 3, 0);
           write(log, 6, 0, 0);
-          assertThat(log.silentTransactions(1)).isEmpty();
-          List<IdleTransaction> silent = log.silentTransactions(0);
+          assertThat(log.idleTransactions(1)).isEmpty();
+          List<IdleTransaction> silent = log.idleTransactions(0);
           assertThat(silent)
               .extracting(IdleTransaction::producerId)
               .containsExactlyInAnyOrder(5L, 6L);

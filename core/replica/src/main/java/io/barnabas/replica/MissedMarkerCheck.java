@@ -84,7 +84,7 @@ public final class MissedMarkerCheck {
         producers.add(each.producerId());
       }
     }
-    log.silentTransactions(deleteRetentionMs).forEach(each -> producers.add(each.producerId()));
+    log.idleTransactions(deleteRetentionMs).forEach(each -> producers.add(each.producerId()));
     return producers;
   }
 }

@@ -89,7 +89,7 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
   }
 
   @Override
-  public void damaged(TopicIdPartition id) {
+  public void corrupt(TopicIdPartition id) {
     isIn(id, PartitionImage.LOST);
   }
 

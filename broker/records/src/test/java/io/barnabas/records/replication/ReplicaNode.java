@@ -129,7 +129,7 @@ final class ReplicaNode {
   private DirectoryReporter directoryReporter() {
     return new DirectoryReporter() {
       @Override
-      public void damaged(TopicIdPartition partition) {
+      public void corrupt(TopicIdPartition partition) {
         controller.isIn(id, PartitionImage.LOST);
       }
 

@@ -117,7 +117,7 @@ public final class LogProducers {
     }
   }
 
-  /** As {@code PartitionLog.silentTransactions}. */
+  /** As {@code PartitionLog.idleTransactions}. */
   public List<IdleTransaction> idleTransactions(long forMs) {
     return log.locked(
         () ->

@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
  */
 public interface DirectoryReporter {
   /** Reports a corrupt replica, on which the cluster must not rely. */
-  void damaged(TopicIdPartition id);
+  void corrupt(TopicIdPartition id);
 
   /** Reports that a replica is intact in this directory. It may still be empty. */
   void isIn(TopicIdPartition id, Uuid directory);
@@ -19,7 +19,7 @@ public interface DirectoryReporter {
   static DirectoryReporter none() {
     return new DirectoryReporter() {
       @Override
-      public void damaged(TopicIdPartition id) {}
+      public void corrupt(TopicIdPartition id) {}
 
       @Override
       public void isIn(TopicIdPartition id, Uuid directory) {}

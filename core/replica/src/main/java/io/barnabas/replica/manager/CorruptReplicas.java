@@ -108,7 +108,7 @@ final class CorruptReplicas {
       goodUntilTorn.remove(id);
     }
     states.put(id, State.WAITS);
-    directoryReporter.damaged(id);
+    directoryReporter.corrupt(id);
     return known.filter(this::isAlone).isPresent()
         ? stuck(id)
         : waits(id, String.valueOf(corruption.getMessage()));
@@ -193,7 +193,7 @@ final class CorruptReplicas {
       }
       if (state == State.WAITS || state == State.STUCK) {
         // The metadata lacks the corruption: not yet there, or gone with a move away and back.
-        directoryReporter.damaged(id);
+        directoryReporter.corrupt(id);
         return Opened.not("its data is corrupt");
       }
       Optional<CorruptLogException> doubt = tornTails.corruptionOf(id);
