@@ -28,6 +28,7 @@
     <module>broker/groups</module>
     <module>broker/transactions</module>
     <module>broker/cluster</module>
+    <module>broker/security</module>
     <module>broker/server</module>
     <module>apps/admin</module>
     <module>apps/console</module>
@@ -165,6 +166,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-security</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

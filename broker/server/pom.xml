@@ -67,6 +67,10 @@
       <artifactId>barnabas-cluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-security</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

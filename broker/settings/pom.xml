@@ -12,27 +12,11 @@
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
-      <artifactId>barnabas-log</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.barnabas</groupId>
       <artifactId>barnabas-metadata</artifactId>
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
       <artifactId>barnabas-quorum</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.barnabas</groupId>
-      <artifactId>barnabas-replica</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.barnabas</groupId>
-      <artifactId>barnabas-coordinator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.barnabas</groupId>
-      <artifactId>barnabas-net</artifactId>
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>

@@ -3,8 +3,8 @@ package io.barnabas.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.server.Node;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class ClientFileCommandsTest {
     settings.put("listener.name.sasl_ssl.ssl.client.auth", "required");
     settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-256");
     settings.put("initial.scram.users", "ann=a\"b\\c");
-    node = Node.start(RealWorld.create(), NodeSettings.parse(settings));
+    node = Node.start(RealWorld.create(), ConsoleSettings.CATALOG.parse(settings));
     assertThat(node.awaitReady()).isTrue();
     plain = "127.0.0.1:" + node.addresses().getFirst().getPort();
     secured = "127.0.0.1:" + node.addresses().getLast().getPort();

@@ -2,8 +2,8 @@ package io.barnabas.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.server.Node;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -44,7 +44,7 @@ class GuardedCommandsTest {
             "initial.scram.users", "nodes=secret;root=secret;ann=secret;bob=secret;eve=secret",
             "super.users", "User:root;User:ann",
             "offsets.topic.num.partitions", "1");
-    node = Node.start(RealWorld.create(), NodeSettings.parse(settings));
+    node = Node.start(RealWorld.create(), ConsoleSettings.CATALOG.parse(settings));
     assertThat(node.awaitReady()).isTrue();
   }
 

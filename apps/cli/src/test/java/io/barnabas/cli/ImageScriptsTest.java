@@ -3,6 +3,8 @@ package io.barnabas.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.cli.options.PropertiesFile;
+import io.barnabas.console.ConsoleSettings;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.GivenSetting;
 import io.barnabas.settings.NodeSettings;
 import java.io.IOException;
@@ -244,14 +246,14 @@ class ImageScriptsTest {
         .containsEntry("cluster.id", "abcdefghijklmnopqrstuv")
         .containsEntry("ssl.client.auth", "requested")
         .containsEntry("listener.name.in.ssl.client.auth", "required");
-    NodeSettings settings = NodeSettings.parse(asMap(file));
+    NodeSettings settings = ConsoleSettings.CATALOG.parse(asMap(file));
     assertThat(settings.given()).allMatch(one -> one.use() == GivenSetting.Use.IN_USE);
-    assertThat(settings.sasl("OUT").orElseThrow().mechanisms().getFirst().users())
+    assertThat(SecuritySettings.of(settings).sasl("OUT").orElseThrow().mechanisms().getFirst().users())
         .containsOnly(
             Map.entry("alice", new Password("a\"\\$b")),
             Map.entry("bob@example.org", new Password("c")));
-    assertThat(settings.firstUsers()).containsOnlyKeys("alice", "bob@example.org", "user");
-    assertThat(settings.nodesUser().orElseThrow().password()).isEqualTo(new Password("n n"));
+    assertThat(SecuritySettings.of(settings).firstUsers()).containsOnlyKeys("alice", "bob@example.org", "user");
+    assertThat(SecuritySettings.of(settings).nodesUser().orElseThrow().password()).isEqualTo(new Password("n n"));
   }
 
   @Test
@@ -271,7 +273,7 @@ class ImageScriptsTest {
                 "KAFKA_INTER_BROKER_PASSWORD", "b",
                 "KAFKA_CONTROLLER_PASSWORD", "c"));
     assertThat(
-            NodeSettings.parse(asMap(file)).cluster().security().sasl().orElseThrow().mechanisms())
+            SecuritySettings.of(ConsoleSettings.CATALOG.parse(asMap(file))).controller().sasl().orElseThrow().mechanisms())
         .singleElement()
         .satisfies(plain -> assertThat(plain.users()).containsOnlyKeys("controller_user"));
   }
@@ -371,7 +373,7 @@ class ImageScriptsTest {
                 "SCRAM-SHA-256=[password=\"x]\",name=\"b c\"]",
                 "SCRAM-SHA-256=[name=carol,password= d ]"))
         .isZero();
-    assertThat(NodeSettings.parse(settings()).firstUsers())
+    assertThat(ConsoleSettings.CATALOG.parse(settings()).firstUsers())
         .containsOnly(
             Map.entry("old", new Password("a\\b")),
             Map.entry("alice", new Password(password)),

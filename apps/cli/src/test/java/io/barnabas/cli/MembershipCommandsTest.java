@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import io.barnabas.console.ConsoleSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.server.Node;
@@ -54,7 +55,7 @@ class MembershipCommandsTest {
     Node node =
         Node.start(
             RealWorld.create(),
-            NodeSettings.parse(
+            ConsoleSettings.CATALOG.parse(
                 Map.of(
                     "node.id",
                     Integer.toString(id),

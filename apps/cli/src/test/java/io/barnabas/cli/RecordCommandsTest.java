@@ -3,8 +3,8 @@ package io.barnabas.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.server.Node;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class RecordCommandsTest {
             "log.dirs", directory.resolve("data").toString(),
             "offsets.topic.num.partitions", "1",
             "transaction.state.log.num.partitions", "1");
-    node = Node.start(RealWorld.create(), NodeSettings.parse(settings));
+    node = Node.start(RealWorld.create(), ConsoleSettings.CATALOG.parse(settings));
     assertThat(node.awaitReady()).isTrue();
     address = "127.0.0.1:" + node.addresses().getFirst().getPort();
     terminal = new Terminal("-b " + address);

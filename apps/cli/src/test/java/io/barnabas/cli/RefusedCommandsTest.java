@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import io.barnabas.console.ConsoleSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.server.Node;
@@ -25,7 +26,7 @@ class RefusedCommandsTest {
     node =
         Node.start(
             RealWorld.create(),
-            NodeSettings.parse(
+            ConsoleSettings.CATALOG.parse(
                 Map.of(
                     "listeners", "PLAINTEXT://127.0.0.1:0",
                     "log.dirs", directory.toString(),

@@ -47,10 +47,10 @@ public final class Console implements AutoCloseable {
    */
   public static Console start(World world, NodeSettings settings, NodeWatch watch)
       throws StartupException {
-    Optional<ListenerAddress> wanted = settings.httpListener();
+    Optional<ListenerAddress> wanted = ConsoleSettings.listener(settings);
     Optional<Listener> bound =
         wanted.isPresent()
-            ? bind(world, wanted.get(), settings.needsHttpListener())
+            ? bind(world, wanted.get(), settings.values().ifGiven(ConsoleSettings.HTTP_LISTENER).isPresent())
             : Optional.empty();
     Health health = new Health(settings, watch);
     ClientMetrics clients = new ClientMetrics(world.clock());

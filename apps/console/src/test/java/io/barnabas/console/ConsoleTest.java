@@ -179,12 +179,12 @@ class ConsoleTest {
     assertThat(
             world.run(
                 () -> {
-                  NodeSettings usual = NodeSettings.parse(Map.of("log.dirs", "/data"));
+                  NodeSettings usual = ConsoleSettings.CATALOG.parse(Map.of("log.dirs", "/data"));
                   NodeSettings given =
-                      NodeSettings.parse(
+                      ConsoleSettings.CATALOG.parse(
                           Map.of("log.dirs", "/data", "http.listener", "http://127.0.0.1:9404"));
                   NodeSettings none =
-                      NodeSettings.parse(Map.of("log.dirs", "/data", "http.listener", ""));
+                      ConsoleSettings.CATALOG.parse(Map.of("log.dirs", "/data", "http.listener", ""));
                   try (Console first = Console.start(world, usual, new NodeWatch());
                       Console second = Console.start(world, usual, new NodeWatch());
                       Console without = Console.start(world, none, new NodeWatch())) {

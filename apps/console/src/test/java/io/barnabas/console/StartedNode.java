@@ -121,7 +121,7 @@ record StartedNode(
     all.put("log.dirs", "/data");
     all.put("http.listener", "http://:9404");
     all.putAll(more);
-    return NodeSettings.parse(all);
+    return ConsoleSettings.CATALOG.parse(all);
   }
 
   /** Creates the topic "t" with one partition and one replica. */

@@ -83,7 +83,7 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
   }
 
   private DescribedGroup describe(GroupsState state, String group) {
-    return ConsumerReads.describe(state, group, images.get(), settings.groups().consumers())
+    return ConsumerReads.describe(state, group, images.get(), ConsumerGroupSettings.limits(settings.values()))
         .orElseGet(
             () ->
                 refused(group, Errors.GROUP_ID_NOT_FOUND)

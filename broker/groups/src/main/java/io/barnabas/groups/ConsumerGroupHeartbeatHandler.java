@@ -57,7 +57,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
     this.images = images;
 
     this.groups = groups;
-    search = new RegexSearch(world, settings.groups().consumers().assignors());
+    search = new RegexSearch(world, ConsumerGroupSettings.limits(settings.values()).assignors());
   }
 
   @Override

@@ -2,14 +2,13 @@ package io.barnabas.groups;
 
 import io.barnabas.coordinator.group.GroupMachine;
 import io.barnabas.coordinator.group.state.GroupCommand;
-import io.barnabas.coordinator.group.state.GroupLimits;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.coordinator.runtime.CoordinatorOptions;
 import io.barnabas.coordinator.runtime.StateMemory;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.settings.GroupCoordinatorSettings;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.Values;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
 import org.apache.kafka.common.internals.Topic;
@@ -32,25 +31,16 @@ public final class GroupCoordination {
 
   static Coordinator<GroupsState, GroupCommand> of(
       World world, NodeSettings settings, Replicas replicas, long maxStateBytes) {
-    GroupCoordinatorSettings groups = settings.groups();
-    GroupLimits limits =
-        new GroupLimits(
-            groups.minSessionTimeoutMs(),
-            groups.maxSessionTimeoutMs(),
-            groups.initialRebalanceDelayMs(),
-            groups.maxSize(),
-            groups.offsetMetadataMaxBytes(),
-            groups.offsetsRetentionMs(),
-            groups.expiryIntervalMs());
-    return new Coordinator<>(
+    Values values = settings.values();
+return new Coordinator<>(
         world,
         replicas,
         settings.nodeId(),
-        new GroupMachine(limits, groups.consumers(), groups.streams()),
+        new GroupMachine(GroupCoordinatorSettings.limits(values), ConsumerGroupSettings.limits(values), StreamsGroupSettings.limits(values)),
         new CoordinatorOptions(
             Topic.GROUP_METADATA_TOPIC_NAME,
-            groups.commitTimeoutMs(),
-            groups.loadBufferBytes(),
+            values.get(GroupCoordinatorSettings.COMMIT_TIMEOUT_MS),
+            values.get(GroupCoordinatorSettings.LOAD_BUFFER_BYTES),
             MAX_QUEUED,
             MAX_BATCH_BYTES,
             new StateMemory(world.clock(), "groups and offsets", maxStateBytes)));

@@ -13,6 +13,7 @@ import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.List;
@@ -80,15 +81,15 @@ public final class GroupsFeature implements Feature {
     return List.of(
         new InternalTopic(
             Topic.GROUP_METADATA_TOPIC_NAME,
-            settings.groups().offsetsPartitions(),
-            settings::replicasOfOffsets,
+            settings.get(GroupCoordinatorSettings.PARTITIONS),
+            image -> NewTopicSettings.replicas(settings, GroupCoordinatorSettings.REPLICATION_FACTOR, image),
             Map.of(
                 "cleanup.policy",
                 "compact",
                 "compression.type",
                 "producer",
                 "segment.bytes",
-                Integer.toString(settings.groups().offsetsSegmentBytes()))));
+                Integer.toString(settings.get(GroupCoordinatorSettings.SEGMENT_BYTES)))));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -36,7 +37,7 @@ class GroupHandlersTest {
   }
 
   private static void beat(SimulatedWorld world, DataNode node) throws Exception {
-    NodeSettings settings = NodeSettings.parse(Map.of("log.dirs", "/data", "node.id", "1"));
+    NodeSettings settings = SettingCatalog.of(GroupCoordinatorSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> groups =
         GroupCoordination.of(world, settings, node.replicas)) {
       // The replicas do not hear of it, so there is nothing to load from.

@@ -8,6 +8,7 @@ import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -52,7 +53,7 @@ class GroupMemoryTest {
   }
 
   private static void coordinate(DataNode node, long maxBytes, Body body) throws Exception {
-    NodeSettings settings = NodeSettings.parse(Map.of("log.dirs", "/data", "node.id", "1"));
+    NodeSettings settings = SettingCatalog.of(GroupCoordinatorSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> coordinator =
         GroupCoordination.of(node.world, settings, node.replicas, maxBytes)) {
       coordinator.accept(node.image());

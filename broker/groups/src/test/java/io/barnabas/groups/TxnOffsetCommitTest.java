@@ -12,6 +12,7 @@ import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -50,7 +51,7 @@ class TxnOffsetCommitTest {
                       node.topic("t", 1, Map.of());
                       node.topic(OFFSETS, 1, Map.of());
                       NodeSettings settings =
-                          NodeSettings.parse(Map.of("log.dirs", "/data", "node.id", "1"));
+                          SettingCatalog.of(GroupCoordinatorSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
                       try (Coordinator<GroupsState, GroupCommand> coordinator =
                           GroupCoordination.of(node.world, settings, node.replicas)) {
                         coordinator.accept(node.image());

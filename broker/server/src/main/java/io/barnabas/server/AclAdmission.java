@@ -10,6 +10,7 @@ import io.barnabas.metadata.security.Authorizer.Verdict;
 import io.barnabas.net.Access;
 import io.barnabas.net.Admission;
 import io.barnabas.net.Client;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Memo;
 import io.barnabas.world.World;
@@ -27,17 +28,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits clients' requests by the access rules in the newest cluster metadata, so that a change of
- * the rules counts for the next request. A node without an authorizer admits everything, and logs
- * what it would refuse with one, as soon as the cluster has rules. Thread-safe.
+ * Admits clients' requests by the ACLs in the newest cluster metadata, so that a change of
+ * the ACLs counts for the next request. A node without an authorizer admits everything, and logs
+ * what it would refuse with one, as soon as the cluster has ACLs. Thread-safe.
  */
 final class AclAdmission implements Admission {
-  private static final Logger LOG = LoggerFactory.getLogger(AclAdmission.class);
+  /** Operators configure this logger by its name. */
+private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.server.AclAdmission");
 
-  /** This client may look after the rules also where they are not enforced. */
+  /** This client may look after the ACLs also where they are not enforced. */
   private static final String OWN_TOOL = "barnabas-acls";
 
-  private static final Set<ApiKeys> OF_RULES =
+  private static final Set<ApiKeys> OF_ACLS =
       Set.of(ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS, ApiKeys.DESCRIBE_ACLS);
 
   private final Authorizer authorizer;
@@ -47,18 +49,18 @@ final class AclAdmission implements Admission {
   private final AuditTrail audit;
 
   /** Producers and consumers ask the same for each partition of each request. */
-  private final Memo<SecurityImage, Question, Verdict> verdicts;
+  private final Memo<SecurityImage, Check, Verdict> verdicts;
 
   /** A node that has no metadata yet admits super users only. */
   private volatile Supplier<ClusterImage> image = () -> ClusterImage.empty("");
 
-  /** Everything but the rules that a verdict depends on. */
-  private record Question(
+  /** Everything but the ACLs that a verdict depends on. */
+  private record Check(
       KafkaPrincipal principal, String host, AclOperation operation, ResourceType type, String name)
-      implements Comparable<Question> {
+      implements Comparable<Check> {
     /** Clients choose the names. A map stays quick with equal hash codes if it can sort them. */
     @Override
-    public int compareTo(Question other) {
+    public int compareTo(Check other) {
       return name.compareTo(other.name);
     }
 
@@ -67,28 +69,24 @@ final class AclAdmission implements Admission {
     }
   }
 
-  AclAdmission(NodeSettings settings, World world) throws StartupException {
+  AclAdmission(NodeSettings settings, World world, AuditTrail audit) throws StartupException {
     nodes = NodePrincipals.of(settings);
-    authorizer = settings.authorizer();
-    verdicts = new Memo<>(this::decide, Question::characters);
-    enforces = settings.enforcesAcls();
+    SecuritySettings security = SecuritySettings.of(settings);
+authorizer = security.authorizer();
+    verdicts = new Memo<>(this::decide, Check::characters);
+    enforces = security.enforcesAcls();
     refusals = new RefusalLog(world.clock(), enforces);
-    audit = new AuditTrail(world, settings.nodeId(), settings.auditTopic().isPresent());
-  }
+    this.audit = audit;
+}
 
-  /** The records of refusals and changes. */
-  AuditTrail audit() {
-    return audit;
-  }
-
-  /** Takes the rules from the newest image from now on. */
+/** Takes the ACLs from the newest image from now on. */
   void follow(Supplier<ClusterImage> newest) {
     image = newest;
   }
 
   @Override
   public Errors admit(Client client, String clientId, ApiKeys api) {
-    if (!enforces && OF_RULES.contains(api) && !clientId.equals(OWN_TOOL) && !hasAcls()) {
+    if (!enforces && OF_ACLS.contains(api) && !clientId.equals(OWN_TOOL) && !hasAcls()) {
       return Errors.SECURITY_DISABLED;
     }
     Optional<AclOperation> needed = ClusterOperations.neededFor(api);
@@ -114,7 +112,7 @@ final class AclAdmission implements Admission {
     if (!enforces && security.acls().isEmpty()) {
       return Access.UNLIMITED;
     }
-    return new Rights(security, client, api);
+    return new ClientAccess(security, client, api);
   }
 
   @Override
@@ -125,18 +123,18 @@ final class AclAdmission implements Admission {
             client, ApiKeys.SASL_AUTHENTICATE, "LOGIN", listener, AuditRecord.DENIED, reason));
   }
 
-  private Verdict decide(SecurityImage security, Question asked) {
+  private Verdict decide(SecurityImage security, Check asked) {
     Subject subject = new Subject(asked.principal().toString(), asked.host());
     return authorizer.decide(security, subject, asked.operation(), asked.type(), asked.name());
   }
 
-  private final class Rights implements Access {
+  private final class ClientAccess implements Access {
     private final SecurityImage security;
     private final Client client;
     private final ApiKeys api;
     private final String host;
 
-    Rights(SecurityImage security, Client client, ApiKeys api) {
+    ClientAccess(SecurityImage security, Client client, ApiKeys api) {
       this.security = security;
       this.client = client;
       this.api = api;
@@ -148,7 +146,7 @@ final class AclAdmission implements Admission {
     }
 
     private Verdict verdict(AclOperation operation, ResourceType type, String name) {
-      return verdicts.get(security, new Question(client.principal(), host, operation, type, name));
+      return verdicts.get(security, new Check(client.principal(), host, operation, type, name));
     }
 
     @Override

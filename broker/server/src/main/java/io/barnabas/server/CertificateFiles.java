@@ -1,10 +1,12 @@
 package io.barnabas.server;
 
 import io.barnabas.net.tls.TlsNetwork;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Signal;
 import io.barnabas.world.World;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reloads the files with keys and certificates when they change, so that new ones need no restart.
@@ -13,15 +15,15 @@ final class CertificateFiles implements AutoCloseable {
   private static final long PAUSE_NANOS = 30_000_000_000L;
 
   private final List<TlsNetwork> networks;
-  private final QuorumFactory quorums;
+  private final Optional<ControllerPort> port;
   private final Signal signal;
 
   /** Watches the files of the listeners with TLS, the quorum's too, if there are any. */
-  CertificateFiles(World world, NodeSettings settings, Networks all, QuorumFactory quorums) {
+  CertificateFiles(World world, NodeSettings settings, Networks all) {
     networks = all.withTls();
-    this.quorums = quorums;
+    port = all.port();
     signal = new Signal(world);
-    if (!networks.isEmpty() || settings.cluster().tls().isPresent()) {
+    if (!networks.isEmpty() || SecuritySettings.of(settings).controller().tls().isPresent()) {
       world.threads().startPlatform("barnabas-certificates", this::run);
     }
   }
@@ -29,7 +31,7 @@ final class CertificateFiles implements AutoCloseable {
   private void run() {
     while (signal.goesOnAfter(PAUSE_NANOS)) {
       networks.forEach(TlsNetwork::renew);
-      quorums.renewCertificates();
+      port.ifPresent(ControllerPort::renewCertificates);
     }
   }
 

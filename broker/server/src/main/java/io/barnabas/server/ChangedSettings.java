@@ -34,19 +34,19 @@ final class ChangedSettings {
     this.server = server;
     known = settings.atStart();
     hosts = lifecycle.add("The names of hosts", new NamedHosts(world, server::limitArrivals));
-    hosts.limit(known.arrivals());
+    hosts.limit(ConnectionSettings.arrivals(known));
   }
 
   void accept(ClusterImage image) {
     NodeSettings now = settings.asOf(image);
     if (now != known || image.security().quotas() != knownSecurity.quotas()) {
       knownSecurity = image.security();
-      hosts.limit(HostRates.of(knownSecurity).addTo(now.arrivals()));
+      hosts.limit(HostRates.of(knownSecurity).addTo(ConnectionSettings.arrivals(now)));
     }
     if (now != known) {
       known = now;
-      directories.all().forEach(each -> each.change(now.logDirectoryOptions()));
-      server.limitConnections(OpenFileLimit.connections(now.maxConnections()));
+      directories.all().forEach(each -> each.change(LogSettings.options(now)));
+      server.limitConnections(OpenFileLimit.connections(now.get(ConnectionSettings.MAX_CONNECTIONS)));
     }
   }
 }

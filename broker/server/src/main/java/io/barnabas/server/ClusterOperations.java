@@ -5,7 +5,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The right on the cluster that a client needs to send a request at all. Handlers check the topics
+ * The operation on the cluster that a client needs to send a request at all. Handlers check the topics
  * and groups in requests of other APIs.
  */
 final class ClusterOperations {

@@ -6,9 +6,9 @@ import io.barnabas.net.tls.TlsConnection;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsNetwork;
 import io.barnabas.quorum.ratis.transport.RatisStreams;
-import io.barnabas.settings.ClusterSettings.TlsMode;
-import io.barnabas.settings.ControllerSecurity;
-import io.barnabas.settings.NodeSettings;
+import io.barnabas.security.settings.ControllerSecurity;
+import io.barnabas.security.settings.ControllerSecurity.TlsMode;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
 import io.barnabas.world.RareLog;
@@ -31,7 +31,7 @@ final class ControllerAcceptor implements SortingListener.Sorter {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerAcceptor.class);
   private static final int MAX_SUBJECTS = 100;
 
-  private final NodeSettings settings;
+  private final SecuritySettings settings;
   private final ControllerSecurity security;
   private final Optional<TlsNetwork> tls;
   private final Optional<QuorumTls> certificates;
@@ -47,13 +47,13 @@ final class ControllerAcceptor implements SortingListener.Sorter {
    * @param certificates present if the listener has gRPC's TLS or demands certificates
    */
   ControllerAcceptor(
-      NodeSettings settings,
+      SecuritySettings settings,
       Optional<TlsNetwork> tls,
       Optional<QuorumTls> certificates,
       Targets targets,
       Clock clock) {
     this.settings = settings;
-    security = settings.cluster().security();
+    security = settings.controller();
     this.tls = tls;
     this.certificates = certificates;
     this.targets = targets;
@@ -62,12 +62,12 @@ final class ControllerAcceptor implements SortingListener.Sorter {
 
   @Override
   public Optional<Connection> sort(SniffedConnection connection) throws IOException {
-    boolean takesPlainText = tls.isEmpty() || settings.cluster().tlsMode() != TlsMode.REQUIRED;
+    boolean takesPlainText = tls.isEmpty() || security.tlsMode() != TlsMode.REQUIRED;
     boolean isOpen = takesPlainText && security.user().isEmpty();
     return switch (connection.protocol()) {
       case HTTP2 -> isOpen ? toQuorum(connection) : refuse(connection, expectation());
       case HTTP2_IN_TLS ->
-          security.hasGrpcTls() ? toQuorum(connection) : refuse(connection, expectation());
+          security.certificates().hasGrpcTls() ? toQuorum(connection) : refuse(connection, expectation());
       case TLS -> tls.isPresent() ? withTls(connection) : refuse(connection, expectation());
       case KAFKA ->
           takesPlainText
@@ -90,10 +90,10 @@ final class ControllerAcceptor implements SortingListener.Sorter {
     TlsConnection connection = tls.orElseThrow().accepted(stream);
     try {
       connection.settle();
-      if (security.demandsCertificates()) {
+      if (security.certificates().areDemanded()) {
         certificates.orElseThrow().check(connection.certificates());
       }
-      return forRequests(connection, principal(connection), security.demandsCertificates());
+      return forRequests(connection, principal(connection), security.certificates().areDemanded());
     } catch (TlsException | CertificateException e) {
       return refuse(connection, String.valueOf(e.getMessage()));
     }
@@ -103,7 +103,7 @@ final class ControllerAcceptor implements SortingListener.Sorter {
   private KafkaPrincipal principal(TlsConnection connection) throws TlsException {
     boolean isAnonymous =
         security.user().isPresent()
-            || (!security.hasClientAuth() && isSuperUser(KafkaPrincipal.ANONYMOUS));
+            || (!security.certificates().hasClientAuth() && isSuperUser(KafkaPrincipal.ANONYMOUS));
     return isAnonymous ? KafkaPrincipal.ANONYMOUS : connection.principal();
   }
 

@@ -2,8 +2,8 @@ package io.barnabas.server;
 
 import io.barnabas.net.peers.SaslNetwork;
 import io.barnabas.net.tls.TlsNetwork;
-import io.barnabas.settings.ClusterSettings;
-import io.barnabas.settings.ClusterSettings.TlsMode;
+import io.barnabas.security.settings.ControllerSecurity;
+import io.barnabas.security.settings.ControllerSecurity.TlsMode;
 import io.barnabas.world.Clock;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Network;
@@ -36,13 +36,12 @@ final class ControllerDialer {
    */
   record Admitted(Connection connection, KafkaPrincipal principal) {}
 
-  ControllerDialer(World world, ClusterSettings cluster, Optional<TlsNetwork> tls) {
+  ControllerDialer(World world, ControllerSecurity security, Optional<TlsNetwork> tls) {
     clock = world.clock();
     Network below =
-        tls.isPresent() && cluster.tlsMode() != TlsMode.ALLOWED ? tls.get() : world.network();
+        tls.isPresent() && security.tlsMode() != TlsMode.ALLOWED ? tls.get() : world.network();
     network =
-        cluster
-            .security()
+        security
             .user()
             .<Network>map(user -> new SaslNetwork(world, below, user))
             .orElse(below);

@@ -17,9 +17,9 @@ import io.barnabas.quorum.QuorumStatus;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.transport.RatisStreams;
 import io.barnabas.quorum.ratis.transport.RatisTls;
+import io.barnabas.security.settings.ControllerSecurity;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.ClusterSettings;
-import io.barnabas.settings.ControllerSecurity;
-import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Listener;
@@ -71,13 +71,13 @@ final class ControllerPort implements AutoCloseable {
     this.world = world;
     this.settings = settings;
     cluster = settings.cluster();
-    security = cluster.security();
-    tls = cluster.tls().isPresent() ? Optional.of(load(cluster.tls().get())) : Optional.empty();
+    security = SecuritySettings.of(settings).controller();
+    tls = security.tls().isPresent() ? Optional.of(load(security.tls().get())) : Optional.empty();
     certificates =
-        security.hasGrpcTls() || security.demandsCertificates()
+        security.certificates().hasGrpcTls() || security.certificates().areDemanded()
             ? Optional.of(QuorumTls.load(world, settings))
             : Optional.empty();
-    dialer = new ControllerDialer(world, cluster, tls);
+    dialer = new ControllerDialer(world, security, tls);
     streams = new RatisStreams(world.threads(), new QuorumDialer());
     reverse = new ReverseConnections(world);
     fromControllers = new SortingListener(world);
@@ -86,7 +86,7 @@ final class ControllerPort implements AutoCloseable {
 
   private TlsNetwork load(TlsSettings given) throws StartupException {
     Map<String, Object> configs = new HashMap<>(given.configs());
-    if (security.demandsCertificates()) {
+    if (security.certificates().areDemanded()) {
       configs.put("ssl.client.auth", "required");
     }
     try {
@@ -104,15 +104,14 @@ final class ControllerPort implements AutoCloseable {
    * The listeners for the node's server: the controller listener, and one without a port for the
    * reverse connections of a broker.
    *
-   * @param stored the SCRAM credentials in the cluster metadata
+   * @param address of the controller listener; empty if this node has none
+* @param stored the SCRAM credentials in the cluster metadata
    */
-  List<ListenerBinding> bindings(ScramCredentials stored) throws StartupException {
+  List<ListenerBinding> bindings(Optional<InetSocketAddress> address, ScramCredentials stored) {
     List<ListenerBinding> bindings = new ArrayList<>();
-    if (cluster.quorumListener().isPresent()) {
-      ListenerAddress own = cluster.quorumListener().get();
+    if (address.isPresent()) {
       ControllerAcceptor acceptor =
-          new ControllerAcceptor(
-              settings,
+          new ControllerAcceptor(SecuritySettings.of(settings),
               tls,
               certificates,
               new ControllerAcceptor.Targets(streams, reverse),
@@ -120,8 +119,7 @@ final class ControllerPort implements AutoCloseable {
       Bind bind = local -> SortingListener.at(world, world.network().listen(local), acceptor);
       bindings.add(
           new ListenerBinding(
-              own.name(),
-              Listening.address(own),
+              cluster.quorumListener().orElseThrow().name(), address.get(),
               Optional.of(new Routes(bind, world.network())),
               security.sasl().map(sasl -> new SaslServers(sasl, credentials(stored)))));
     }
@@ -159,7 +157,7 @@ final class ControllerPort implements AutoCloseable {
 
   /** The TLS that gRPC does itself; empty if it does none. */
   Optional<RatisTls> grpcTls() {
-    return certificates.filter(_ -> security.hasGrpcTls()).map(QuorumTls::forRatis);
+    return certificates.filter(_ -> security.certificates().hasGrpcTls()).map(QuorumTls::forRatis);
   }
 
   /** A broker offers reverse connections from now on, to the controllers that need them. */
@@ -271,8 +269,8 @@ final class ControllerPort implements AutoCloseable {
     public boolean isFor(InetSocketAddress member) {
       boolean isPlain = tls.isEmpty() && security.user().isEmpty();
       boolean isMutual =
-          security.hasGrpcTls()
-              && (security.demandsCertificates() || certificates.orElseThrow().suitsClients());
+          security.certificates().hasGrpcTls()
+              && (security.certificates().areDemanded() || certificates.orElseThrow().suitsClients());
       return ControllerEndpoints.isReverse(member) || !(isPlain || isMutual);
     }
 

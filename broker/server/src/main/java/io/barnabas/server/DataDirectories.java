@@ -113,7 +113,7 @@ final class DataDirectories {
       }
       LogDirectory directory =
           LogDirectory.open(
-              world, path, settings.logDirectoryOptions(), new DirectoryFormat(world.disk(), path));
+              world, path, LogSettings.options(settings), new DirectoryFormat(world.disk(), path));
       opened.put(path, lifecycle.add("The data directory " + path, directory));
       return true;
     } catch (DirectoryInUseException _) {

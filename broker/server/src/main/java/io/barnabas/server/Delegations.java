@@ -3,11 +3,10 @@ package io.barnabas.server;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.DelegationTokenImage;
 import io.barnabas.metadata.MetadataRecord.ScramUser;
-import io.barnabas.metadata.SecurityImage.StoredScramCredential;
 import io.barnabas.metadata.security.CreateDelegationToken;
 import io.barnabas.net.sasl.Delegation;
+import io.barnabas.security.settings.DelegationTokenSettings;
 import io.barnabas.server.api.DelegationTokens;
-import io.barnabas.settings.DelegationTokenSettings;
 import io.barnabas.world.World;
 import java.util.Base64;
 import java.util.Map;
@@ -17,7 +16,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.scram.ScramCredential;
 
-/** The delegation tokens in the cluster metadata, as logins need them. Thread-safe. */
+/** The delegation tokens in the cluster metadata, as SCRAM needs them. Thread-safe. */
 final class Delegations {
   /** Each token has two mechanisms. More entries than this are mostly of tokens that are gone. */
   private static final int MAX_KNOWN = 4 * CreateDelegationToken.MAX_TOKENS;
@@ -39,7 +38,7 @@ final class Delegations {
   }
 
   /**
-   * The token of a login; empty if it is unknown or has ended.
+   * The token that a client names; empty if it is unknown or has ended.
    *
    * @param login has the token's id as its name
    */
@@ -72,9 +71,6 @@ final class Delegations {
 
   private ScramCredential compute(ScramUser login) {
     Password password = new Password(Base64.getEncoder().encodeToString(tokens.hmac(login.name())));
-    StoredScramCredential stored =
-        FirstUsers.credential(login.mechanism(), password, world.randomness());
-    return new ScramCredential(
-        stored.salt(), stored.storedKey(), stored.serverKey(), stored.iterations());
-  }
+    return StoredCredentials.credential(FirstUsers.credential(login.mechanism(), password, world.randomness()));
+}
 }

@@ -2,9 +2,11 @@ package io.barnabas.server;
 
 import io.barnabas.control.Controller;
 import io.barnabas.log.LogDirectories;
+import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.LiveSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -21,6 +23,10 @@ record DirectoryNews(Supplier<Set<Uuid>> failed, Supplier<List<Uuid>> cordoned) 
       Controller controller, Replicas replicas, LiveSettings live, LogDirectories directories) {
     return new DirectoryNews(
         () -> replicas.failedDirectories(controller.image()),
-        () -> live.cordoned(directories, controller.image()));
-  }
+        () -> cordoned(live, directories, controller.image()));
+}
+
+private static List<Uuid> cordoned(LiveSettings live, LogDirectories directories, ClusterImage image) {
+return directories.byId().entrySet().stream().filter(each -> live.isCordoned(each.getValue().path(), image)).map(Map.Entry::getKey).toList();
+}
 }

@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
-/** The SCRAM users that a new cluster begins with, so that its first client can log in. */
+/** The SCRAM users that a new cluster begins with, so that its first client can authenticate. */
 final class FirstUsers {
   private static final int ITERATIONS = 4096;
   private static final int SALT_BYTES = 20;
@@ -26,21 +26,21 @@ final class FirstUsers {
    *
    * @param passwords by user name
    */
-  static List<MetadataRecord> facts(
+  static List<MetadataRecord> records(
       ClusterImage image, Map<String, Password> passwords, Randomness randomness) {
-    List<MetadataRecord> facts = new ArrayList<>();
+    List<MetadataRecord> records = new ArrayList<>();
     if (image.lastBrokerEpoch() == 0) {
       for (ScramMechanism mechanism :
           List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
         passwords.forEach(
             (user, password) ->
-                facts.add(
+                records.add(
                     new MetadataRecord.ScramCredentialChanged(
                         new ScramUser(user, mechanism),
                         Optional.of(credential(mechanism, password, randomness)))));
       }
     }
-    return facts;
+    return records;
   }
 
   /** The stored form of a password, with a new salt. */

@@ -3,23 +3,21 @@ package io.barnabas.server;
 import io.barnabas.net.sasl.SaslSettings;
 import io.barnabas.net.sasl.TokenKeys;
 import io.barnabas.net.sasl.TokenSettings;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The keys of all issuers whose tokens clients may log in with. Thread-safe. */
+/** The keys of all issuers whose tokens clients may authenticate with. Thread-safe. */
 final class IssuerKeys implements AutoCloseable {
   private final Map<TokenSettings.Keys, TokenKeys> all;
 
   /** Those that the settings name. Listeners with the same ones share them. */
   IssuerKeys(World world, NodeSettings settings) {
     Map<TokenSettings.Keys, TokenKeys> found = new HashMap<>();
-    settings.listeners().stream()
-        .flatMap(listener -> settings.sasl(listener.name()).stream())
-        .flatMap(sasl -> sasl.mechanisms().stream())
-        .map(SaslSettings.Mechanism::tokens)
+    SecuritySettings.of(settings).mechanisms().map(SaslSettings.Mechanism::tokens)
         .flatMap(Optional::stream)
         .forEach(
             tokens -> found.computeIfAbsent(tokens.keys(), keys -> new TokenKeys(world, keys)));

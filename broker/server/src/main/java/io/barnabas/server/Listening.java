@@ -6,9 +6,10 @@ import io.barnabas.net.sasl.SaslServers;
 import io.barnabas.net.sasl.ScramCredentials;
 import io.barnabas.net.server.BoundListeners;
 import io.barnabas.net.server.ListenerBinding;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.security.settings.SecuritySettings.LoneControllerListener;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ListenerAddress;
-import io.barnabas.settings.LoneControllerListener;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class Listening {
   /**
    * Binds the listeners' ports.
    *
-   * @param credentials of the clients that log in with SCRAM
+   * @param credentials of the clients that authenticate with SCRAM
    * @throws StartupException if a port cannot be bound
    */
   static BoundListeners bind(
@@ -38,7 +39,7 @@ final class Listening {
       throws StartupException {
     List<ListenerBinding> ofControllers =
         networks.port().isPresent()
-            ? networks.port().get().bindings(credentials)
+            ? networks.port().get().bindings(controllerAddress(settings), credentials)
             : ofLoneNode(world, networks, credentials);
     List<ListenerBinding> bindings = new ArrayList<>();
     for (ListenerAddress listener : settings.listeners()) {
@@ -47,8 +48,7 @@ final class Listening {
               listener.name(),
               address(listener),
               Optional.of(networks.of(listener.name())),
-              settings
-                  .sasl(listener.name())
+              SecuritySettings.of(settings).sasl(listener.name())
                   .map(sasl -> new SaslServers(sasl, credentials, networks.issuers()::at))));
     }
     try {
@@ -82,7 +82,12 @@ final class Listening {
     }
   }
 
-  static InetSocketAddress address(ListenerAddress listener) throws StartupException {
+  private static Optional<InetSocketAddress> controllerAddress(NodeSettings settings) throws StartupException {
+Optional<ListenerAddress> own = settings.cluster().quorumListener();
+return own.isPresent() ? Optional.of(address(own.get())) : Optional.empty();
+}
+
+private static InetSocketAddress address(ListenerAddress listener) throws StartupException {
     InetSocketAddress address =
         listener.host().isEmpty()
             ? new InetSocketAddress(listener.port())
@@ -108,7 +113,7 @@ final class Listening {
       all.add(
           new Endpoint(
               ControllerEndpoints.CONTROLLER_LISTENER,
-              cluster.security().protocol(),
+              SecuritySettings.of(settings).controller().protocol(),
               told.host(),
               told.port()));
     }

@@ -5,8 +5,9 @@ import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsNetwork;
 import io.barnabas.net.tls.TlsSettings;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.security.settings.SecuritySettings.LoneControllerListener;
 import io.barnabas.settings.ListenerAddress;
-import io.barnabas.settings.LoneControllerListener;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.Clock;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The network of each listener: the world's own, or TLS over that; and what logins need. */
+/** The network of each listener: the world's own, or TLS over that; and what SASL needs. */
 final class Networks {
   private static final Logger LOG = LoggerFactory.getLogger(Networks.class);
 
@@ -47,8 +48,7 @@ final class Networks {
     issuers = new IssuerKeys(world, settings);
     Network ofNodes = of(settings.cluster().interBrokerListener());
     Network interBroker =
-        settings
-            .nodesUser()
+        SecuritySettings.of(settings).nodesUser()
             .<Network>map(user -> new SaslNetwork(world, ofNodes, user))
             .orElse(ofNodes);
     amongNodes = port.map(each -> each.routes(interBroker)).orElse(interBroker);
@@ -65,14 +65,14 @@ final class Networks {
     Map<String, Network> byListener = new HashMap<>();
     for (ListenerAddress listener : settings.listeners()) {
       try {
-        byListener.put(listener.name(), load(world, settings.tls(listener.name())));
+        byListener.put(listener.name(), load(world, SecuritySettings.of(settings).tls(listener.name())));
       } catch (TlsException e) {
         throw new StartupException(StartupException.sentence(e), e);
       }
     }
     Optional<LoneControllerListener> lone;
     try {
-      lone = settings.loneControllerListener();
+      lone = SecuritySettings.of(settings).loneControllerListener();
       if (lone.isPresent()) {
         byListener.put(lone.get().address().name(), load(world, lone.get().tls()));
       }
@@ -105,7 +105,7 @@ final class Networks {
     return port;
   }
 
-  /** The keys of the tokens that clients log in with; not started yet. */
+  /** The keys of the tokens that clients authenticate with; not started yet. */
   IssuerKeys issuers() {
     return issuers;
   }
@@ -118,7 +118,7 @@ final class Networks {
         .toList();
   }
 
-  /** The world whose network connects to other nodes, and logs in there. */
+  /** The world whose network connects to other nodes, and authenticates there. */
   World amongNodes() {
     return new Connecting(world, amongNodes);
   }

@@ -4,6 +4,7 @@ import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.MetadataWriter;
 import io.barnabas.api.audit.AuditLog;
+import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.forwarding.Forwarder;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.api.pipeline.RequestPipeline;
@@ -28,10 +29,8 @@ import io.barnabas.log.batch.CodecLibraries;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
-import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
-import io.barnabas.net.server.BoundListeners;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.quorum.Quorum;
 import io.barnabas.records.RecordsFeature;
@@ -41,7 +40,6 @@ import io.barnabas.records.replication.PeerLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.StartProgress.Stage;
-import io.barnabas.server.api.SecurityApis;
 import io.barnabas.server.audit.AuditFeature;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
@@ -80,8 +78,8 @@ public final class Node implements AutoCloseable {
 
   private final NodeSettings settings;
   private final LiveSettings live;
-  private final AclAdmission admission;
-  private final StoredCredentials credentials = new StoredCredentials();
+  private final AuditTrail trail;
+private final NodeSecurity security;
   private final Lifecycle lifecycle;
   private final CompletableFuture<Optional<String>> ended = new CompletableFuture<>();
   private final ReentrantLock closing = new ReentrantLock();
@@ -93,7 +91,7 @@ public final class Node implements AutoCloseable {
   private final Quotas quotas;
   private final AuditLog audit;
   private final RequestPipeline pipeline;
-  private final BoundListeners listeners;
+  
   private final Optional<ClusterMembership> membership;
   private final Optional<MemberSessions> sessions;
   private final CompletableFuture<Void> ready;
@@ -112,20 +110,16 @@ public final class Node implements AutoCloseable {
     this.world = world;
     this.settings = settings;
     this.lifecycle = lifecycle;
-    admission = new AclAdmission(settings, world);
+    
     this.watch = watch;
     live = new LiveSettings(settings);
-    SecurityGaps.find(settings).forEach(LOG::warn);
+    trail = AuditFeature.newTrail(world, settings);
     // Comes first, so that a node without certificates or ports leaves new directories empty.
-    Networks networks = networks(quorums);
-    amongNodes = networks.amongNodes();
-    lifecycle.add(
-        "The look at certificates", new CertificateFiles(world, settings, networks, quorums));
-    listeners =
-        lifecycle.add("The listeners", Listening.bind(world, settings, networks, credentials));
-    StartProgress progress = new StartProgress(world, settings, watch);
-    ClientServer server = lifecycle.add("The early server", progress.serve(listeners, admission));
-    lifecycle.add("The keys of tokens", networks.issuers().start());
+    security = new NodeSecurity(world, settings, quorums.port(world, settings), trail, lifecycle);
+amongNodes = security.amongNodes();
+StartProgress progress = new StartProgress(world, settings, watch);
+    ClientServer server = lifecycle.add("The early server", progress.serve(security.listeners(), security.admission()));
+    
     DataDirectories data =
         new DataDirectories(world, settings, lifecycle, quorums.isOnDisk(), this::fail);
     progress.hasDirectories(data);
@@ -138,13 +132,12 @@ public final class Node implements AutoCloseable {
         lifecycle.add("The search for voters", new MissingVoters(world, settings, LOG::warn));
     controller = lifecycle.add("The controller", startController(opened.quorum()));
     controller.onLeadership(missingVoters::heard);
-    admission.follow(controller::image);
-    networks.port().ifPresent(port -> port.follow(controller::image));
+    security.follow(controller::image);
     CatchUp.await(world, opened.quorum(), controller, ended);
     data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());
-    NodeIdentity self = self(networks);
+    NodeIdentity self = self();
     replicas =
         lifecycle.add(
             "The replicas",
@@ -153,16 +146,16 @@ public final class Node implements AutoCloseable {
     controller.onImage(reconciler::accept);
     quotas = new Quotas(world.clock(), controller::image);
     controller.onImage(new ChangedSettings(world, lifecycle, live, directories, server)::accept);
-    UnsafeSettings.watch(controller, live, settings);
+    controller.onImage(new UnforcedByDefault(live::topicDefaults)::accept);
     sessions = watchMembers(self);
-    audit = new AuditLog(world.clock(), admission.audit());
+    audit = new AuditLog(world.clock(), trail);
     pipeline =
-        new RequestPipeline(world.clock(), controller, admission, quotas, audit, forwarder());
+        new RequestPipeline(world.clock(), controller, security.admission(), quotas, audit, forwarder());
     List<Feature> features = startFeatures(server);
     membership = join(self);
     // Must follow the registration: until then the image describes the previous start.
     ready = reconciler.carriedOut();
-    takeLogins();
+    
     // Must follow it too: clients would see no broker, or the addresses of the previous start.
     serve(server, features);
     membership.ifPresent(each -> each.onDisk(health -> standAside(health, server)));
@@ -183,7 +176,7 @@ public final class Node implements AutoCloseable {
         lifecycle.add(
             "The connections to coordinators", new TransactionCoordinators(images, client));
     TransactionVerifier verifier = new TransactionVerifier(world, coordinators);
-    FetchLimits fetchLimits = FetchLimits.of(settings, settings.listenersForNodes());
+    FetchLimits fetchLimits = FetchLimits.of(settings, security.listenersForNodes());
     Optional<MembershipRequests> members = sessions.map(MemberSessions::requests);
     GroupsFeature groups =
         new GroupsFeature(world, settings, controller, replicas, client, verifier);
@@ -199,11 +192,11 @@ public final class Node implements AutoCloseable {
             new ConfigsFeature(live, images, writer, settings::hasTlsValue),
             new QuorumFeature(world, settings, controller, members),
             new TelemetryFeature(world, settings, images, watch.clientMetrics()),
-            new SecurityApis(world, settings, controller, writer, audit),
+            security.feature(controller, writer, audit),
             groups,
             new TransactionsFeature(
                 world, settings, controller, replicas, client, coordinators, offsets),
-            new AuditFeature(world, settings, images, client, admission.audit()));
+            new AuditFeature(world, settings, images, client, trail));
     pipeline.install(features);
     features.forEach(feature -> feature.start(lifecycle));
     watch.has(
@@ -250,14 +243,8 @@ public final class Node implements AutoCloseable {
     features.forEach(feature -> feature.startTasks(lifecycle));
     server.open(
         pipeline.byListener(
-            nodeId(), settings.listenersForNodes(), settings.cluster().security().listener()),
+            nodeId(), security.listenersForNodes(), settings.controllerListenerName()),
         client -> sessions.ifPresent(each -> each.connectionGone(client.connectionId())));
-  }
-
-  private Networks networks(QuorumFactory quorums) throws StartupException {
-    Optional<ControllerPort> port = quorums.port(world, settings);
-    port.ifPresent(each -> lifecycle.add("The controller listener", each));
-    return Networks.of(world, settings, port);
   }
 
   private QuorumFactory.Opened openQuorum(DataDirectories data, QuorumFactory quorums)
@@ -286,11 +273,10 @@ public final class Node implements AutoCloseable {
   /** The facts that this node proposes first when it becomes the active controller of a cluster. */
   private List<MetadataRecord> firstDecisions(ClusterImage image) {
     List<MetadataRecord> facts =
-        new ArrayList<>(FirstUsers.facts(image, settings.firstUsers(), world.randomness()));
+        new ArrayList<>(security.initialRecords(image));
     if (settings.cluster().hasQuorum()) {
       facts.addAll(
-          ClusterDefaults.atActivation(
-              image, settings.minInsyncReplicas(), settings.uncleanElections()));
+          TopicDefaultSettings.ofCluster(settings, image));
     }
     return facts;
   }
@@ -323,7 +309,7 @@ public final class Node implements AutoCloseable {
     return lifecycle
         .add(
             "The links to other replicas",
-            new PeerLinks(amongNodes, self, controller, settings.replication(), live.throttles()))
+            new PeerLinks(amongNodes, self, controller, live))
         .links();
   }
 
@@ -341,20 +327,12 @@ public final class Node implements AutoCloseable {
             new Forwarder.Connections(
                 forwards("barnabas-forward-"), forwards("barnabas-forward-slow-")),
             nodeId(),
-            settings.cluster().interBrokerListener(),
-            admission));
+            settings.cluster().interBrokerListener(), security.admission()));
   }
 
   private Peers forwards(String purpose) {
     return lifecycle.add(
         "Forwarding", new Peers(amongNodes, purpose + nodeId(), PeerLimits.forClients()));
-  }
-
-  private void takeLogins() {
-    settings
-        .delegationTokens()
-        .ifPresent(tokens -> credentials.accept(new Delegations(world, tokens, controller::image)));
-    credentials.follow(controller::image);
   }
 
   /**
@@ -401,13 +379,13 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private NodeIdentity self(Networks networks) {
+  private NodeIdentity self() {
     return new NodeIdentity(
         nodeId(),
         clusterId,
         NewIds.draw(world.randomness()),
         settings.rack(),
-        Listening.endpoints(settings, networks, listeners.addresses()),
+        security.endpoints(),
         settings.cluster().interBrokerListener(),
         List.copyOf(directories.byId().keySet()),
         Features.supported());
@@ -472,7 +450,7 @@ public final class Node implements AutoCloseable {
 
   /** The bound addresses with their real ports, in the order of the listeners setting. */
   public List<InetSocketAddress> addresses() {
-    return listeners.addresses();
+    return security.listeners().addresses();
   }
 
   /** Waits until each partition is served or known to be offline. False if the node closes. */

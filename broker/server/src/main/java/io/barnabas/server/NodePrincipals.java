@@ -5,6 +5,7 @@ import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsSettings;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import java.io.IOException;
 import java.security.KeyStore;
@@ -38,11 +39,12 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
    * @throws StartupException if the keys of the inter-broker listener cannot be read
    */
   static NodePrincipals of(NodeSettings settings) throws StartupException {
-    Set<String> superUsers = settings.authorizer().superUsers();
+    SecuritySettings security = SecuritySettings.of(settings);
+Set<String> superUsers = security.authorizer().superUsers();
     String listener = settings.cluster().interBrokerListener();
-    Optional<TlsSettings> tls = settings.tls(listener);
-    boolean isByCertificate = tls.isPresent() && settings.sasl(listener).isEmpty();
-    if (!settings.enforcesAcls()
+    Optional<TlsSettings> tls = security.tls(listener);
+    boolean isByCertificate = tls.isPresent() && security.sasl(listener).isEmpty();
+    if (!security.enforcesAcls()
         || !settings.cluster().hasQuorum()
         || !(isByCertificate || settings.cluster().isBroker())) {
       return new NodePrincipals(superUsers, Optional.empty());
@@ -50,7 +52,7 @@ record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls)
     List<String> own =
         isByCertificate
             ? ownPrincipals(tls.orElseThrow())
-            : List.of("User:" + settings.nodesUser().map(SaslUser::name).orElse("ANONYMOUS"));
+            : List.of("User:" + security.nodesUser().map(SaslUser::name).orElse("ANONYMOUS"));
     if (own.stream().anyMatch(superUsers::contains)) {
       return new NodePrincipals(superUsers, Optional.empty());
     }

@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
@@ -67,8 +68,9 @@ final class NodesOnly extends X509ExtendedTrustManager {
                 settings.cluster().bootstrapServers().stream().map(ListenerAddress::host))
             .map(host -> host.toLowerCase(Locale.ROOT))
             .collect(Collectors.toSet());
-    superUsers = settings.authorizer().superUsers();
-    names = SslPrincipalMapper.fromRules(settings.cluster().tls().orElseThrow().nameRules());
+    SecuritySettings security = SecuritySettings.of(settings);
+superUsers = security.authorizer().superUsers();
+    names = SslPrincipalMapper.fromRules(security.controller().tls().orElseThrow().nameRules());
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), MAX_SUBJECTS);
   }
 

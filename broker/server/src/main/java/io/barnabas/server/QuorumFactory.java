@@ -42,9 +42,6 @@ public interface QuorumFactory {
     return false;
   }
 
-  /** Reads the opened quorum's keys and certificates again if they have changed. One thread. */
-  default void renewCertificates() {}
-
   /**
    * An opened quorum.
    *

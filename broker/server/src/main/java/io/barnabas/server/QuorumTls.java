@@ -5,6 +5,8 @@ import io.barnabas.net.tls.TlsException;
 import io.barnabas.net.tls.TlsFiles;
 import io.barnabas.net.tls.TlsSettings;
 import io.barnabas.quorum.ratis.transport.RatisTls;
+import io.barnabas.security.settings.ControllerSecurity;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.security.GeneralSecurityException;
@@ -26,16 +28,19 @@ final class QuorumTls {
 
   private final World world;
   private final NodeSettings node;
-  private final TlsFiles files;
+  private final ControllerSecurity security;
+private final TlsFiles files;
   private volatile Loaded newest;
 
   private record Loaded(
       X509ExtendedKeyManager keys, X509ExtendedTrustManager trusted, boolean suitsClients) {}
 
-  private QuorumTls(World world, NodeSettings node, TlsEngines stores) throws TlsException {
+  private QuorumTls(World world, NodeSettings node) throws TlsException {
     this.world = world;
     this.node = node;
-    files = new TlsFiles(stores);
+    security = SecuritySettings.of(node).controller();
+TlsEngines stores = TlsEngines.load(security.tls().orElseThrow());
+files = new TlsFiles(stores);
     newest = managers(stores);
   }
 
@@ -47,7 +52,7 @@ final class QuorumTls {
    */
   static QuorumTls load(World world, NodeSettings node) throws StartupException {
     try {
-      return new QuorumTls(world, node, TlsEngines.load(node.cluster().tls().orElseThrow()));
+      return new QuorumTls(world, node);
     } catch (TlsException e) {
       throw new StartupException(StartupException.sentence(e), e);
     }
@@ -58,7 +63,7 @@ final class QuorumTls {
     RatisTls.Managers managers =
         new RatisTls.Managers(
             new CurrentKeys(() -> newest.keys()), new CurrentTrust(() -> newest.trusted()));
-    return switch (node.cluster().tlsMode()) {
+    return switch (security.tlsMode()) {
       case ALLOWED -> new RatisTls.BesidePlainText(managers, false);
       case PREFERRED -> new RatisTls.BesidePlainText(managers, true);
       case REQUIRED -> managers;
@@ -99,12 +104,12 @@ final class QuorumTls {
   }
 
   private Loaded managers(TlsEngines stores) throws TlsException {
-    TlsSettings settings = node.cluster().tls().orElseThrow();
+    TlsSettings settings = security.tls().orElseThrow();
     try {
       X509ExtendedTrustManager trusted = trusted(stores.trusted());
       return new Loaded(
           keys(stores.keys(), settings.keyPassword()),
-          node.cluster().admitsOnlyNodes()
+          security.admitsOnlyNodes()
               ? new NodesOnly(trusted, stores.keys(), node, world.clock())
               : trusted,
           suitsClients(stores.keys()));

@@ -51,11 +51,6 @@ final class Quorums implements QuorumFactory {
   }
 
   @Override
-  public void renewCertificates() {
-    port.ifPresent(ControllerPort::renewCertificates);
-  }
-
-  @Override
   public boolean isOnDisk() {
     return true;
   }

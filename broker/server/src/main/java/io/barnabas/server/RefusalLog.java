@@ -14,9 +14,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Log lines about operations that access rules refuse, or would refuse with an authorizer. Each
+ * Log lines about operations that ACLs refuse, or would refuse with an authorizer. Each
  * refusal gets one line in a period. A repeated one costs little, because clients of a cluster that
- * only keeps its rules may cause one with each request. Thread-safe.
+ * only keeps its ACLs may cause one with each request. Thread-safe.
  */
 final class RefusalLog {
   /** Further lines within the period share one. */
@@ -105,7 +105,7 @@ final class RefusalLog {
         : "no rule allows it";
   }
 
-  /** A node without this right cannot take part in the cluster. */
+  /** A node without this operation cannot take part in the cluster. */
   private static String advice(Subject subject, AclOperation operation) {
     return operation == AclOperation.CLUSTER_ACTION
         ? " If it is a node of this cluster, add %s to super.users.".formatted(subject.principal())

@@ -121,13 +121,8 @@ final class StartProgress {
 
   /** Takes connections from now on, and answers the few requests that it can. */
   ClientServer serve(BoundListeners listeners, Admission admission) {
-    ConnectionLimits limits =
-        new ConnectionLimits(
-            OpenFileLimit.connections(settings.maxConnections()),
-            settings.maxRequestBytes(),
-            settings.maxQueuedRequestBytes(),
-            settings.maxIdleMs());
-    return ClientServer.early(
+    ConnectionLimits limits = ConnectionSettings.limits(settings);
+return ClientServer.early(
         world, limits, listeners, settings.cluster().interBrokerListener(), admission, handlers());
   }
 

@@ -18,7 +18,7 @@ final class StoredCredentials implements ScramCredentials {
   /** Empty on a node without the secret key of delegation tokens. */
   private volatile Optional<Delegations> delegations = Optional.empty();
 
-  /** Lets clients log in with delegation tokens, too. Must be called before {@link #follow}. */
+  /** Lets clients authenticate with delegation tokens, too. Must be called before {@link #follow}. */
   void accept(Delegations tokens) {
     delegations = Optional.of(tokens);
   }

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import io.barnabas.api.quotas.HostRates;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.SecurityImage;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -10,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns the operator that access rules, quotas and credentials are stored but not enforced. Each
+ * Warns the operator that ACLs, quotas and credentials are stored but not enforced. Each
  * kind is logged once, as soon as the cluster has any. For one thread at a time.
  */
 final class UnenforcedSecurity {
@@ -31,7 +32,7 @@ final class UnenforcedSecurity {
     known.addAll(found);
     if (!found.isEmpty()) {
       LOG.warn(
-          "This node keeps and does not enforce what the cluster has: {}",
+          "The cluster metadata has these, but this node does not enforce them: {}",
           String.join("; ", found));
     }
   }
@@ -39,8 +40,8 @@ final class UnenforcedSecurity {
   /** The kinds that the cluster has and this node does not enforce. */
   static Set<String> in(SecurityImage security, NodeSettings settings) {
     Set<String> kinds = new LinkedHashSet<>();
-    if (!security.acls().isEmpty() && !settings.enforcesAcls()) {
-      kinds.add("access rules (ACLs), which authorizer.class.name would switch on");
+    if (!security.acls().isEmpty() && !SecuritySettings.of(settings).enforcesAcls()) {
+      kinds.add("ACLs, which authorizer.class.name would switch on");
     }
     if (!HostRates.unknown(security).isEmpty()) {
       kinds.add(
@@ -58,9 +59,6 @@ final class UnenforcedSecurity {
   }
 
   private static boolean takesScram(NodeSettings settings) {
-    return settings.listeners().stream()
-        .flatMap(listener -> settings.sasl(listener.name()).stream())
-        .flatMap(sasl -> sasl.mechanisms().stream())
-        .anyMatch(mechanism -> mechanism.name().startsWith("SCRAM"));
+    return SecuritySettings.of(settings).mechanisms().anyMatch(mechanism -> mechanism.name().startsWith("SCRAM"));
   }
 }

@@ -2,11 +2,13 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Access;
 import io.barnabas.net.Client;
-import io.barnabas.settings.NodeSettings;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.net.InetAddress;
@@ -42,7 +44,7 @@ class AclAdmissionTest {
 
   private AclAdmission admission(Map<String, String> settings) throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    AclAdmission admission = new AclAdmission(NodeSettings.parse(settings), world);
+    AclAdmission admission = new AclAdmission(SettingCatalog.of(SecuritySettings.ALL).parse(settings), world, new AuditTrail(world, 1, false));
     admission.follow(image::get);
     return admission;
   }

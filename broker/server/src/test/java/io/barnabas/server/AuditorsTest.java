@@ -74,7 +74,7 @@ class AuditorsTest {
   private static final short REFUSED = Errors.INVALID_REQUEST.code();
 
   private static void run(ControlNode.Body body) {
-    ControlNode.run(
+    ControlNode.run(NodeCatalog.SETTINGS, 
         node -> {
           TransactionVerifier verifier =
               new TransactionVerifier(node.world(), CoordinatorLink.none());
@@ -111,7 +111,7 @@ class AuditorsTest {
                   node.settings().atStart(),
                   node.controller(),
                   node.writer(),
-                  new AuditLog(node.world().clock(), new AuditTrail(node.world(), 1, false))));
+                  new AuditLog(node.world().clock(), new AuditTrail(node.world(), 1, false)), new StoredCredentials()));
           body.run(node);
         });
   }

@@ -54,7 +54,7 @@ class ClusterRecoveryTest {
   }
 
   private NodeSettings settings(int node, int port, String voters) throws Exception {
-    return NodeSettings.parse(
+    return NodeCatalog.SETTINGS.parse(
         Map.of(
             "log.dirs",
             Files.createDirectories(data.resolve("n" + node)).toString(),

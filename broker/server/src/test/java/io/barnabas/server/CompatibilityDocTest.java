@@ -40,7 +40,7 @@ class CompatibilityDocTest {
 
   private static ApiVersionCollection advertised() throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    NodeSettings settings = NodeSettings.parse(Map.of("log.dirs", "/data"));
+    NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data"));
     return world.call(
         () -> {
           // As the command does, which has a page for clients' metrics.

@@ -7,6 +7,7 @@ import io.barnabas.net.peers.SaslNetwork;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsNetwork;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Connection;
 import io.barnabas.world.Network;
@@ -268,7 +269,7 @@ class ControllerListenerTest {
     file.put("listeners", "PLAINTEXT://%s,CONTROLLER://%s".formatted(address(BROKER), address(1)));
     file.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:" + protocol);
     file.put("controller.quorum.bootstrap.servers", address(1));
-    nodes.put(1, Node.start(world, NodeSettings.parse(file)));
+    nodes.put(1, Node.start(world, NodeCatalog.SETTINGS.parse(file)));
   }
 
   private Admin withTlsAs(String user, String password) throws Exception {
@@ -295,7 +296,7 @@ class ControllerListenerTest {
               .collect(Collectors.joining(",")));
       file.put("log.dirs", directory.resolve("node-" + id).toString());
       file.putAll(id == BROKER ? broker : controller);
-      NodeSettings settings = NodeSettings.parse(file);
+      NodeSettings settings = NodeCatalog.SETTINGS.parse(file);
       FutureTask<Node> start = new FutureTask<>(() -> Node.start(world, settings));
       world.threads().startPlatform("start-" + id, start);
       starts.add(start);
@@ -377,7 +378,7 @@ class ControllerListenerTest {
     broker.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
     broker.remove("security.protocol");
     return new TlsNetwork(
-        world, TlsEngines.load(NodeSettings.parse(broker).cluster().tls().orElseThrow()));
+        world, TlsEngines.load(SecuritySettings.of(NodeCatalog.SETTINGS.parse(broker)).controller().tls().orElseThrow()));
   }
 
   private Connection connect(Network network, int node) throws IOException {

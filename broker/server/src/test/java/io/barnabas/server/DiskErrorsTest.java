@@ -19,7 +19,7 @@ class DiskErrorsTest {
   @Test
   void aDirectoryThatCannotBeIsRefusedWithTheReason(@TempDir Path folder) throws Exception {
     Path file = Files.createFile(folder.resolve("file"));
-    NodeSettings settings = NodeSettings.parse(Map.of("log.dirs", file.resolve("in").toString()));
+    NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", file.resolve("in").toString()));
     assertThatThrownBy(() -> Node.start(RealWorld.create(), settings))
         .isInstanceOf(StartupException.class)
         .hasMessage(

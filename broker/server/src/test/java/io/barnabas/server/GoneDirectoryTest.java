@@ -3,7 +3,6 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Disk;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -200,6 +199,6 @@ class GoneDirectoryTest {
 
   private static Node alone(SimulatedWorld world, String directories) throws Exception {
     return Node.start(
-        world, NodeSettings.parse(Map.of("log.dirs", directories, "metadata.log.dir", "/m")));
+        world, NodeCatalog.SETTINGS.parse(Map.of("log.dirs", directories, "metadata.log.dir", "/m")));
   }
 }

@@ -2,7 +2,6 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -58,7 +57,7 @@ class GroupRegexTest {
             () -> {
               Map<String, String> settings = new HashMap<>(settingsOfRules);
               settings.putAll(Map.of("log.dirs", "/data", "node.id", "1"));
-              try (Node node = Node.start(world, NodeSettings.parse(settings));
+              try (Node node = Node.start(world, NodeCatalog.SETTINGS.parse(settings));
                   TestClient client = TestClient.connect(world, node.addresses().getFirst())) {
                 node.awaitReady();
                 body.run(world, client);

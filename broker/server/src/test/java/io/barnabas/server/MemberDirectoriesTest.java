@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.server.StrayRecovery.Outcome;
 import io.barnabas.server.StrayRecovery.Part;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
@@ -64,7 +63,7 @@ class MemberDirectoriesTest {
 
   private Node start(Map<String, String> settings) throws Exception {
     NodeWatch watch = new NodeWatch();
-    Node node = Node.start(world, NodeSettings.parse(settings), watch);
+    Node node = Node.start(world, NodeCatalog.SETTINGS.parse(settings), watch);
     replicas.put(node.nodeId(), watch.parts().orElseThrow().replicas());
     assertThat(node.awaitReady()).isTrue();
     return node;

@@ -24,7 +24,7 @@ class MissingVotersTest {
         world.run(
             () -> {
               NodeSettings settings =
-                  NodeSettings.parse(
+                  NodeCatalog.SETTINGS.parse(
                       Map.of(
                           "node.id",
                           "1",

@@ -2,7 +2,6 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -195,7 +194,7 @@ class MovedReplicaTest {
   }
 
   private static Node start(SimulatedWorld world) throws Exception {
-    return Node.start(world, NodeSettings.parse(TWO));
+    return Node.start(world, NodeCatalog.SETTINGS.parse(TWO));
   }
 
   @Test

@@ -54,7 +54,7 @@ class NodeCloseTest {
   }
 
   private static NodeSettings settings() throws Exception {
-    return NodeSettings.parse(
+    return NodeCatalog.SETTINGS.parse(
         Map.of(
             "node.id",
             "1",

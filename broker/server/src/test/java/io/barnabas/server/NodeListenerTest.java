@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.tls.TlsEngines;
-import io.barnabas.settings.NodeSettings;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import io.barnabas.world.simulated.fixtures.NodeLanguage;
 import java.io.EOFException;
@@ -187,7 +187,7 @@ class NodeListenerTest {
   static TlsEngines engines(Map<String, String> settings) throws Exception {
     Map<String, String> all = new TreeMap<>(settings);
     all.put("listeners", "SSL://n1:9092");
-    return TlsEngines.load(NodeSettings.parse(all).tls("SSL").orElseThrow());
+    return TlsEngines.load(SecuritySettings.of(NodeCatalog.SETTINGS.parse(all)).tls("SSL").orElseThrow());
   }
 
   private static Map<String, String> settings(String who, Certificates certificates)

@@ -42,7 +42,7 @@ class NodePowerLossTest {
 
   /** Whether the load was cut off. If so, the node was checked after it. */
   private static boolean cutAt(long seed, long operation, CrashMode mode) throws Exception {
-    NodeSettings settings = NodeSettings.parse(Map.of("log.dirs", "/data", "node.id", "1"));
+    NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data", "node.id", "1"));
     String where = "seed %s, operation %s, %s".formatted(seed, operation, mode);
     SimulatedDisk disk = new SimulatedDisk(DISK_BYTES);
     disk.crashAtOperation(operation, mode);

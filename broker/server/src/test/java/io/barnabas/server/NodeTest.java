@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.server.Requests.Fetched;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import io.barnabas.world.simulated.DiskOperation;
@@ -68,7 +67,7 @@ class NodeTest {
     for (int i = 0; i < more.length; i += 2) {
       settings.put(more[i], more[i + 1]);
     }
-    return Node.start(world, NodeSettings.parse(settings));
+    return Node.start(world, NodeCatalog.SETTINGS.parse(settings));
   }
 
   @Test

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.quorum.ratis.transport.RatisTls;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.net.ssl.X509TrustManager;
@@ -37,13 +40,16 @@ class NodesOnlyTest {
     settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
     settings.put("controller.quorum.voters", "1@h:9093");
     settings.putAll(more);
-    return QuorumTls.load(RealWorld.create(), NodeSettings.parse(settings)).forRatis();
+    return QuorumTls.load(RealWorld.create(), SettingCatalog.of(SecuritySettings.ALL).parse(settings)).forRatis();
   }
 
   private void connect(String client, Map<String, String> more) throws Exception {
     Certificates certificates = new Certificates(directory);
     RatisTls.Managers tls = (RatisTls.Managers) load(certificates, client, more);
-    TlsEngines shown = NodeListenerTest.engines(certificates.showing(client));
+    Map<String, String> ofClient = new HashMap<>(certificates.showing(client));
+ofClient.put("listeners", "SSL://n1:9092");
+NodeSettings parsed = SettingCatalog.of(SecuritySettings.ALL).parse(ofClient);
+TlsEngines shown = TlsEngines.load(SecuritySettings.of(parsed).tls("SSL").orElseThrow());
     X509Certificate certificate = (X509Certificate) shown.keys().getCertificate("it");
     ((X509TrustManager) tls.trusted())
         .checkClientTrusted(new X509Certificate[] {certificate}, "EC");

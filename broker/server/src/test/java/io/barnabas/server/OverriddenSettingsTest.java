@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.settings.LiveSettings;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,7 @@ class OverriddenSettingsTest {
             "log.retention.ms", " 1000 ",
             "log.roll.ms", "1000",
             "max.connections", "100");
-    assertThat(OverriddenSettings.warnings(new LiveSettings(NodeSettings.parse(file)), image))
+    assertThat(OverriddenSettings.warnings(new LiveSettings(NodeCatalog.SETTINGS.parse(file)), image))
         .satisfiesExactly(
             one -> assertThat(one).startsWith("max.connections is 9, as").contains(" --node 7 "),
             one ->

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.control.identity.DirectoryIdentity;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.DiskFile;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedDisk;
@@ -51,7 +50,7 @@ class OwnDirectoriesTest {
   private static Node start(SimulatedWorld world, Map<String, String> settings) throws Exception {
     Map<String, String> all = new TreeMap<>(Map.of("log.dirs", "/data,/second"));
     all.putAll(settings);
-    return Node.start(world, NodeSettings.parse(all));
+    return Node.start(world, NodeCatalog.SETTINGS.parse(all));
   }
 
   /** Makes a node with partitions in both directories. */

@@ -110,7 +110,7 @@ class QuorumTlsSessionsTest {
   }
 
   private void trustOnlyTheNode() throws IOException {
-    TlsClientTest.replace(
+    QuorumTlsTest.replace(
         Path.of(Objects.requireNonNull(ofNode.get(TRUSTED))),
         Files.readString(Path.of(Objects.requireNonNull(ofPeer.get(TRUSTED)))));
     tls.renew();

@@ -3,12 +3,14 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.quorum.ratis.transport.RatisTls;
-import io.barnabas.settings.NodeSettings;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.real.RealWorld;
 import io.barnabas.world.simulated.fixtures.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.Map;
 import javax.net.ssl.X509KeyManager;
@@ -32,7 +34,7 @@ class QuorumTlsTest {
     QuorumTls tls = load(settings);
     RatisTls.Managers managers = (RatisTls.Managers) tls.forRatis();
 
-    TlsClientTest.replace(file(settings, KEYS), "no key");
+    replace(file(settings, KEYS), "no key");
     tls.renew();
     assertShowsAndTrusts(managers, "CN=old");
 
@@ -49,7 +51,7 @@ class QuorumTlsTest {
     settings.put("listeners", "PLAINTEXT://h:9092,CONTROLLER://h:9093");
     settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
     settings.put("controller.quorum.voters", "1@h:9093");
-    return QuorumTls.load(RealWorld.create(), NodeSettings.parse(settings));
+    return QuorumTls.load(RealWorld.create(), SettingCatalog.of(SecuritySettings.ALL).parse(settings));
   }
 
   private static void assertShowsAndTrusts(RatisTls.Managers managers, String name) {
@@ -64,10 +66,17 @@ class QuorumTlsTest {
 
   private static void copy(Map<String, String> from, Map<String, String> to, String setting)
       throws IOException {
-    TlsClientTest.replace(file(to, setting), Files.readString(file(from, setting)));
+    replace(file(to, setting), Files.readString(file(from, setting)));
   }
 
-  private static Path file(Map<String, String> settings, String setting) {
+  /** Writes a file, and makes sure that its time changes. */
+static void replace(Path file, String text) throws IOException {
+FileTime before = Files.getLastModifiedTime(file);
+Files.writeString(file, text);
+Files.setLastModifiedTime(file, FileTime.fromMillis(before.toMillis() + 1_000));
+}
+
+private static Path file(Map<String, String> settings, String setting) {
     return Path.of(settings.getOrDefault(setting, ""));
   }
 }

@@ -20,7 +20,7 @@ class QuorumsTest {
   @Test
   void aMemberWhosePartOfTheQuorumIsGoneDoesNotStart() throws Exception {
     NodeSettings settings =
-        NodeSettings.parse(
+        NodeCatalog.SETTINGS.parse(
             Map.of(
                 "log.dirs",
                 data.toString(),

@@ -47,7 +47,7 @@ class ReleaseCheckTest {
   @Test
   void aLoneNodeOfAnOlderReleaseRefusesToStart() throws Exception {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    NodeSettings settings = NodeSettings.parse(Map.of("log.dirs", "/data"));
+    NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data"));
     RunEnd end =
         world.run(
             () -> {

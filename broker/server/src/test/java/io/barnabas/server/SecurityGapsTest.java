@@ -2,7 +2,8 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.settings.NodeSettings;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.settings.SettingsException;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ class SecurityGapsTest {
     for (int i = 0; i < more.length; i += 2) {
       settings.put(more[i], more[i + 1]);
     }
-    return SecurityGaps.find(NodeSettings.parse(settings));
+    return SecurityGaps.find(SettingCatalog.of(SecuritySettings.ALL).parse(settings));
   }
 
   @Test
@@ -76,7 +77,7 @@ class SecurityGapsTest {
     assertThat(gaps("", "SSL", open))
         .singleElement()
         .asString()
-        .contains("CLIENTS has no login, and super.users has User:ANONYMOUS");
+        .contains("CLIENTS has no authentication, and super.users has User:ANONYMOUS");
     open[3] = "required";
     assertThat(gaps("", "SSL", open)).isEmpty();
   }

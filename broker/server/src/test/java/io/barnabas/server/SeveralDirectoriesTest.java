@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.metadata.PartitionImage;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.RunEnd;
@@ -233,7 +232,7 @@ class SeveralDirectoriesTest {
     for (int i = 0; i < settings.length; i += 2) {
       all.put(settings[i], settings[i + 1]);
     }
-    return Node.start(world, NodeSettings.parse(all));
+    return Node.start(world, NodeCatalog.SETTINGS.parse(all));
   }
 
   private static Errors produce(TestClient client, Uuid topic, int partition) throws IOException {

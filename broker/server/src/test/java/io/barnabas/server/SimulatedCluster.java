@@ -179,7 +179,7 @@ final class SimulatedCluster {
             .collect(Collectors.joining(",")));
     inFile.forEach(
         (name, value) -> settings.put(name, value.replace("{id}", Integer.toString(id))));
-    return NodeSettings.parse(settings);
+    return NodeCatalog.SETTINGS.parse(settings);
   }
 
   /** Starts all nodes, and waits until each knows that all have joined. */

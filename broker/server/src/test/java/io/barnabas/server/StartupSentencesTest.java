@@ -3,7 +3,6 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -40,7 +39,7 @@ class StartupSentencesTest {
                         () ->
                             Node.start(
                                 world.machine("n1"),
-                                NodeSettings.parse(SETTINGS),
+                                NodeCatalog.SETTINGS.parse(SETTINGS),
                                 (machine, settings, identity) -> {
                                   throw cause;
                                 }))

@@ -71,7 +71,7 @@ class StrayRecoveryTest {
   private static Node start(SimulatedWorld world, Path directory) throws Exception {
     Map<String, String> settings =
         Map.of("log.dirs", directory.toString(), "cluster.id", "iyTk3ZqORyeKZjkWMZsPDg");
-    Node node = Node.start(world, NodeSettings.parse(settings));
+    Node node = Node.start(world, NodeCatalog.SETTINGS.parse(settings));
     node.awaitReady();
     return node;
   }
@@ -102,8 +102,8 @@ class StrayRecoveryTest {
   private void setAllAside() {
     run(
         world -> {
-          NodeSettings settings = NodeSettings.parse(Map.of("log.dirs", DATA.toString()));
-          try (LogDirectory data = LogDirectory.open(world, DATA, settings.logDirectoryOptions())) {
+          NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", DATA.toString()));
+          try (LogDirectory data = LogDirectory.open(world, DATA, LogSettings.options(settings))) {
             for (StoredPartition stored : data.stored()) {
               data.setAside(stored);
             }
@@ -236,7 +236,7 @@ class StrayRecoveryTest {
     run(
         world -> {
           Node.start(
-                  world, NodeSettings.parse(Map.of("log.dirs", other.toString(), "node.id", "2")))
+                  world, NodeCatalog.SETTINGS.parse(Map.of("log.dirs", other.toString(), "node.id", "2")))
               .close();
           assertThatThrownBy(() -> StrayRecovery.open(world, List.of(DATA, other)))
               .hasMessage("/data and /other are of different nodes.");

@@ -117,7 +117,7 @@ class TlsClientTest {
     RunEnd end =
         world.run(
             () -> {
-              try (Node _ = Node.start(world.machine("n1"), NodeSettings.parse(settings))) {
+              try (Node _ = Node.start(world.machine("n1"), NodeCatalog.SETTINGS.parse(settings))) {
                 ask(world, old);
                 replace(keys, "no key");
                 world.threads().sleep(MINUTE_NANOS);
@@ -136,7 +136,7 @@ class TlsClientTest {
   }
 
   /** Needed because a file that is written twice within a moment could have the same time. */
-  static void replace(Path file, String text) throws IOException {
+  private static void replace(Path file, String text) throws IOException {
     FileTime before = Files.getLastModifiedTime(file);
     Files.writeString(file, text);
     Files.setLastModifiedTime(file, FileTime.fromMillis(before.toMillis() + 1_000));
@@ -151,7 +151,7 @@ class TlsClientTest {
   @Test
   void aNodeWithoutItsKeysSaysSoAndLeavesNothing() throws Exception {
     NodeSettings settings =
-        NodeSettings.parse(
+        NodeCatalog.SETTINGS.parse(
             Map.of(
                 "log.dirs", "/data",
                 "listeners", "SSL://127.0.0.1:9092",

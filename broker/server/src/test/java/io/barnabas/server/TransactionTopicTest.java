@@ -33,7 +33,7 @@ class TransactionTopicTest {
   private static final Uuid UNFIT = new Uuid(7, 7);
 
   private static void run(ControlNode.Body body) {
-    ControlNode.run(
+    ControlNode.run(NodeCatalog.SETTINGS, 
         node -> {
           node.install(
               new DiscoveryFeature(

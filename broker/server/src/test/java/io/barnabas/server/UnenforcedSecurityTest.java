@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.SecurityImage;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.settings.SettingsException;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class UnenforcedSecurityTest {
   @Test
   void onlyWhatIsThereIsNamed() throws SettingsException {
-    NodeSettings settings = NodeSettings.parse(Map.of());
+    NodeSettings settings = SettingCatalog.of(SecuritySettings.ALL).parse(Map.of());
     ClientQuotaEntity user = new ClientQuotaEntity(Map.of("user", "a"));
     MetadataRecord kept =
         new MetadataRecord.QuotaChanged(user, "producer_byte_rate", Optional.of(1.0));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.settings.LiveSettings;
-import io.barnabas.settings.NodeSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +26,7 @@ class UnforcedByDefaultTest {
   void atTheStartAndAtEachChange() throws Exception {
     LiveSettings live =
         new LiveSettings(
-            NodeSettings.parse(
+            NodeCatalog.SETTINGS.parse(
                 Map.of("log.dirs", "/data", "node.id", "1", "log.flush.interval.messages", "100")));
     UnforcedByDefault warning = new UnforcedByDefault(live::topicDefaults);
     ClusterImage image = ClusterImage.empty("c");

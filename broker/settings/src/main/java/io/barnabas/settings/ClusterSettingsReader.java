@@ -1,12 +1,21 @@
 package io.barnabas.settings;
 
+import static io.barnabas.settings.ClusterSettings.AUTO_JOIN;
+import static io.barnabas.settings.ClusterSettings.BOOTSTRAP_SERVERS;
+import static io.barnabas.settings.ClusterSettings.CONTROLLED_SHUTDOWN;
+import static io.barnabas.settings.ClusterSettings.ELECTION_TIMEOUT_MS;
+import static io.barnabas.settings.ClusterSettings.HEARTBEAT_MS;
+import static io.barnabas.settings.ClusterSettings.INTER_BROKER_LISTENER;
+import static io.barnabas.settings.ClusterSettings.ROLES;
+import static io.barnabas.settings.ClusterSettings.SESSION_MS;
+import static io.barnabas.settings.ClusterSettings.SNAPSHOT_BYTES;
+import static io.barnabas.settings.ClusterSettings.VOTERS;
+
 import io.barnabas.control.ControllerEndpoints;
 import io.barnabas.quorum.Quorum;
-import io.barnabas.settings.ClusterSettings.TlsMode;
 import io.barnabas.settings.ClusterSettings.Voter;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,23 +32,24 @@ final class ClusterSettingsReader {
 
   private final Values values;
   private final ListenerSettings listeners;
-  private final TlsSettingsReader tls;
+  
   private final int nodeId;
 
-  private ClusterSettingsReader(Values values, ListenerSettings listeners, TlsSettingsReader tls) {
+  private ClusterSettingsReader(Values values, ListenerSettings listeners) {
     this.values = values;
     this.listeners = listeners;
-    this.tls = tls;
-    nodeId = values.integer("node.id");
+    
+    nodeId = values.get(NodeSettings.NODE_ID);
   }
 
-  static ClusterSettings read(Values values, ListenerSettings listeners, TlsSettingsReader tls)
-      throws SettingsException {
-    return new ClusterSettingsReader(values, listeners, tls).read();
-  }
+  static void check(SettingsReader reader) throws SettingsException {
+ListenerSettings listeners = reader.require(ListenerSettings.class);
+reader.requireValid(NodeSettings.NODE_ID, ROLES, VOTERS, BOOTSTRAP_SERVERS, INTER_BROKER_LISTENER, HEARTBEAT_MS, SESSION_MS);
+reader.keep(new ClusterSettingsReader(reader.values(), listeners).read());
+}
 
-  private ClusterSettings read() throws SettingsException {
-    List<String> roles = values.list("process.roles");
+private ClusterSettings read() throws SettingsException {
+    List<String> roles = values.get(ROLES);
     boolean isBroker = roles.contains("broker");
     boolean isController = roles.contains("controller");
     List<Voter> voters = voters();
@@ -54,32 +64,26 @@ final class ClusterSettingsReader {
     }
     boolean isAlone = voters.isEmpty() && servers.isEmpty();
     Optional<ListenerAddress> quorumAddress = isAlone ? Optional.empty() : quorumAddress(voters);
-    ControllerSecurityReader security =
-        new ControllerSecurityReader(values, listeners, tls, quorumAddress.isPresent());
     return new ClusterSettings(
         isBroker,
         isController,
         voters,
         servers,
-        !servers.isEmpty() && values.isOn(ClusterDefinitions.AUTO_JOIN),
+        !servers.isEmpty() && values.get(AUTO_JOIN),
         isAlone ? Optional.empty() : listeners.quorum().or(() -> quorumAddress),
         quorumAddress,
         interBrokerListener(),
-        values.integer("controller.quorum.election.timeout.ms"),
+        values.get(ELECTION_TIMEOUT_MS),
         Math.clamp(
-            values.number("metadata.log.max.record.bytes.between.snapshots"), 1, Integer.MAX_VALUE),
-        values.integer("broker.heartbeat.interval.ms"),
+            values.get(SNAPSHOT_BYTES), 1, Integer.MAX_VALUE),
+        values.get(HEARTBEAT_MS),
         sessionTimeoutMs(),
-        values.isOn("controlled.shutdown.enable"),
-        isAlone ? Optional.empty() : security.tls(),
-        isAlone ? ControllerSecurity.plain(listeners.quorumName()) : security.read(),
-        tlsMode(),
-        AccessDefinitions.admitsOnlyNodes(values));
-  }
+        values.get(CONTROLLED_SHUTDOWN));
+}
 
-  private List<Voter> voters() throws SettingsException {
+private List<Voter> voters() throws SettingsException {
     TreeMap<Integer, Voter> voters = new TreeMap<>();
-    for (String text : values.list("controller.quorum.voters")) {
+    for (String text : values.get(VOTERS)) {
       Voter voter = voter(text);
       if (voters.put(voter.nodeId(), voter) != null) {
         throw new SettingsException(
@@ -139,14 +143,14 @@ final class ClusterSettingsReader {
    * runs without Raft, as in earlier releases, which could not open its data otherwise.
    */
   private List<ListenerAddress> bootstrapServers(boolean hasBothRoles) throws SettingsException {
-    String setting = ClusterDefinitions.BOOTSTRAP_SERVERS;
+    
     if (hasBothRoles
-        && !values.isOn(ClusterDefinitions.AUTO_JOIN)
-        && values.list(setting).stream().allMatch(this::isOwn)) {
+        && !values.get(AUTO_JOIN)
+        && values.get(BOOTSTRAP_SERVERS).stream().allMatch(this::isOwn)) {
       return List.of();
     }
     Set<ListenerAddress> servers = new LinkedHashSet<>();
-    for (String text : values.list(setting)) {
+    for (String text : values.get(BOOTSTRAP_SERVERS)) {
       servers.add(
           ListenerAddress.parse(listeners.quorumName() + "://" + text.strip())
               .filter(server -> !server.isAnyAddress() && server.port() > 0)
@@ -156,12 +160,12 @@ final class ClusterSettingsReader {
                       new SettingsException(
                           ("The setting %s must be like host:port, with addresses that other"
                                   + " nodes can reach, not %s.")
-                              .formatted(setting, text))));
+                              .formatted(BOOTSTRAP_SERVERS, text))));
     }
     if (servers.size() > Quorum.MAX_VOTERS) {
       throw new SettingsException(
           "The setting %s names %s controllers; there may be %s."
-              .formatted(setting, servers.size(), Quorum.MAX_VOTERS));
+              .formatted(BOOTSTRAP_SERVERS, servers.size(), Quorum.MAX_VOTERS));
     }
     return List.copyOf(servers);
   }
@@ -215,7 +219,7 @@ final class ClusterSettingsReader {
     if (listeners.listeners().isEmpty()) {
       return ControllerEndpoints.CONTROLLER_LISTENER;
     }
-    Optional<String> asked = values.text("inter.broker.listener.name");
+    Optional<String> asked = values.text(INTER_BROKER_LISTENER);
     if (asked.isEmpty()) {
       return listeners.listeners().getFirst().name();
     }
@@ -237,8 +241,8 @@ final class ClusterSettingsReader {
   }
 
   private int sessionTimeoutMs() throws SettingsException {
-    int session = values.integer("broker.session.timeout.ms");
-    if (session < 2 * values.number("broker.heartbeat.interval.ms")) {
+    int session = values.get(SESSION_MS);
+    if (session < 2L * values.get(HEARTBEAT_MS)) {
       throw new SettingsException(
           "The setting broker.session.timeout.ms must be at least twice"
               + " broker.heartbeat.interval.ms.");
@@ -246,14 +250,4 @@ final class ClusterSettingsReader {
     return session;
   }
 
-  private TlsMode tlsMode() throws SettingsException {
-    String given = values.text(ClusterDefinitions.TLS_MODE).orElseThrow();
-    TlsMode mode = TlsMode.valueOf(given.toUpperCase(Locale.ROOT));
-    if (mode != TlsMode.REQUIRED && !listeners.quorumProtocol().equals("SSL")) {
-      throw new SettingsException(
-          "The setting %s=%s needs %s:SSL in listener.security.protocol.map."
-              .formatted(ClusterDefinitions.TLS_MODE, given, listeners.quorumName()));
-    }
-    return mode;
   }
-}

@@ -18,7 +18,7 @@ import org.apache.kafka.common.config.provider.FileConfigProvider;
  * {@code ${file:/run/secrets.properties:admin}} stands for the value {@code admin} in that file.
  */
 final class ConfigProviders {
-  static final String NAMES = "config.providers";
+  private static final String NAMES = NodeSettings.PROVIDERS.name();
 
   private static final String CLASS = ".class";
   private static final String PARAMETER = ".param.";
@@ -26,7 +26,7 @@ final class ConfigProviders {
   private ConfigProviders() {}
 
   /**
-   * The settings with the values in place of their place-holders.
+   * The settings with the values in place of their placeholders.
    *
    * @throws SettingsException if a value cannot be had, or a provider is not known
    */
@@ -46,7 +46,7 @@ final class ConfigProviders {
       }
       return resolved;
     } catch (ConfigException e) {
-      throw new SettingsException(GivenSettings.ofThisHouse(String.valueOf(e.getMessage())));
+      throw new SettingsException(SettingsException.sentence(e));
     } finally {
       close(providers);
     }
@@ -77,7 +77,7 @@ final class ConfigProviders {
     return provider;
   }
 
-  /** The library leaves a place-holder as it is if there is no such value. */
+  /** The library leaves a placeholder as it is if there is no such value. */
   private static void checkResolved(
       Map<String, ConfigProvider> providers, String setting, String value)
       throws SettingsException {

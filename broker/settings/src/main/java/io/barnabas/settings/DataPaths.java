@@ -1,5 +1,7 @@
 package io.barnabas.settings;
 
+import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
+
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,21 +18,27 @@ import java.util.Set;
  * @param metadataLogDir usually one of them
  */
 record DataPaths(List<Path> logDirs, Path metadataLogDir) {
-  private static final String LOG_DIRS = "log.dirs";
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-  static DataPaths read(Values values) throws SettingsException {
-    List<Path> logDirs = paths(LOG_DIRS, values.list(LOG_DIRS));
-    if (logDirs.isEmpty()) {
+private static final Setting<List<String>> LOG_DIRS = DECLARE.ofList("log.dirs", "./data").alias("log.dir").doc(HIGH, "The data directories, one for each disk (JBOD). A new partition goes into the directory with the fewest partitions. A directory that fails takes only its own partitions offline.");
+static final Setting<List<String>> CORDONED = DECLARE.ofList("cordoned.log.dirs", "").live().doc("The data directories of log.dirs that take no new partitions; * means all. Their partitions stay, and can be moved away.");
+private static final Setting<String> METADATA_DIR = DECLARE.ofString("metadata.log.dir", "").doc(HIGH, "The directory of the cluster metadata. The node cannot run without it. Empty means the first of log.dirs.");
+
+static final Declarations ALL = DECLARE.build(reader -> reader.keep(read(reader.values())));
+
+private static DataPaths read(Values values) throws SettingsException {
+List<Path> logDirs = paths(LOG_DIRS, values.get(LOG_DIRS));
+if (logDirs.isEmpty()) {
       throw new SettingsException("The setting log.dirs must name a directory.");
     }
-    for (String each : values.list(SettingNames.CORDONED)) {
+    for (String each : values.get(CORDONED)) {
       if (logDirs.stream().noneMatch(directory -> isNamed(each, directory))) {
         throw new SettingsException(
             "The setting %s names %s, which is not in log.dirs."
-                .formatted(SettingNames.CORDONED, each));
+                .formatted(CORDONED, each));
       }
     }
-    return new DataPaths(logDirs, metadataLogDir(values.text("metadata.log.dir"), logDirs));
+    return new DataPaths(logDirs, metadataLogDir(values.text(METADATA_DIR), logDirs));
   }
 
   /**
@@ -41,7 +49,7 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
     if (said.isEmpty()) {
       return logDirs.getFirst();
     }
-    Path path = paths("metadata.log.dir", List.of(said.get())).getFirst();
+    Path path = paths(METADATA_DIR, List.of(said.get())).getFirst();
     return logDirs.stream()
         .filter(each -> plain(each).equals(plain(path)))
         .findFirst()
@@ -67,7 +75,7 @@ record DataPaths(List<Path> logDirs, Path metadataLogDir) {
     return path.toAbsolutePath().normalize();
   }
 
-  private static List<Path> paths(String setting, List<String> texts) throws SettingsException {
+  private static List<Path> paths(Setting<?> setting, List<String> texts) throws SettingsException {
     List<Path> paths = new ArrayList<>();
     Set<Path> seen = new HashSet<>();
     for (String text : texts) {

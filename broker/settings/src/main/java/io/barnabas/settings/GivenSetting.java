@@ -1,8 +1,5 @@
 package io.barnabas.settings;
 
-import io.barnabas.metadata.settings.SimilarName;
-import java.util.regex.Pattern;
-
 /**
  * The verdict on one setting that an operator gave.
  *
@@ -10,12 +7,6 @@ import java.util.regex.Pattern;
  * @param sentence a remark for the operator; empty for most settings that are in use
  */
 public record GivenSetting(String name, Use use, String sentence) {
-  /** Stands for a name that is not printed. */
-  private static final String HIDDEN = "(not shown)";
-
-  /** Names of settings have dots, and Base64 has none. */
-  private static final Pattern DOTTED = Pattern.compile("[\\w-]+\\.[\\w.-]+");
-
   /** The groups into which settings fall. */
   public enum Use {
     /** The setting takes effect. */
@@ -37,20 +28,6 @@ public record GivenSetting(String name, Use use, String sentence) {
     public boolean starts() {
       return this != NOT_HERE && this != WRONG;
     }
-  }
-
-  /**
-   * The name for logs and terminals. A private key or a JAAS text that was pasted without
-   * backslashes makes a "name" of each of its lines, so text that looks like no setting is hidden.
-   */
-  public String shownName() {
-    return name.isEmpty() || isPrintable(name) ? name : HIDDEN;
-  }
-
-  static boolean isPrintable(String name) {
-    return DOTTED.matcher(name).matches()
-        || OldNames.find(name, name, "").isPresent()
-        || SimilarName.of(name, Definitions.all().names()).isPresent();
   }
 
   /** The reason why the node does not start, as a sentence that names the setting. */

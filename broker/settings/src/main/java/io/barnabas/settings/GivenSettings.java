@@ -11,9 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigDef.ConfigKey;
-import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,25 +18,13 @@ import org.jspecify.annotations.Nullable;
  * prevent the start. Checks each setting by itself; {@link SettingsReader} checks them together.
  */
 final class GivenSettings {
-  static final String PROTOCOL_AMONG_NODES = "security.inter.broker.protocol";
-
-  private static final String NODE_ID = "node.id";
-
-  /** Apache Kafka's other names for settings of a node. */
-  static final Map<String, String> OTHER_NAMES =
-      Map.of(
-          "broker.id",
-          NODE_ID,
-          "log.dir",
-          "log.dirs",
-          PROTOCOL_AMONG_NODES,
-          "inter.broker.listener.name");
-
-  private static final String WITHOUT_MECHANISM =
+  private static final String JAAS = "sasl.jaas.config";
+private static final String WITHOUT_MECHANISM =
       "As in Apache Kafka, it must name the listener and the mechanism:"
           + " listener.name.NAME.MECHANISM.sasl.jaas.config, both in small letters.";
 
-  private final Map<String, String> given;
+  private final SettingCatalog catalog;
+private final Map<String, String> given;
   private final Map<String, GivenSetting> sorted = new TreeMap<>();
   private final Map<String, String> own = new TreeMap<>();
   private final Map<String, String> kafkaOnly = new TreeMap<>();
@@ -47,7 +32,8 @@ final class GivenSettings {
   /** The name under which each of the node's settings was given. */
   private final Map<String, String> written = new TreeMap<>();
 
-  GivenSettings(Map<String, String> given) {
+  GivenSettings(SettingCatalog catalog, Map<String, String> given) {
+this.catalog = catalog;
     this.given = new TreeMap<>(given);
     this.given.forEach((name, value) -> sorted.put(name, sort(name, value)));
   }
@@ -68,11 +54,10 @@ final class GivenSettings {
   }
 
   /** Whether one of these settings was given with an invalid value. */
-  boolean isAnyWrong(Set<String> names) {
+  boolean isAnyWrong(List<Setting<?>> settings) {
     return sorted.values().stream()
         .filter(setting -> setting.use() == Use.WRONG)
-        .map(setting -> OTHER_NAMES.getOrDefault(setting.name(), setting.name()))
-        .anyMatch(names::contains);
+        .flatMap(setting -> catalog.find(catalog.ownName(setting.name())).stream()).anyMatch(settings::contains);
   }
 
   /**
@@ -104,13 +89,13 @@ final class GivenSettings {
     sorted.replaceAll((name, setting) -> passOver(setting, listeners));
   }
 
-  private static GivenSetting passOver(GivenSetting setting, ListenerSettings listeners) {
+  private GivenSetting passOver(GivenSetting setting, ListenerSettings listeners) {
     String name = setting.name();
-    Optional<ListenerSetting> parsed = ListenerSetting.parse(name);
+    Optional<ListenerSetting> parsed = ListenerSetting.parse(catalog, name);
     if (parsed.isEmpty()) {
       return setting.use() == Use.WRONG
-              && name.startsWith("ssl.")
-              && listeners.names().noneMatch(listeners::isProtected)
+              && name.startsWith(ListenerSetting.TLS_PREFIX)
+              && listeners.names().noneMatch(listeners::hasTls)
           ? new GivenSetting(name, Use.WITHOUT_EFFECT, "No listener has TLS.")
           : setting;
     }
@@ -123,69 +108,65 @@ final class GivenSettings {
               Use.UNKNOWN,
               "The setting %s names a listener that does not exist.".formatted(name));
     }
-    return setting.use() == Use.WRONG && parsed.get().isOfTls() && !listeners.isProtected(listener)
+    return setting.use() == Use.WRONG && parsed.get().isOfTls() && !listeners.hasTls(listener)
         ? new GivenSetting(name, Use.WITHOUT_EFFECT, "Its listener is without TLS.")
         : setting;
   }
 
   private GivenSetting sort(String name, String value) {
-    if (name.endsWith(ListenerSetting.JAAS) && ListenerSetting.parse(name).isEmpty()) {
-      return new GivenSetting(name, Use.LEFT_OVER, WITHOUT_MECHANISM);
-    }
-    if (name.startsWith(ConfigProviders.NAMES + ".")) {
-      return new GivenSetting(name, Use.IN_USE, "");
-    }
-    // Apache Kafka ignores listener.name.INTERNAL.ssl.client.auth, but the file asks for it.
-    String here =
-        ListenerSetting.parse(name).isPresent()
-            ? name.toLowerCase(Locale.ROOT)
-            : OTHER_NAMES.getOrDefault(name, name);
-    Optional<ConfigKey> key =
-        ListenerSetting.parse(name)
-            .map(ListenerSetting::setting)
-            .or(() -> Optional.of(here))
-            .map(Definitions.all().configKeys()::get);
-    if (key.isPresent()) {
-      return ofThisNode(name, here, value, key.get());
-    }
-    String ofAll = BrokerSettings.withoutListener(name);
-    return KafkaOnly.settings()
+Optional<ListenerSetting> ofListener = ListenerSetting.parse(catalog, name);
+if (ofListener.isPresent()) {
+// Apache Kafka ignores listener.name.INTERNAL.ssl.client.auth, but the file asks for it.
+return ofThisNode(name, name.toLowerCase(Locale.ROOT), value, ofListener.get().setting());
+}
+if (name.endsWith(JAAS)) {
+return new GivenSetting(name, Use.LEFT_OVER, WITHOUT_MECHANISM);
+}
+if (name.startsWith(NodeSettings.PROVIDERS.name() + ".")) {
+return new GivenSetting(name, Use.IN_USE, "");
+}
+Optional<Setting<?>> declared = catalog.find(catalog.ownName(name));
+if (declared.isPresent()) {
+return ofThisNode(name, declared.get().name(), value, declared.get());
+}
+String ofAll = BrokerSettings.withoutListener(name);
+    return catalog.kafkaOnly()
         .section(ofAll)
         .map(section -> ofKafka(name, ofAll, value, section))
         .or(() -> OldNames.find(name, ofAll, value))
         .orElseGet(() -> new GivenSetting(name, Use.UNKNOWN, noSetting(name)));
   }
 
-  private static String noSetting(String name) {
-    if (!GivenSetting.isPrintable(name)) {
+  private String noSetting(String name) {
+    if (!catalog.isPrintable(name)) {
       return "This is no setting. If it continues a value, end the line before it with a"
           + " backslash.";
     }
-    Set<String> known = new TreeSet<>(Definitions.all().names());
-    known.addAll(KafkaOnly.settings().definitions().names());
-    return SimilarName.noSetting(name, known);
+    Set<String> known = new TreeSet<>();
+catalog.withKafkaOnly().forEach(setting -> known.add(setting.name()));
+return SimilarName.noSetting(name, known);
   }
 
-  private GivenSetting ofThisNode(String name, String here, String value, ConfigKey key) {
-    Optional<String> nearest = NearestValues.of(name, value);
+  private GivenSetting ofThisNode(String name, String here, String value, Setting<?> setting) {
+    Optional<String> nearest = setting.nearest(value);
     if (nearest.isPresent()) {
       own.put(name, nearest.get());
       written.put(name, name);
       return new GivenSetting(name, Use.IN_USE, "It counts as %s here.".formatted(nearest.get()));
     }
-    Optional<String> problem = problem(key, value);
+    Optional<String> problem = setting.problem(value);
     if (problem.isPresent()) {
       return wrong(name, problem.get());
     }
     if (name.equals(here)) {
       own.put(name, value);
       written.put(name, name);
-      return new GivenSetting(name, Use.IN_USE, slip(key, value).orElse(""));
+      return new GivenSetting(name, Use.IN_USE, setting.typo(value).orElse(""));
     }
     @Nullable String other = given.get(here);
     if (other != null) {
       // Two different ids could mean two nodes. For other settings, Kafka prefers the same name.
-      return here.equals(NODE_ID) && !other.trim().equals(value.trim())
+      return setting.equals(NodeSettings.NODE_ID) && !other.trim().equals(value.trim())
           ? wrong(name, "The settings %s and %s must be the same number.".formatted(name, here))
           : new GivenSetting(name, Use.LEFT_OVER, "The setting %s goes before it.".formatted(here));
     }
@@ -194,8 +175,8 @@ final class GivenSettings {
     return new GivenSetting(name, Use.OTHER_NAME, "It is %s here.".formatted(here));
   }
 
-  private GivenSetting ofKafka(String name, String ofAll, String value, KafkaRows.Section section) {
-    Optional<String> problem = problem(KafkaOnly.settings().definition(ofAll), value);
+  private GivenSetting ofKafka(String name, String ofAll, String value, KafkaOnly.Section section) {
+    Optional<String> problem = catalog.kafkaOnly().find(ofAll).orElseThrow().problem(value);
     if (problem.isPresent()) {
       return section.isReliedOn()
           ? new GivenSetting(name, Use.NOT_HERE, section.sentence())
@@ -210,34 +191,4 @@ final class GivenSettings {
     return new GivenSetting(name, Use.WRONG, sentence);
   }
 
-  /** A remark on a likely slip in a value. Passwords get none. */
-  private static Optional<String> slip(ConfigKey key, String value) {
-    return key.type == ConfigDef.Type.PASSWORD ? Optional.empty() : ValueTypos.in(key.name, value);
   }
-
-  /** The reason why a value is invalid; empty if it is valid. */
-  private static Optional<String> problem(ConfigKey key, String value) {
-    try {
-      Object parsed = ConfigDef.parseType(key.name, value, key.type);
-      if (parsed instanceof List<?> list) {
-        // A repeated element counts once, as in the library.
-        parsed = list.stream().distinct().toList();
-      }
-      if (key.validator != null) {
-        key.validator.ensureValid(key.name, parsed);
-      }
-      return Optional.empty();
-    } catch (ConfigException e) {
-      return slip(key, value).or(() -> Optional.of(ofThisHouse(String.valueOf(e.getMessage()))));
-    }
-  }
-
-  /**
-   * Rewords a message of Kafka's library: "setting" for "configuration", and a full stop at the
-   * end.
-   */
-  static String ofThisHouse(String message) {
-    String sentence = message.replaceFirst(" for configuration ", " for the setting ");
-    return sentence.endsWith(".") ? sentence : sentence + ".";
-  }
-}

@@ -3,7 +3,6 @@ package io.barnabas.settings;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,30 +27,30 @@ final class KafkaOnly {
   private static final String OWN_VALIDATOR =
       "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator";
 
-  /** Loads the settings on first use. That takes a moment, and most starts do not need them. */
-  private static final class Loaded {
-    static final KafkaOnly ALL = new KafkaOnly();
-  }
+  private final Map<String, Setting<?>> settings = new HashMap<>();
+private final Map<String, Section> sections = new HashMap<>();
+private final Declarations declarations;
 
-  private final ConfigDef definitions = new ConfigDef();
-  private final Map<String, KafkaRows.Section> sections = new HashMap<>();
-  private final Set<String> live = new HashSet<>();
+/**
+ * Settings about one thing.
+ *
+ * @param isReliedOn whether they switch on a feature that Barnabas lacks
+ * @param sentence the remark for the operator
+ * @param rows one for each setting
+ */
+record Section(boolean isReliedOn, String sentence, String rows) {}
 
-  /** The settings whose values name classes. The node does not load those classes. */
-  private final Set<String> classes = new HashSet<>();
+/** Leaves out the names that a feature has declared. */
+KafkaOnly(Set<String> declared) {
+Declarations.Builder declare = new Declarations.Builder();
+for (Section section : KafkaRows.SECTIONS) {
+section.rows().lines().map(row -> row.trim().split("\\s+", -1)).filter(row -> !declared.contains(row[0])).forEach(row -> declare(declare, section, row));
+}
+declarations = declare.build();
+}
 
-  private KafkaOnly() {
-    for (KafkaRows.Section section : KafkaRows.sections()) {
-      section.rows().lines().forEach(row -> define(section, row.trim().split("\\s+", -1)));
-    }
-  }
-
-  static KafkaOnly settings() {
-    return Loaded.ALL;
-  }
-
-  private void define(KafkaRows.Section section, String... row) {
-    String name = row[0];
+private void declare(Declarations.Builder declare, Section section, String... row) {
+String name = row[0];
     boolean isClass = row[1].equals(ConfigDef.Type.CLASS.name());
     ConfigDef.Type type = isClass ? ConfigDef.Type.STRING : ConfigDef.Type.valueOf(row[1]);
     @Nullable String value =
@@ -63,18 +62,18 @@ final class KafkaOnly {
     List<String> marks = List.of(row).subList(4, row.length);
     ConfigDef.Validator validator =
         section.isReliedOn() ? onlyDefault(type, value, section.sentence()) : bounds(row[3]);
-    if (marks.contains("hidden")) {
-      definitions.defineInternal(name, type, value, validator, LOW, section.sentence());
-    } else {
-      definitions.define(name, type, value, validator, LOW, section.sentence());
-    }
-    if (marks.contains("live")) {
-      live.add(name);
-    }
-    if (isClass) {
-      classes.add(name);
-    }
-    sections.put(name, section);
+    Setting.Builder<Optional<Object>> setting = declare.of(name, type, value, validator, parsed -> parsed);
+if (marks.contains("hidden")) {
+setting.internal();
+}
+if (marks.contains("live")) {
+setting.live();
+}
+if (isClass) {
+setting.namesClass();
+}
+settings.put(name, setting.doc(LOW, section.sentence()));
+sections.put(name, section);
   }
 
   private static ConfigDef.Validator bounds(String text) {
@@ -109,32 +108,17 @@ final class KafkaOnly {
         () -> "[" + neutral + "]");
   }
 
-  /** Names, types, defaults and bounds. Callers must not add to them. */
-  ConfigDef definitions() {
-    return definitions;
-  }
+  /** In the order of the sections. */
+Declarations declarations() {
+return declarations;
+}
 
-  /** The definition of one setting. */
-  ConfigDef.ConfigKey definition(String name) {
-    ConfigDef.ConfigKey key = definitions.configKeys().get(name);
-    if (key == null) {
-      throw new IllegalArgumentException("No setting of Apache Kafka alone: " + name);
-    }
-    return key;
-  }
+Optional<Setting<?>> find(String name) {
+return Optional.ofNullable(settings.get(name));
+}
 
-  /** Whether a setting can be changed while a broker runs. */
-  boolean isLive(String name) {
-    return live.contains(name);
-  }
-
-  /** The type as Kafka tells it. */
-  ConfigDef.Type type(ConfigDef.ConfigKey key) {
-    return classes.contains(key.name) ? ConfigDef.Type.CLASS : key.type;
-  }
-
-  /** The section of a setting; empty if it is not one of these settings. */
-  Optional<KafkaRows.Section> section(String name) {
+/** The section of a setting; empty if it is not one of these settings. */
+  Optional<Section> section(String name) {
     return Optional.ofNullable(sections.get(name));
   }
 }

@@ -1,7 +1,7 @@
 package io.barnabas.settings;
 
+import io.barnabas.settings.KafkaOnly.Section;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The settings of Apache Kafka's brokers that change nothing here: name, type, default value and
@@ -225,80 +225,35 @@ final class KafkaRows {
       unstable.feature.versions.enable BOOLEAN false * hidden
       """;
 
-  /** The identities of clients. */
-  private static final String ACCESS =
-      """
+  static final List<Section> SECTIONS = List.of(new Section(false, "It changes nothing here.", TUNING),
+new Section(true, MissingFeatures.ACCESS,
+"""
       principal.builder.class CLASS \
           org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder * live
-      """;
-
-  /** Classes that check tokens. */
-  private static final String SASL =
-      """
+      """),
+new Section(true, MissingFeatures.SASL,
+"""
       sasl.oauthbearer.jwt.validator.class CLASS \
           org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator *
-      """;
-
-  /** Classes that set quotas. */
-  private static final String QUOTAS =
-      """
-      client.quota.callback.class CLASS - *
-      """;
-
-  /** Classes that judge requests. */
-  private static final String POLICIES =
-      """
+      """),
+new Section(true, MissingFeatures.QUOTAS, "client.quota.callback.class CLASS - *"),
+new Section(true, MissingFeatures.POLICIES,
+"""
       alter.config.policy.class.name CLASS - *
       create.topic.policy.class.name CLASS - *
-      """;
-
-  /** Classes that report measurements. */
-  private static final String METRICS =
-      """
+      """),
+new Section(true, MissingFeatures.METRICS,
+"""
       kafka.metrics.reporters LIST "" *
       metric.reporters LIST org.apache.kafka.common.metrics.JmxReporter * live
-      """;
-
-  /** Old records in another store. */
-  private static final String TIERS =
-      """
-      remote.log.storage.system.enable BOOLEAN false *
-      """;
-
-  /** Classes that encrypt. */
-  private static final String CRYPTO =
-      """
+      """),
+new Section(true, MissingFeatures.TIERS, "remote.log.storage.system.enable BOOLEAN false *"),
+new Section(true, MissingFeatures.CRYPTO,
+"""
       security.providers STRING - *
       ssl.engine.factory.class CLASS - * live
       ssl.provider STRING - * live
-      """;
+      """));
 
-  private KafkaRows() {}
-
-  /** All sections. */
-  static List<Section> sections() {
-    return List.of(
-        new Section(false, "It changes nothing here.", TUNING),
-        new Section(true, MissingFeatures.ACCESS, ACCESS),
-        new Section(true, MissingFeatures.SASL, SASL),
-        new Section(true, MissingFeatures.QUOTAS, QUOTAS),
-        new Section(true, MissingFeatures.POLICIES, POLICIES),
-        new Section(true, MissingFeatures.METRICS, METRICS),
-        new Section(true, MissingFeatures.TIERS, TIERS),
-        new Section(true, MissingFeatures.CRYPTO, CRYPTO));
-  }
-
-  /**
-   * Settings about one thing.
-   *
-   * @param isReliedOn whether they switch on a feature that Barnabas lacks
-   * @param sentence the remark for the operator
-   * @param rows one for each setting
-   */
-  record Section(boolean isReliedOn, String sentence, String rows) {
-    /** The settings' names. */
-    Stream<String> names() {
-      return rows.lines().map(row -> row.substring(0, row.indexOf(' ')));
-    }
-  }
+private KafkaRows() {}
 }

@@ -19,7 +19,7 @@ public record ListenerAddress(String name, String host, int port) {
   private static final int MAX_PORT = 65_535;
 
   /** Reads {@code NAME://host:port}, also between blanks; empty if it is not of that form. */
-  static Optional<ListenerAddress> parse(String text) {
+  public static Optional<ListenerAddress> parse(String text) {
     Matcher matcher = FORM.matcher(text.trim());
     if (!matcher.matches()) {
       return Optional.empty();

@@ -1,5 +1,8 @@
 package io.barnabas.settings;
 
+import static org.apache.kafka.common.config.ConfigDef.Importance.HIGH;
+import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,7 +24,7 @@ import java.util.stream.Stream;
  * @param quorumProtocol the security protocol of that traffic
  * @param protocols the security protocols by listener name, including unused names
  */
-record ListenerSettings(
+public record ListenerSettings(
     List<ListenerAddress> listeners,
     List<ListenerAddress> advertised,
     String quorumName,
@@ -34,17 +37,26 @@ record ListenerSettings(
   private static final String SASL_PLAINTEXT = "SASL_PLAINTEXT";
   private static final String SASL_SSL = "SASL_SSL";
   private static final Set<String> SERVED = Set.of(PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL);
-  private static final String PROTOCOLS = "listener.security.protocol.map";
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-  /**
-   * Reads and checks the listeners.
-   *
-   * @param given the names of the settings that the operator gave
-   */
-  static ListenerSettings read(Values values, Set<String> given) throws SettingsException {
-    List<ListenerAddress> all = addresses(values, "listeners");
-    List<ListenerAddress> told = addresses(values, "advertised.listeners");
-    List<String> quorumNames = quorumNames(values);
+private static final Setting<List<String>> LISTENERS = DECLARE.ofList("listeners", "PLAINTEXT://127.0.0.1:9092").doc(HIGH, "Where the node listens, as NAME://host:port. No host means all addresses, port 0 any free port.");
+private static final Setting<List<String>> ADVERTISED = DECLARE.ofList("advertised.listeners", "").doc(HIGH, "Where clients are told to connect, for each name in listeners. Empty means as listeners.");
+private static final Setting<String> PROTOCOLS = DECLARE.ofString("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT").doc(LOW, "The security protocol of each listener name, as NAME:PROTOCOL. The protocols are PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL. The last two authenticate clients with SASL.");
+private static final Setting<List<String>> CONTROLLER_NAMES = DECLARE.ofList("controller.listener.names", "CONTROLLER").doc(HIGH, "The name of the controller listener, which carries the quorum and requests to controllers. A controller without it in listeners binds its address in controller.quorum.voters. A broker needs only its security protocol and credentials.");
+
+static final Declarations ALL = DECLARE.build(ListenerSettings::check);
+
+private static void check(SettingsReader reader) throws SettingsException {
+reader.requireValid(LISTENERS, ADVERTISED, PROTOCOLS, CONTROLLER_NAMES);
+ListenerSettings listeners = read(reader.values());
+reader.keep(listeners);
+reader.passOver(listeners);
+}
+
+private static ListenerSettings read(Values values) throws SettingsException {
+List<ListenerAddress> all = addresses(values, LISTENERS);
+List<ListenerAddress> told = addresses(values, ADVERTISED);
+List<String> quorumNames = quorumNames(values);
     String quorumName = quorumNames.getFirst();
     List<ListenerAddress> listeners = without(quorumNames, all);
     ListenerSettings settings =
@@ -54,9 +66,9 @@ record ListenerSettings(
             quorumName,
             only(quorumName, all),
             only(quorumName, told).or(() -> only(quorumName, all)),
-            quorumProtocol(quorumName, protocols(values), given.contains(PROTOCOLS)),
+            quorumProtocol(quorumName, protocols(values), values.isGiven(PROTOCOLS)),
             Map.copyOf(protocols(values)));
-    settings.checkListeners(values.list("process.roles").contains("broker"));
+    settings.checkListeners(values.get(ClusterSettings.ROLES).contains("broker"));
     return settings;
   }
 
@@ -64,7 +76,7 @@ record ListenerSettings(
    * The quorum uses the first, as in Kafka. The others are not opened: they are not for clients.
    */
   private static List<String> quorumNames(Values values) throws SettingsException {
-    List<String> names = values.list("controller.listener.names");
+    List<String> names = values.get(CONTROLLER_NAMES);
     if (names.isEmpty() || names.getFirst().isEmpty()) {
       throw new SettingsException("The setting controller.listener.names must name a listener.");
     }
@@ -116,14 +128,14 @@ record ListenerSettings(
     return Stream.concat(Stream.of(quorumName), listeners.stream().map(ListenerAddress::name));
   }
 
-  /** Whether the traffic of one of the listeners is protected. */
-  boolean isProtected(String listener) {
+  /** Whether one of the listeners has TLS. */
+  public boolean hasTls(String listener) {
     String protocol = protocols.get(listener);
     return SSL.equals(protocol) || SASL_SSL.equals(protocol);
   }
 
-  /** Whether clients of one of the listeners log in with SASL. */
-  boolean hasSasl(String listener) {
+  /** Whether clients of one of the listeners authenticate with SASL. */
+  public boolean hasSasl(String listener) {
     String protocol = protocols.get(listener);
     return SASL_PLAINTEXT.equals(protocol) || SASL_SSL.equals(protocol);
   }
@@ -166,11 +178,11 @@ record ListenerSettings(
                         .formatted(address)));
   }
 
-  private static List<ListenerAddress> addresses(Values values, String setting)
+  private static List<ListenerAddress> addresses(Values values, Setting<List<String>> setting)
       throws SettingsException {
     List<ListenerAddress> found = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    for (String text : values.list(setting).stream().filter(one -> !one.isEmpty()).toList()) {
+    for (String text : values.get(setting).stream().filter(one -> !one.isEmpty()).toList()) {
       Optional<ListenerAddress> address = ListenerAddress.parse(text);
       if (address.isEmpty()) {
         throw new SettingsException(
@@ -187,7 +199,7 @@ record ListenerSettings(
 
   private static Map<String, String> protocols(Values values) throws SettingsException {
     Map<String, String> protocols = new LinkedHashMap<>();
-    for (String entry : values.text(PROTOCOLS).orElse("").split(",", -1)) {
+    for (String entry : values.get(PROTOCOLS).split(",", -1)) {
       if (entry.isBlank()) {
         continue;
       }

@@ -17,7 +17,7 @@ final class OldNames {
 
   private static final List<OldName> ALL =
       List.of(
-          // A slip in authorizer.class.name must not switch the ACLs off.
+          // A typo in authorizer.class.name must not switch the ACLs off.
           reliedOn("authorizer.*", MissingFeatures.ACCESS),
           leftOver("delegation.token.master.key", "It is delegation.token.secret.key now."),
           leftOver("quota.producer.default", MissingFeatures.QUOTAS),
@@ -37,7 +37,7 @@ final class OldNames {
           leftOver("port", WITHOUT_LISTENERS),
           leftOver("advertised.host.name", WITHOUT_LISTENERS),
           leftOver("advertised.port", WITHOUT_LISTENERS),
-          leftOver("auto.include.jmx.reporter", "There are no measurements by JMX."),
+          leftOver("auto.include.jmx.reporter", "There are no JMX metrics."),
           leftOver("broker.id.generation.enable", "Each node has its node.id."),
           leftOver("reserved.broker.max.id", "Each node has its node.id."),
           leftOver("controlled.shutdown.max.retries", OLD),

@@ -1,104 +1,109 @@
 package io.barnabas.settings;
 
-import io.barnabas.settings.NodeSettings.Setting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 
-/**
- * Describes a node's settings to clients, without the values of passwords.
- *
- * @param given the given settings that take effect, under the node's own names
- * @param kafkaOnly the given settings that only Apache Kafka uses
- */
-record SettingDescriptions(
-    Map<String, String> given,
-    Map<String, String> kafkaOnly,
-    Values values,
-    Optional<String> interBrokerProtocol) {
+/** Describes a node's settings to clients, without the values of passwords. */
+public final class SettingDescriptions {
+  private final NodeSettings node;
+  private final SettingCatalog catalog;
+  private final Values values;
+
+  /** The given settings that only Apache Kafka uses. */
+  private final Map<String, String> kafkaOnly;
+
+  /**
+   * One setting as it is.
+   *
+   * @param value empty if it has neither a value nor a default, or if it is a password
+   * @param defaultValue empty if it has no default
+   * @param isGiven whether the value was given rather than the default
+   */
+  public record Description(
+      String name,
+      Optional<String> value,
+      Optional<String> defaultValue,
+      boolean isGiven,
+      ConfigDef.Type type,
+      String documentation) {}
+
+  SettingDescriptions(NodeSettings node, Map<String, String> kafkaOnly) {
+    this.node = node;
+    this.kafkaOnly = kafkaOnly;
+    catalog = node.catalog();
+    values = node.values();
+  }
+
   /** All settings by name. Programs also look for those that only Apache Kafka has. */
-  List<Setting> all() {
-    return Stream.of(
-            Definitions.all().names().stream(),
-            GivenSettings.OTHER_NAMES.keySet().stream(),
-            given.keySet().stream().filter(name -> ListenerSetting.parse(name).isPresent()),
-            KafkaOnly.settings().definitions().configKeys().values().stream()
-                .filter(key -> !key.internalConfig || kafkaOnly.containsKey(key.name))
-                .map(key -> key.name))
-        .flatMap(names -> names)
-        .sorted()
-        .flatMap(name -> setting(name).stream())
-        .toList();
+  public List<Description> all() {
+    Set<String> names = new TreeSet<>(catalog.byAlias().keySet());
+    names.addAll(values.given().keySet());
+    for (Setting<?> setting : catalog.withKafkaOnly()) {
+      if (!setting.key().internalConfig || kafkaOnly.containsKey(setting.name())) {
+        names.add(setting.name());
+      }
+    }
+    return names.stream().flatMap(name -> find(name).stream()).toList();
   }
 
   /** The setting of this name. */
-  Optional<Setting> setting(String name) {
-    return Optional.ofNullable(Definitions.all().configKeys().get(name))
-        .map(
-            key ->
-                shown(
-                    key,
-                    TokenDefinitions.type(key),
-                    Optional.ofNullable(values.get(name)),
-                    given.containsKey(name)))
-        .or(
-            () ->
-                Optional.ofNullable(GivenSettings.OTHER_NAMES.get(name))
-                    .map(o -> otherName(name, o)))
-        .or(() -> settingOfListener(name))
-        .or(() -> settingOfKafka(name));
+  public Optional<Description> find(String name) {
+    return catalog.find(name)
+        .map(this::of)
+        .or(() -> Optional.ofNullable(catalog.byAlias().get(name)).map(own -> ofAlias(name, own)))
+        .or(() -> ofListener(name))
+        .or(() -> catalog.kafkaOnly().find(name).map(this::ofKafka));
+  }
+
+  Description of(Setting<?> setting) {
+    return shown(setting, values.parsed(setting), values.isGiven(setting));
+  }
+
+  private Description ofAlias(String alias, Setting<?> setting) {
+    Description same = of(setting);
+    // Kafka's setting names the protocol, not the listener.
+    Optional<String> value =
+        setting.equals(ClusterSettings.INTER_BROKER_LISTENER)
+            ? Optional.ofNullable(
+                node.part(ListenerSettings.class).protocols().get(node.cluster().interBrokerListener()))
+            : same.value();
+    return new Description(alias, value, value, same.isGiven(), same.type(), "Another name of " + setting + ".");
   }
 
   /** Such a setting exists only if it was given. */
-  private Optional<Setting> settingOfListener(String name) {
-    return ListenerSetting.parse(name)
-        .filter(_ -> given.containsKey(name))
-        .flatMap(parsed -> setting(parsed.setting()))
-        .map(
-            general ->
-                new Setting(
+  private Optional<Description> ofListener(String name) {
+    return ListenerSetting.parse(catalog, name)
+        .filter(_ -> values.givenText(name).isPresent())
+        .map(parsed -> of(parsed.setting()))
+        .map(general -> new Description(
                     name,
-                    Optional.ofNullable(given.get(name))
-                        .filter(_ -> general.type() != ConfigDef.Type.PASSWORD)
-                        .map(String::trim),
+                    values.givenText(name).filter(_ -> general.type() != ConfigDef.Type.PASSWORD).map(String::trim),
                     Optional.empty(),
                     true,
                     general.type(),
                     general.documentation()));
   }
 
-  private Optional<Setting> settingOfKafka(String name) {
-    KafkaOnly others = KafkaOnly.settings();
-    return Optional.ofNullable(others.definitions().configKeys().get(name))
-        .map(key -> shown(key, others.type(key), ofKafka(key), kafkaOnly.containsKey(name)));
+  private Description ofKafka(Setting<?> setting) {
+    ConfigKey key = setting.key();
+    String given = kafkaOnly.get(key.name);
+    Object value = given == null ? key.defaultValue : ConfigDef.parseType(key.name, given, key.type);
+    return shown(setting, Optional.ofNullable(value), given != null);
   }
 
-  private Optional<Object> ofKafka(ConfigDef.ConfigKey key) {
-    return Optional.ofNullable(
-        kafkaOnly.containsKey(key.name)
-            ? ConfigDef.parseType(key.name, kafkaOnly.get(key.name), key.type)
-            : key.defaultValue);
-  }
-
-  private static Setting shown(
-      ConfigDef.ConfigKey key, ConfigDef.Type type, Optional<Object> value, boolean isGiven) {
-    return new Setting(
+  private static Description shown(Setting<?> setting, Optional<Object> value, boolean isGiven) {
+    ConfigKey key = setting.key();
+    return new Description(
         key.name,
         key.type == ConfigDef.Type.PASSWORD ? Optional.empty() : value.map(Values::string),
         Optional.ofNullable(key.defaultValue).map(Values::string),
         isGiven,
-        type,
+        setting.shownType(),
         String.valueOf(key.documentation));
-  }
-
-  private Setting otherName(String name, String here) {
-    Setting same = setting(here).orElseThrow();
-    // Kafka's setting names the protocol, not the listener.
-    Optional<String> value =
-        name.equals(GivenSettings.PROTOCOL_AMONG_NODES) ? interBrokerProtocol : same.value();
-    return new Setting(
-        name, value, value, same.isGiven(), same.type(), "Another name of " + here + ".");
   }
 }

@@ -2,15 +2,16 @@ package io.barnabas.settings;
 
 import io.barnabas.metadata.settings.TopicSettings;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 
-/** Writes the reference of a node's settings from their definitions. */
+/** Writes the reference of a node's settings from their declarations. */
 public final class SettingsDocs {
   private static final String HEAD =
       """
@@ -22,7 +23,7 @@ public final class SettingsDocs {
       lines. Unknown names get one warning. `./barnabas config check FILE` shows the effect of each
       line of a file, such as Apache Kafka's `server.properties`, and fails for unknown names, too.
 
-      This page is written from the code: `mvn -q test -pl broker/server -am -Dtest=SettingsDocsTest
+      This page is written from the code: `mvn -q test -pl apps/console -am -Dtest=SettingsDocsTest
       -Dsurefire.failIfNoSpecifiedTests=false -Ddocs.rewrite=true`.
 
       ## Of a node
@@ -70,41 +71,34 @@ public final class SettingsDocs {
   private SettingsDocs() {}
 
   /** All settings with meaning, default and bounds, as Markdown, the important ones first. */
-  public static String reference() {
-    return HEAD
-        + table(NODE_COLUMNS, Definitions.all(), key -> mode(key) + " | ")
-        + TOPICS
-        + table(TOPIC_COLUMNS, TopicSettings.definitions(), key -> "")
-        + ofKafkaAlone();
-  }
+  public static String reference(SettingCatalog catalog) {
+return HEAD
++ table(NODE_COLUMNS, catalog.definitions(), key -> catalog.isChangeable(key.name) ? "cluster-wide | " : "read-only | ")
++ TOPICS
++ table(TOPIC_COLUMNS, TopicSettings.definitions(), key -> "")
++ ofKafkaAlone(catalog.kafkaOnly());
+}
 
-  private static String ofKafkaAlone() {
-    Map<Boolean, List<KafkaRows.Section>> sections =
-        KafkaRows.sections().stream()
-            .collect(Collectors.partitioningBy(KafkaRows.Section::isReliedOn));
-    StringBuilder text = new StringBuilder();
-    text.append(KAFKAS).append("A node takes these settings, and they change nothing: ");
-    sections.getOrDefault(false, List.of()).forEach(section -> text.append(names(section)));
-    text.append(".\n\n").append(RELIED_ON);
-    for (KafkaRows.Section section : sections.getOrDefault(true, List.of())) {
-      text.append("| %s | %s |\n".formatted(names(section), section.sentence()));
-    }
-    return text.toString();
-  }
+private static String ofKafkaAlone(KafkaOnly others) {
+Map<KafkaOnly.Section, StringJoiner> names = new LinkedHashMap<>();
+for (Setting<?> setting : others.declarations().settings()) {
+if (!setting.key().internalConfig) {
+names.computeIfAbsent(others.section(setting.name()).orElseThrow(), _ -> new StringJoiner(", ")).add("`" + setting + "`");
+}
+}
+StringBuilder tuning = new StringBuilder("A node takes these settings, and they change nothing: ");
+StringBuilder reliedOn = new StringBuilder(RELIED_ON);
+names.forEach((section, some) -> {
+if (section.isReliedOn()) {
+reliedOn.append("| %s | %s |\n".formatted(some, section.sentence()));
+} else {
+tuning.append(some);
+}
+});
+return KAFKAS + tuning + ".\n\n" + reliedOn;
+}
 
-  private static String names(KafkaRows.Section section) {
-    return section
-        .names()
-        .filter(name -> !KafkaOnly.settings().definition(name).internalConfig)
-        .map("`%s`"::formatted)
-        .collect(Collectors.joining(", "));
-  }
-
-  private static String mode(ConfigKey key) {
-    return LiveSettings.isChangeable(key.name) ? "cluster-wide" : "read-only";
-  }
-
-  private static String table(
+private static String table(
       String columns, ConfigDef definitions, Function<ConfigKey, String> more) {
     List<ConfigKey> keys =
         definitions.configKeys().values().stream()

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Reports unknown or invalid settings. The message has one sentence for each. */
-public final class SettingsException extends Exception {
+public class SettingsException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final transient List<GivenSetting> refused;
@@ -21,7 +21,13 @@ public final class SettingsException extends Exception {
     this.refused = List.copyOf(refused);
   }
 
-  /** The refused settings; empty if only a sentence is known. */
+  /** Rewords a message of Kafka's library: "setting" for "configuration", and a full stop. */
+static String sentence(Exception refusal) {
+String sentence = String.valueOf(refusal.getMessage()).replaceFirst(" for configuration ", " for the setting ");
+return sentence.endsWith(".") ? sentence : sentence + ".";
+}
+
+/** The refused settings; empty if only a sentence is known. */
   public List<GivenSetting> refused() {
     return refused;
   }

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Finds likely slips in values. A slip is no reason to refuse a valid value, because directories
+ * Finds likely typos in values. A typo is no reason to refuse a valid value, because directories
  * and racks may have such names.
  */
 final class ValueTypos {
@@ -16,7 +16,7 @@ final class ValueTypos {
 
   private ValueTypos() {}
 
-  /** A sentence about the slip in a value; empty if there is none. */
+  /** A sentence about the typo in a value; empty if there is none. */
   static Optional<String> in(String name, String value) {
     String text = value.trim();
     if (isQuoted(text, "\"") || isQuoted(text, "'")) {
@@ -32,7 +32,7 @@ final class ValueTypos {
     }
     if (text.contains("${")) {
       return sentence(
-          "The setting %s has a place-holder in its value, which is taken as it is.", name);
+          "The setting %s has a placeholder in its value, which is taken as it is.", name);
     }
     return Optional.empty();
   }

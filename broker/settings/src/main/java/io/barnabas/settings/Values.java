@@ -2,74 +2,98 @@ package io.barnabas.settings;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.config.types.Password;
-import org.jspecify.annotations.Nullable;
 
-/** Values of settings by name, each of the type that its definition says. Immutable. */
-final class Values {
-  private final Map<String, Object> values;
+/** The values of all settings in a catalog, each valid by itself. Immutable. */
+public final class Values {
+  private final SettingCatalog catalog;
+  private final Map<String, String> given;
+  private final Map<String, Object> parsed;
 
-  Values(Map<String, Object> values) {
-    this.values = values;
+  Values(SettingCatalog catalog, Map<String, String> given) {
+    this.catalog = catalog;
+    this.given = Map.copyOf(given);
+    parsed = catalog.definitions().parse(given);
   }
 
   /** A value as a person writes it. Passwords stay hidden. */
-  static String string(@Nullable Object value) {
+  static String string(Object value) {
     return value instanceof List<?> list
         ? list.stream().map(String::valueOf).collect(Collectors.joining(","))
         : String.valueOf(value);
   }
 
-  /** A copy with one value replaced. */
-  Values with(String name, Object value) {
-    Map<String, Object> changed = new HashMap<>(values);
-    changed.put(name, value);
-    return new Values(changed);
+  /** The given value, or else the default. */
+  public <T> T get(Setting<T> setting) {
+    return setting.convert(parsed(setting));
   }
 
-  /** Null if there is neither a value nor a default. */
-  @Nullable Object get(String name) {
-    return values.get(name);
+  /** Empty if the operator did not give the setting. */
+  public <T> Optional<T> ifGiven(Setting<T> setting) {
+    return isGiven(setting) ? Optional.of(get(setting)) : Optional.empty();
   }
 
-  Optional<String> text(String name) {
-    return Optional.ofNullable(values.get(name)).map(Values::string).filter(t -> !t.isBlank());
+  /** The value of a text setting; empty if it is blank. */
+  public Optional<String> text(Setting<String> setting) {
+    return Optional.of(get(setting)).filter(text -> !text.isBlank());
   }
 
-  Optional<String> password(String name) {
-    return values.get(name) instanceof Password password
-        ? Optional.of(password.value())
-        : Optional.empty();
+  /** The text that was given under a name, such as that of a listener's own setting. */
+  public Optional<String> givenText(String name) {
+    return Optional.ofNullable(given.get(name));
   }
 
-  List<String> list(String name) {
-    return values.get(name) instanceof List<?> list
-        ? list.stream().map(element -> String.valueOf(element).trim()).toList()
-        : List.of();
+  /** The values for one listener. Its own override the general ones. */
+  public Values forListener(String listener) {
+    return overriddenBy(ListenerSetting.prefix(listener));
   }
 
-  boolean isOn(String name) {
-    return values.get(name) instanceof Boolean on && on;
+  /** The values for one SASL mechanism of a listener. Its own override the listener's. */
+  public Values forMechanism(String listener, String mechanism) {
+    return forListener(listener).overriddenBy(mechanism.toLowerCase(Locale.ROOT) + ".");
   }
 
-  int integer(String name) {
-    return Math.toIntExact(number(name));
+  private Values overriddenBy(String prefix) {
+    Map<String, String> own = new HashMap<>(given);
+    given.forEach(
+        (name, value) -> {
+          if (name.startsWith(prefix)) {
+            own.put(name.substring(prefix.length()), value);
+          }
+        });
+    return own.equals(given) ? this : new Values(catalog, own);
   }
 
-  double decimal(String name) {
-    if (values.get(name) instanceof Number number) {
-      return number.doubleValue();
+  /** These settings by name, as Kafka's library takes them. Blank ones are left out. */
+  public Map<String, Object> asConfigs(Declarations declarations) {
+    Map<String, Object> configs = new HashMap<>();
+    for (Setting<?> setting : declarations.settings()) {
+      parsed(setting)
+          .filter(value -> !(value instanceof String text && text.isBlank()))
+          .ifPresent(value -> configs.put(setting.name(), value));
     }
-    throw new IllegalStateException(name + " is not a number");
+    return configs;
   }
 
-  long number(String name) {
-    if (values.get(name) instanceof Number number) {
-      return number.longValue();
+  boolean isGiven(Setting<?> setting) {
+    return given.containsKey(setting.name());
+  }
+
+  /** The given settings that take effect, under their declared names. */
+  Map<String, String> given() {
+    return given;
+  }
+
+  /** Empty if there is neither a value nor a default. */
+  Optional<Object> parsed(Setting<?> setting) {
+    if (!parsed.containsKey(setting.name())) {
+      throw new IllegalArgumentException("The node's catalog lacks the setting " + setting);
     }
-    throw new IllegalStateException(name + " is not a number");
+    return setting.computedDefault().isPresent() && !isGiven(setting)
+        ? Optional.of(setting.computedDefault().orElseThrow().apply(this))
+        : Optional.ofNullable(parsed.get(setting.name()));
   }
 }

@@ -24,6 +24,7 @@ import io.barnabas.metadata.TransactionTopic;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
@@ -86,12 +87,12 @@ public final class TransactionsFeature implements Feature {
             replicas,
             settings.nodeId(),
             new CoordinatorLogic<>(
-                new TransactionMachine(settings.transactions().limits()),
+                new TransactionMachine(TransactionSettings.limits(settings)),
                 new MarkerTasks(world, controller::image, this::confirmedImage, markers)),
             new CoordinatorOptions(
                 TransactionTopic.NAME,
                 APPEND_TIMEOUT_MS,
-                settings.transactions().loadBufferBytes(),
+                settings.get(TransactionSettings.LOAD_BUFFER_BYTES),
                 MAX_QUEUED,
                 MAX_BATCH_BYTES,
                 new StateMemory(
@@ -126,15 +127,15 @@ public final class TransactionsFeature implements Feature {
     configs.put("cleanup.policy", "compact");
     configs.put("compression.type", "uncompressed");
     configs.put("unclean.leader.election.enable", "false");
-    configs.put("segment.bytes", Integer.toString(settings.transactions().segmentBytes()));
+    configs.put("segment.bytes", Integer.toString(settings.get(TransactionSettings.SEGMENT_BYTES)));
     settings
-        .minInsyncOfTransactionState()
+        .values().ifGiven(TransactionSettings.MIN_ISR)
         .ifPresent(count -> configs.put("min.insync.replicas", Integer.toString(count)));
     return List.of(
         new InternalTopic(
             TransactionTopic.NAME,
-            settings.transactions().partitions(),
-            settings::replicasOfTransactionState,
+            settings.get(TransactionSettings.PARTITIONS),
+            image -> NewTopicSettings.replicas(settings, TransactionSettings.REPLICATION_FACTOR, image),
             configs,
             TransactionTopic::isInTheWay));
   }
@@ -155,7 +156,7 @@ public final class TransactionsFeature implements Feature {
             replicas,
             controller::image,
             new HangingTransactions.Coordinators(
-                known, this::end, settings.transactions().limits().maxTimeoutMs())));
+                known, this::end, settings.get(TransactionSettings.MAX_TIMEOUT_MS))));
   }
 
   private CompletableFuture<?> end(Replica replica, TransactionEnd marker) {

@@ -25,6 +25,7 @@ import io.barnabas.records.fetch.FetchLimits;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.Replica;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.DelayRange;
@@ -122,7 +123,7 @@ class TransactionHandlersTest {
 
   private static Coordinator<GroupsState, GroupCommand> groups(DataNode node)
       throws SettingsException {
-    NodeSettings settings = NodeSettings.parse(Map.of("log.dirs", "/data", "node.id", "1"));
+    NodeSettings settings = SettingCatalog.of(TransactionSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
     return GroupCoordination.of(node.world, settings, node.replicas);
   }
 
@@ -427,7 +428,7 @@ class TransactionHandlersTest {
 
   @Test
   void offsetsOfATransactionCountWhenItsMarkerIsWritten() {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TransactionSettings.ALL), 
         control ->
             with(
                 control.world(),

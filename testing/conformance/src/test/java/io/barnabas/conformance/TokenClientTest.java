@@ -3,6 +3,7 @@ package io.barnabas.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.server.Node;
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
 import java.nio.file.Files;
@@ -45,14 +46,14 @@ class TokenClientTest {
   private NodeSettings settings() throws Exception {
     Map<String, String> given = new HashMap<>();
     given.put("listeners", "SASL_PLAINTEXT://127.0.0.1:0");
-    given.put("http.listener", "");
+    
     given.put("log.dirs", directory.resolve("data").toString());
     given.put("sasl.enabled.mechanisms", "OAUTHBEARER");
     given.put("listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config", MODULE);
     given.put("sasl.oauthbearer.jwks.endpoint.url", directory.resolve("keys").toUri().toString());
     given.put("sasl.oauthbearer.expected.issuer", "me");
     given.put("sasl.oauthbearer.expected.audience", "log");
-    return NodeSettings.parse(given);
+    return NodeCatalog.SETTINGS.parse(given);
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
@@ -160,7 +161,7 @@ class TransactionalOffsetsTest {
     LoadedGroups(Path data, Map<String, Uuid> topics, int leaderEpoch) throws Exception {
       World world = RealWorld.create();
       NodeSettings settings =
-          NodeSettings.parse(Map.of("log.dirs", data.toString(), "node.id", "1"));
+          NodeCatalog.SETTINGS.parse(Map.of("log.dirs", data.toString(), "node.id", "1"));
       directory = LogDirectory.open(world, data, LogDirectoryOptions.defaults());
       replicas = new Replicas(world, LogDirectories.of(directory), 1, Map.of());
       groups = GroupCoordination.of(world, settings, replicas);

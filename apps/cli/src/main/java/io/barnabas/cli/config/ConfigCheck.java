@@ -1,5 +1,6 @@
 package io.barnabas.cli.config;
 
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.cli.options.PropertiesFile.Entry;
@@ -104,7 +105,7 @@ final class ConfigCheck implements Callable<Integer> {
       last.put(entry.name(), entry.line());
     }
     List<Line> lines = new ArrayList<>();
-    for (GivenSetting setting : NodeSettings.sort(settings)) {
+    for (GivenSetting setting : ConsoleSettings.CATALOG.verdicts(settings)) {
       lines.add(new Line(last.getOrDefault(setting.name(), 0), setting));
     }
     for (Entry entry : entries) {
@@ -128,7 +129,7 @@ final class ConfigCheck implements Callable<Integer> {
             line ->
                 table.add(
                     line.number() == 0 ? "-" : line.number(),
-                    line.setting().shownName(),
+                    ConsoleSettings.CATALOG.shownName(line.setting().name()),
                     use == Use.WITHOUT_EFFECT ? "" : line.setting().sentence()));
         out.line(table);
         out.line("");
@@ -152,7 +153,7 @@ final class ConfigCheck implements Callable<Integer> {
     Use use = isUnknown(line) ? Use.WRONG : line.setting().use();
     return new JsonLine(
         Optional.of(line.number()).filter(number -> number > 0),
-        line.setting().shownName(),
+        ConsoleSettings.CATALOG.shownName(line.setting().name()),
         use.name().toLowerCase(Locale.ROOT).replace('_', ' '),
         line.setting().sentence());
   }

@@ -1,5 +1,6 @@
 package io.barnabas.cli.config;
 
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.admin.AdminException;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.cli.options.PropertiesFile.Entry;
@@ -66,7 +67,7 @@ public final class StartSettings {
    */
   public NodeSettings read() {
     try {
-      NodeSettings read = NodeSettings.parse(settings);
+      NodeSettings read = ConsoleSettings.CATALOG.parse(settings);
       warning(read.given()).ifPresent(LOG::warn);
       return read;
     } catch (SettingsException e) {
@@ -122,7 +123,7 @@ public final class StartSettings {
             .sorted(Comparator.comparingInt(one -> lines.getOrDefault(one.name(), 0)))
             .collect(
                 Collectors.partitioningBy(
-                    one -> one.shownName().equals(one.name()) || !lines.containsKey(one.name())));
+                    one -> ConsoleSettings.CATALOG.shownName(one.name()).equals(one.name()) || !lines.containsKey(one.name())));
     String named =
         isShown.getOrDefault(true, List.of()).stream()
             .map(one -> " " + place(one.name()) + one.sentence())

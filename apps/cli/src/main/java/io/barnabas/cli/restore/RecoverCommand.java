@@ -1,5 +1,6 @@
 package io.barnabas.cli.restore;
 
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.json.Json;
@@ -114,7 +115,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
     all.putAll(settings);
     try {
-      return NodeSettings.parse(all);
+      return ConsoleSettings.CATALOG.parse(all);
     } catch (SettingsException e) {
       throw new AdminException(String.valueOf(e.getMessage()), e);
     }

@@ -1,5 +1,6 @@
 package io.barnabas.cli.dev;
 
+import io.barnabas.console.ConsoleSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,7 +30,7 @@ class DevLayoutTest {
     Map<String, String> all = new HashMap<>();
     PropertiesFile.read(member.settings())
         .forEach((name, value) -> all.put(String.valueOf(name), String.valueOf(value)));
-    return NodeSettings.parse(all);
+    return ConsoleSettings.CATALOG.parse(all);
   }
 
   @Test
@@ -45,7 +46,7 @@ class DevLayoutTest {
       assertThat(settings.cluster().voters()).hasSize(3);
       assertThat(settings.cluster().quorumListener().orElseThrow().port())
           .isEqualTo(20_002 + member.id());
-      assertThat(settings.httpListener().orElseThrow().port()).isEqualTo(20_005 + member.id());
+      assertThat(ConsoleSettings.listener(settings).orElseThrow().port()).isEqualTo(20_005 + member.id());
       assertThat(settings.topicDefaults()).containsEntry("min.insync.replicas", "2");
       directories.add(settings.metadataLogDir());
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.cli.text.Output;
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.batch.Origin;
@@ -14,7 +15,6 @@ import io.barnabas.log.producer.TransactionStart;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
 import io.barnabas.server.Node;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Constructor;
@@ -74,7 +74,7 @@ class TransactionCommandsTest {
             "listeners", "PLAINTEXT://127.0.0.1:0",
             "log.dirs", directory.toString(),
             "transaction.state.log.num.partitions", "1");
-    node = Node.start(RealWorld.create(), NodeSettings.parse(settings));
+    node = Node.start(RealWorld.create(), ConsoleSettings.CATALOG.parse(settings));
     assertThat(node.awaitReady()).isTrue();
     admin = Admin.create(Map.<String, Object>of("bootstrap.servers", address()));
   }

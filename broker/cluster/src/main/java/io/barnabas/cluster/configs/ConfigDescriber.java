@@ -7,7 +7,7 @@ import io.barnabas.metadata.settings.TopicSetting;
 import io.barnabas.metadata.settings.TopicSettings;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.LiveSettings.Value;
-import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingDescriptions.Description;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -84,10 +84,10 @@ public final class ConfigDescriber {
 
   /** All settings of this node. */
   List<DescribeConfigsResourceResult> node() {
-    return settings.atStart().all().stream().map(this::node).toList();
+    return settings.atStart().descriptions().all().stream().map(this::node).toList();
   }
 
-  private DescribeConfigsResourceResult node(NodeSettings.Setting setting) {
+  private DescribeConfigsResourceResult node(Description setting) {
     List<Value> values = settings.values(setting, image);
     Optional<Value> first = values.stream().findFirst();
     boolean secret = setting.type() == ConfigDef.Type.PASSWORD;
@@ -100,17 +100,17 @@ public final class ConfigDescriber {
     return result(setting.name(), secret ? Optional.empty() : first.map(Value::value), synonyms)
         .setConfigSource(source.id())
         .setConfigType(type(setting.type()))
-        .setReadOnly(!LiveSettings.isChangeable(setting.name()))
+        .setReadOnly(!settings.atStart().catalog().isChangeable(setting.name()))
         .setIsSensitive(secret)
         .setDocumentation(setting.documentation());
   }
 
   /** Only the settings that were changed for all nodes while they ran. */
   List<DescribeConfigsResourceResult> allNodes() {
-    return settings.atStart().all().stream().flatMap(s -> changedForAll(s).stream()).toList();
+    return settings.atStart().descriptions().all().stream().flatMap(s -> changedForAll(s).stream()).toList();
   }
 
-  private Optional<DescribeConfigsResourceResult> changedForAll(NodeSettings.Setting setting) {
+  private Optional<DescribeConfigsResourceResult> changedForAll(Description setting) {
     return settings.values(setting, image).stream()
         .filter(value -> value.source() == LiveSettings.Source.ALL_NODES)
         .findFirst()
@@ -155,7 +155,7 @@ public final class ConfigDescriber {
     String name = GroupSettings.brokerSynonym(key.name);
     return settings
         .atStart()
-        .setting(name)
+        .descriptions().find(name)
         .map(
             setting ->
                 settings.values(setting, image).stream().map(ConfigDescriber::synonym).toList())

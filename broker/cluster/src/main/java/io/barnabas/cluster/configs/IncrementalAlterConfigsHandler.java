@@ -7,6 +7,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.config.IncrementalAlterConfigs;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.Op;
 import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
+import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.net.Call;
 import io.barnabas.settings.LiveSettings;
 import java.util.ArrayList;
@@ -54,8 +55,8 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
             asked.stream().map(AlteredConfigs::change).toList(),
             request.validateOnly(),
             settings.topicDefaults(images.get()),
-            LiveSettings.ofBrokers(),
-            settings.atStart().groups().bounds());
+            settings.atStart().catalog().ofBrokers(),
+            settings.atStart().part(GroupBounds.class));
     Futures.answer(
         call,
         writer.submitAndReconcile(

@@ -5,7 +5,9 @@ import io.barnabas.api.Route;
 import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.Setting;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -13,6 +15,12 @@ import java.util.function.Supplier;
 public record DiscoveryFeature(
     NodeSettings settings, Supplier<ClusterImage> images, Replicas replicas, InternalClient client)
     implements Feature {
+private static final Declarations.Builder DECLARE = new Declarations.Builder();
+
+static final Setting<Boolean> AUTO_CREATE_TOPICS = DECLARE.ofBoolean("auto.create.topics.enable", true).doc("Create a missing topic when a client asks for it.");
+
+/** For the node's catalog. */
+public static final Declarations SETTINGS = DECLARE.build();
   @Override
   public List<Route<?>> routes() {
     // A node that stands aside as a leader hides itself. Otherwise its clients would keep asking

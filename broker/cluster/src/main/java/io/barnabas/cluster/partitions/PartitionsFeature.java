@@ -1,5 +1,7 @@
 package io.barnabas.cluster.partitions;
 
+import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
+
 import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.MetadataWriter;
@@ -9,8 +11,11 @@ import io.barnabas.control.BrokerRequests;
 import io.barnabas.control.Controller;
 import io.barnabas.control.PreferredLeaders;
 import io.barnabas.control.membership.ReplicaEndOffsets;
+import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.Setting;
 import io.barnabas.world.World;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,6 +31,13 @@ public record PartitionsFeature(
     MetadataWriter writer,
     Optional<ReplicaEndOffsets> replicaEnds)
     implements Feature {
+private static final Declarations.Builder DECLARE = new Declarations.Builder();
+
+private static final Setting<Boolean> AUTO_REBALANCE = DECLARE.ofBoolean("auto.leader.rebalance.enable", true).doc("Whether a partition's preferred replica automatically leads again once it is back in the ISR.");
+private static final Setting<Long> CHECK_SECONDS = DECLARE.ofLong("leader.imbalance.check.interval.seconds", 300, atLeast(1)).doc("How often the active controller looks for partitions that their preferred replica does not lead.");
+
+/** For the node's catalog. */
+public static final Declarations SETTINGS = DECLARE.build();
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new PartitionChanges();
@@ -41,10 +53,9 @@ public record PartitionsFeature(
 
   @Override
   public void startTasks(Lifecycle lifecycle) {
-    settings
-        .preferredLeadersInterval()
-        .filter(_ -> settings.cluster().hasQuorum())
-        .map(interval -> PreferredLeaders.start(world, controller, interval))
-        .ifPresent(timer -> lifecycle.add("The preferred leader election", timer));
-  }
+    if (settings.get(AUTO_REBALANCE) && settings.cluster().hasQuorum()) {
+Duration interval = Duration.ofSeconds(settings.get(CHECK_SECONDS));
+lifecycle.add("The preferred leader election", PreferredLeaders.start(world, controller, interval));
+}
+}
 }

@@ -1,5 +1,7 @@
 package io.barnabas.cluster.quorum;
 
+import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
+
 import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.Route;
@@ -7,8 +9,11 @@ import io.barnabas.api.audit.Auditor;
 import io.barnabas.control.Controller;
 import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.net.ApiHandler;
+import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.Setting;
 import io.barnabas.world.World;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +27,12 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 public record QuorumFeature(
     World world, NodeSettings settings, Controller controller, Optional<MembershipRequests> members)
     implements Feature {
+private static final Declarations.Builder DECLARE = new Declarations.Builder();
+
+private static final Setting<Long> UPGRADE_DELAY_MS = DECLARE.ofLong("barnabas.version.raise.delay.ms", 86_400_000, atLeast(-1)).doc("After a rolling upgrade, how long all nodes must have run the new release before the cluster raises barnabas.version. Until then nodes can go back to the previous release. -1 leaves it to `barnabas cluster features`. The time begins again when another controller becomes active.");
+
+/** For the node's catalog. */
+public static final Declarations SETTINGS = DECLARE.build();
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new QuorumChanges();
@@ -55,6 +66,9 @@ public record QuorumFeature(
 
   @Override
   public void startTasks(Lifecycle lifecycle) {
-    settings.upgradeDelay().ifPresent(controller.upgrade()::start);
+    long delayMs = settings.get(UPGRADE_DELAY_MS);
+if (delayMs >= 0) {
+controller.upgrade().start(Duration.ofMillis(delayMs));
+}
   }
 }

@@ -56,7 +56,7 @@ final class GetTelemetrySubscriptionsHandler extends Handler<GetTelemetrySubscri
           .setRequestedMetrics(answer.wanted().metrics())
           .setAcceptedCompressionTypes(COMPRESSIONS)
           .setPushIntervalMs(answer.wanted().intervalMs())
-          .setTelemetryMaxBytes(settings.telemetryMaxBytes())
+          .setTelemetryMaxBytes(settings.get(TelemetryFeature.MAX_BYTES))
           .setDeltaTemporality(false);
     }
     call.answer(response.setErrorCode(answer.error().code()));

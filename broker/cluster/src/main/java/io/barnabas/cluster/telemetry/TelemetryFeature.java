@@ -1,9 +1,14 @@
 package io.barnabas.cluster.telemetry;
 
+import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
+import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
+
 import io.barnabas.api.Feature;
 import io.barnabas.api.Route;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.settings.Declarations;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.Setting;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +25,12 @@ public record TelemetryFeature(
     Supplier<ClusterImage> images,
     Optional<ClientMetricsReceiver> receiver)
     implements Feature {
+private static final Declarations.Builder DECLARE = new Declarations.Builder();
+
+static final Setting<Integer> MAX_BYTES = DECLARE.ofInt("telemetry.max.bytes", 1 << 20, atLeast(1)).doc(LOW, "The most metrics that a client may push at once, both before and after decompression.");
+
+/** For the node's catalog. */
+public static final Declarations SETTINGS = DECLARE.build();
   @Override
   public List<Route<?>> routes() {
     if (receiver.isEmpty()) {
@@ -30,6 +41,6 @@ public record TelemetryFeature(
         Route.local(new GetTelemetrySubscriptionsHandler(world.randomness(), settings, telemetry)),
         Route.local(
             new PushTelemetryHandler(
-                world.clock(), settings.telemetryMaxBytes(), telemetry, receiver.get())));
+                world.clock(), settings.get(MAX_BYTES), telemetry, receiver.get())));
   }
 }

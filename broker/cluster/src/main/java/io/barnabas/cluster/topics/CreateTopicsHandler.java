@@ -13,6 +13,7 @@ import io.barnabas.metadata.topic.TopicDefaults;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.world.Randomness;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,8 +94,8 @@ final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
   private TopicDefaults defaults() {
     ClusterImage image = images.get();
     return new TopicDefaults(
-        settings.atStart().partitionsOfNewTopics(),
-        settings.atStart().replicasOfNewTopics(image),
+        settings.atStart().get(NewTopicSettings.PARTITIONS),
+        NewTopicSettings.replicas(settings.atStart(), NewTopicSettings.REPLICATION_FACTOR, image),
         settings.topicDefaults(image));
   }
 

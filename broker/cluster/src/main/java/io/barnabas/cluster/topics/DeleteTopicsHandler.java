@@ -69,7 +69,7 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
                 .map(topic -> new Named(Optional.ofNullable(topic.name()), topic.topicId()))
                 .toList()
             : request.topicNames().stream().map(Named::byName).toList();
-    if (!settings.deletesTopics()) {
+    if (!settings.get(TopicsFeature.DELETE_TOPICS)) {
       boolean knowsTheError = call.version() >= DISABLED_SINCE;
       call.answer(
           refusal(topics, knowsTheError ? Errors.TOPIC_DELETION_DISABLED : Errors.INVALID_REQUEST));

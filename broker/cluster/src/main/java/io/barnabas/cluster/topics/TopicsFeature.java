@@ -6,7 +6,9 @@ import io.barnabas.api.Route;
 import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.settings.Declarations;
 import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.Setting;
 import io.barnabas.world.Randomness;
 import java.util.List;
 import java.util.function.Supplier;
@@ -19,6 +21,12 @@ public record TopicsFeature(
     MetadataWriter writer,
     Quotas quotas)
     implements Feature {
+private static final Declarations.Builder DECLARE = new Declarations.Builder();
+
+static final Setting<Boolean> DELETE_TOPICS = DECLARE.ofBoolean("delete.topic.enable", true).doc("Whether topics can be deleted. The active controller decides, so give all controllers the same value.");
+
+/** For the node's catalog. */
+public static final Declarations SETTINGS = DECLARE.build();
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new TopicChanges();

@@ -7,6 +7,7 @@ import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.cluster.topics.TopicsFeature;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.cluster.RegisterBroker;
+import io.barnabas.settings.SettingCatalog;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -28,7 +29,7 @@ class MetadataHandlerTest {
   private static final int LATEST = 13;
 
   private static void run(ControlNode.Body body) {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(DiscoveryFeature.SETTINGS), 
         node -> {
           node.install(
               new DiscoveryFeature(

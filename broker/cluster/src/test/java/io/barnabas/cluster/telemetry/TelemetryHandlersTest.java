@@ -12,6 +12,7 @@ import io.barnabas.metadata.config.IncrementalAlterConfigs.ResourceResult;
 import io.barnabas.metadata.settings.BrokerSettings;
 import io.barnabas.metadata.settings.GroupBounds;
 import io.barnabas.net.Client;
+import io.barnabas.settings.SettingCatalog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +124,7 @@ class TelemetryHandlersTest {
 
   @Test
   void clientsAreToldWhatTheSubscriptionsSay() {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
         node -> {
           Telemetry telemetry = new Telemetry(node);
           GetTelemetrySubscriptionsResponseData nothing = telemetry.ask(Uuid.ZERO_UUID);
@@ -152,7 +153,7 @@ class TelemetryHandlersTest {
 
   @Test
   void pushesComeOnceInAnInterval() {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "*");
@@ -170,7 +171,7 @@ class TelemetryHandlersTest {
 
   @Test
   void aClientAsksAgainAtOnceAfterAChange() {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "a");
@@ -189,7 +190,7 @@ class TelemetryHandlersTest {
 
   @Test
   void onlyMetricsOfTheClientsSubscriptionsAreKept() {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("others", "client_id=other", "*");
@@ -207,7 +208,7 @@ class TelemetryHandlersTest {
 
   @Test
   void fewerClientsAreRememberedIfEachHasManyNames() {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
         node -> {
           Telemetry telemetry = new Telemetry(node);
           List<String> names = IntStream.range(0, 5_000).mapToObj(Integer::toString).toList();
@@ -224,7 +225,7 @@ class TelemetryHandlersTest {
 
   @Test
   void badPushesAreRefused() {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "*");
@@ -245,7 +246,7 @@ class TelemetryHandlersTest {
   /** A client may send as many of these as it likes. */
   @Test
   void anAddressGetsOneLogLineAboutUnreadableMetrics() {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
         node -> {
           PushTelemetryHandler pushes = new Telemetry(node).pushes;
           Client client = new FakeCall(0).client();
@@ -258,7 +259,7 @@ class TelemetryHandlersTest {
   @ParameterizedTest
   @EnumSource
   void whatIsPackedIsUnpackedUpToTheLimit(CompressionType type) {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "*");

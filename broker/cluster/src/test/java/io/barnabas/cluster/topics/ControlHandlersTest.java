@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.cluster.configs.ConfigsFeature;
+import io.barnabas.settings.SettingCatalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -39,7 +40,7 @@ class ControlHandlersTest {
   private static final int WAIT_MS = 1_000;
 
   private static void run(ControlNode.Body body) {
-    ControlNode.run(
+    ControlNode.run(SettingCatalog.of(TopicsFeature.SETTINGS), 
         node -> {
           node.install(
               new TopicsFeature(

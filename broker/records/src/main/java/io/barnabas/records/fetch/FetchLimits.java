@@ -19,9 +19,9 @@ public record FetchLimits(
   public static FetchLimits of(NodeSettings settings, Set<String> listenersForNodes) {
     Set<String> forFollowers = settings.cluster().hasQuorum() ? listenersForNodes : Set.of();
     return new FetchLimits(
-        settings.fetchMaxBytes(),
-        settings.fetchSessionSlots(),
+        settings.get(FetchSettings.MAX_BYTES),
+        settings.get(FetchSettings.SESSION_SLOTS),
         forFollowers::contains,
-        settings.readsByRack());
+        FetchSettings.readsByRack(settings));
   }
 }

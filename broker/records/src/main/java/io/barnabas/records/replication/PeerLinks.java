@@ -7,8 +7,8 @@ import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.net.peers.PeerLimits;
 import io.barnabas.net.peers.Peers;
 import io.barnabas.replica.link.ReplicaLinks;
-import io.barnabas.replica.throttle.ThrottleSettings;
-import io.barnabas.settings.ReplicationSettings;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.Optional;
 
@@ -32,8 +32,8 @@ public final class PeerLinks implements AutoCloseable {
       World world,
       NodeIdentity self,
       Controller controller,
-      ReplicationSettings settings,
-      ThrottleSettings throttles) {
+      LiveSettings live) {
+NodeSettings settings = live.atStart();
     peers = new Peers(world, "barnabas-isr", PeerLimits.forControl());
     forClients = new Peers(world, "barnabas-log-ends", PeerLimits.forControl());
     ActiveController activeController =
@@ -53,15 +53,14 @@ public final class PeerLinks implements AutoCloseable {
                 controller::image,
                 self.peerListener(),
                 new PeerFetch.Bounds(
-                    settings.fetchMinBytes(),
-                    settings.fetchResponseMaxBytes(),
-                    settings.fetchMaxBytes())),
+                    settings.get(ReplicationSettings.FETCH_MIN_BYTES),
+                    settings.get(ReplicationSettings.FETCH_RESPONSE_BYTES),
+                    settings.get(ReplicationSettings.FETCH_PARTITION_BYTES))),
             new PeerProposals(self.id(), activeController),
             reports,
             new PeerLogEnds(self, controller::image, peers, forClients),
-            settings.lagTimeMaxMs(),
-            settings.fetchWaitMaxMs(),
-            throttles);
+            settings.get(ReplicationSettings.MAX_LAG_MS),
+            settings.get(ReplicationSettings.FETCH_WAIT_MS), ReplicationSettings.throttles(live));
   }
 
   /** The links for the replicas. */

@@ -2,7 +2,7 @@ package io.barnabas.server.api;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.security.CreateDelegationToken;
-import io.barnabas.settings.DelegationTokenSettings;
+import io.barnabas.security.settings.DelegationTokenSettings;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

@@ -5,6 +5,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.security.ExpireDelegationToken;
 import io.barnabas.metadata.security.UserRole;
 import io.barnabas.net.Call;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,10 +33,10 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 final class DescribeUserScramCredentialsHandler
     extends Handler<DescribeUserScramCredentialsRequestData> {
   private final Supplier<ClusterImage> images;
-  private final NodeSettings settings;
+  private final SecuritySettings settings;
 
   /** Answers from the controller's image. */
-  DescribeUserScramCredentialsHandler(Supplier<ClusterImage> images, NodeSettings settings) {
+  DescribeUserScramCredentialsHandler(Supplier<ClusterImage> images, SecuritySettings settings) {
     super(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, 0);
     this.images = images;
     this.settings = settings;

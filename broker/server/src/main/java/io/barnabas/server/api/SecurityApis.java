@@ -8,7 +8,11 @@ import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.Auditor;
 import io.barnabas.control.Controller;
 import io.barnabas.control.TokenExpiry;
-import io.barnabas.settings.DelegationTokenSettings;
+import io.barnabas.security.settings.DelegationTokenSettings;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.server.Delegations;
+import io.barnabas.server.StoredCredentials;
+import io.barnabas.server.UnenforcedSecurity;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.List;
@@ -21,13 +25,12 @@ public record SecurityApis(
     NodeSettings settings,
     Controller controller,
     MetadataWriter writer,
-    AuditLog audit)
-    implements Feature {
+    AuditLog audit, StoredCredentials credentials) implements Feature {
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new UserChanges();
     // A reference to the constructor would load its class also on a node without the key.
-    Optional<DelegationTokenSettings> key = settings.delegationTokens();
+    Optional<DelegationTokenSettings> key = SecuritySettings.of(settings).delegationTokens();
     Optional<DelegationTokens> tokens =
         key.isPresent() ? Optional.of(new DelegationTokens(key.get())) : Optional.empty();
     return List.of(
@@ -36,7 +39,7 @@ public record SecurityApis(
         Route.local(new DescribeAclsHandler(controller::image)),
         Route.forwarded(new CreateAclsHandler(writer, world.randomness())).audited(auditor),
         Route.forwarded(new DeleteAclsHandler(writer)).audited(auditor),
-        Route.local(new DescribeUserScramCredentialsHandler(controller::image, settings)),
+        Route.local(new DescribeUserScramCredentialsHandler(controller::image, SecuritySettings.of(settings))),
         Route.forwarded(new AlterUserScramCredentialsHandler(writer)).audited(auditor),
         gated(new DescribeDelegationTokenHandler(controller::image, tokens), Route.Scope.LOCAL),
         gated(
@@ -54,10 +57,17 @@ public record SecurityApis(
   }
 
   @Override
-  public void startTasks(Lifecycle lifecycle) {
-    settings
-        .delegationTokens()
-        .map(tokens -> TokenExpiry.start(world, controller, tokens.checkInterval()))
-        .ifPresent(timer -> lifecycle.add("The removal of expired tokens", timer));
-  }
+public void start(Lifecycle lifecycle) {
+controller.onImage(new UnenforcedSecurity(settings)::accept);
+}
+
+@Override
+public void startTasks(Lifecycle lifecycle) {
+Optional<DelegationTokenSettings> tokens = SecuritySettings.of(settings).delegationTokens();
+if (tokens.isPresent()) {
+credentials.accept(new Delegations(world, tokens.get(), controller::image));
+lifecycle.add("The removal of expired tokens", TokenExpiry.start(world, controller, tokens.get().checkInterval()));
+}
+credentials.follow(controller::image);
+}
 }

@@ -3,7 +3,8 @@ package io.barnabas.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.net.Client;
-import io.barnabas.settings.NodeSettings;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.SettingCatalog;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.Map;
@@ -27,7 +28,7 @@ class DelegationTokensTest {
     KafkaPrincipal principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
     assertThat(
             DelegationTokenGate.hasProvedIdentity(
-                NodeSettings.parse(Map.of()), new Client(1, listener, address, address, principal)))
+                SettingCatalog.of(SecuritySettings.ALL).parse(Map.of()), new Client(1, listener, address, address, principal)))
         .isEqualTo(mayAsk);
   }
 
@@ -45,7 +46,7 @@ class DelegationTokensTest {
     assertThat(withKey("").delegationTokens()).isEmpty();
   }
 
-  private static NodeSettings withKey(String key) throws Exception {
-    return NodeSettings.parse(Map.of("delegation.token.secret.key", key));
+  private static SecuritySettings withKey(String key) throws Exception {
+    return SecuritySettings.of(SettingCatalog.of(SecuritySettings.ALL).parse(Map.of("delegation.token.secret.key", key)));
   }
 }

@@ -2,8 +2,8 @@ package io.barnabas.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.settings.ClusterSettings;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ class BootstrapServersTest {
   void aNodeWithBothRolesThatNamesOnlyItselfIsAlone(
       String roles, String servers, String autoJoin, String expected) throws SettingsException {
     ClusterSettings cluster =
-        NodeSettings.parse(
+        NodeCatalog.SETTINGS.parse(
                 Map.of(
                     "process.roles", roles,
                     "listeners", "PLAINTEXT://two:9092,CONTROLLER://0.0.0.0:9093",

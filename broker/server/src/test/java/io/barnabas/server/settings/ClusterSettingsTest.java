@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.net.tls.TlsSettings;
+import io.barnabas.security.settings.ControllerSecurity;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ClusterSettings.Voter;
-import io.barnabas.settings.ControllerSecurity;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
@@ -33,7 +35,7 @@ class ClusterSettingsTest {
     for (int i = 0; i < settings.length; i += 2) {
       given.put(settings[i], settings[i + 1]);
     }
-    return NodeSettings.parse(given);
+    return NodeCatalog.SETTINGS.parse(given);
   }
 
   @Test
@@ -103,27 +105,25 @@ class ClusterSettingsTest {
             "ssl.truststore.location", "/keys/trust.jks",
             "ssl.truststore.password", "rosebud",
             "ssl.client.auth", "required");
-    TlsSettings tls = settings.cluster().tls().orElseThrow();
+    TlsSettings tls = SecuritySettings.of(settings).controller().tls().orElseThrow();
     assertThat(tls.configs())
         .containsEntry("ssl.keystore.type", "PEM")
         .containsEntry("ssl.keystore.location", "/keys/one.pem")
         .containsEntry("ssl.truststore.password", new Password("rosebud"))
         .containsEntry("ssl.client.auth", "required")
         .containsEntry("ssl.cipher.suites", List.of());
-    TlsSettings forOthersOnly =
-        parse(
+    TlsSettings forOthersOnly = SecuritySettings.of(parse(
                 "controller.quorum.voters", "1@one:9093",
                 "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL",
                 "ssl.keystore.location", "k",
                 "ssl.truststore.location", "t",
                 "ssl.enabled.protocols", "TLSv1.3",
-                "listener.name.controller.ssl.enabled.protocols", "TLSv1.2,TLSv1.3")
-            .cluster()
+                "listener.name.controller.ssl.enabled.protocols", "TLSv1.2,TLSv1.3")).controller()
             .tls()
             .orElseThrow();
     assertThat(forOthersOnly.configs())
         .containsEntry("ssl.enabled.protocols", List.of("TLSv1.2", "TLSv1.3"));
-    assertThat(settings.all() + settings.cluster().toString() + tls.configs())
+    assertThat(settings.descriptions().all() + SecuritySettings.of(settings).controller().toString() + tls.configs())
         .doesNotContain("rosebud");
   }
 
@@ -139,12 +139,12 @@ class ClusterSettingsTest {
             "listener.name.nodes.ssl.keystore.type", "PEM",
             "listener.name.nodes.ssl.client.auth", "required",
             "listener.name.nodes.ssl.truststore.location", "/keys/nodes.pem");
-    assertThat(settings.tls("PLAINTEXT")).isEmpty();
-    assertThat(settings.tls("SSL").orElseThrow().configs())
+    assertThat(SecuritySettings.of(settings).tls("PLAINTEXT")).isEmpty();
+    assertThat(SecuritySettings.of(settings).tls("SSL").orElseThrow().configs())
         .containsEntry("ssl.keystore.location", "/keys/one.jks")
         .containsEntry("ssl.cipher.suites", List.of("A", "B"))
         .containsEntry("ssl.client.auth", "none");
-    assertThat(settings.tls("NODES").orElseThrow().configs())
+    assertThat(SecuritySettings.of(settings).tls("NODES").orElseThrow().configs())
         .containsEntry("ssl.keystore.location", "/keys/nodes.pem")
         .containsEntry("ssl.keystore.type", "PEM")
         .containsEntry("ssl.cipher.suites", List.of("A", "B"))
@@ -164,9 +164,9 @@ class ClusterSettingsTest {
         Arrays.stream((QUORUM_TLS + ";" + name + "=" + value).split(";"))
             .flatMap(one -> Arrays.stream(one.split("=", 2)))
             .toArray(String[]::new);
-    assertThat(parse(settings).cluster().security())
-        .returns(hasGrpcTls, ControllerSecurity::hasGrpcTls)
-        .returns(true, ControllerSecurity::demandsCertificates);
+    assertThat(SecuritySettings.of(parse(settings)).controller().certificates())
+        .returns(hasGrpcTls, ControllerSecurity.Certificates::hasGrpcTls)
+        .returns(true, ControllerSecurity.Certificates::areDemanded);
   }
 
   @ParameterizedTest
@@ -202,7 +202,7 @@ class ClusterSettingsTest {
             + " | set listener.name.controller.plain.sasl.jaas.config",
         "controller.quorum.voters=1@one:9093;process.roles=controller;listeners=CONTROLLER://one:1"
             + ";authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-            + " | User:ANONYMOUS, the user of the nodes at the listener CONTROLLER",
+            + " | User:ANONYMOUS, the principal of the nodes at the listener CONTROLLER",
         "listeners=SSL://one:1;ssl.keystore.location=k;ssl.client.auth=required | ssl.truststore",
         "listeners=SSL://one:1;listener.name.ssl.ssl.keystore.location=k"
             + ";listener.name.ssl.ssl.client.auth=requested | ssl.truststore.location",

@@ -3,9 +3,10 @@ package io.barnabas.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.settings.GivenSetting;
 import io.barnabas.settings.ListenerAddress;
-import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ class KafkaFilesTest {
   }
 
   private static NodeSettings parse(String lines) throws SettingsException {
-    return NodeSettings.parse(file(lines));
+    return NodeCatalog.SETTINGS.parse(file(lines));
   }
 
   @ParameterizedTest
@@ -75,7 +76,7 @@ class KafkaFilesTest {
                 + " inter.broker.listener.name=inside controller.quorum.voters=1@h:3"
                 + " ssl.keystore.location=k");
     assertThat(settings.cluster().interBrokerListener()).isEqualTo("INSIDE");
-    assertThat(settings.tls("INSIDE")).isPresent();
+    assertThat(SecuritySettings.of(settings).tls("INSIDE")).isPresent();
     assertThat(settings.securityProtocol("PLAINTEXT")).isEqualTo("PLAINTEXT");
   }
 
@@ -83,7 +84,7 @@ class KafkaFilesTest {
   void aListenersOwnSettingInCapitalsProtectsIt() throws SettingsException {
     NodeSettings settings =
         parse(TLS + "ssl.truststore.location=t listener.name.SSL.ssl.client.auth=required");
-    assertThat(settings.tls("SSL").orElseThrow().configs())
+    assertThat(SecuritySettings.of(settings).tls("SSL").orElseThrow().configs())
         .containsEntry("ssl.client.auth", "required");
   }
 
@@ -128,7 +129,7 @@ class KafkaFilesTest {
     given.put(
         "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
         "org.apache.kafka.common.security.scram.ScramLoginModule required username=a password=b;");
-    assertThat(NodeSettings.parse(given).cluster().interBrokerListener())
+    assertThat(SecuritySettings.of(NodeCatalog.SETTINGS.parse(given)).cluster().interBrokerListener())
         .isEqualTo("SASL_PLAINTEXT");
   }
 
@@ -139,7 +140,7 @@ class KafkaFilesTest {
             TLS
                 + "ssl.enabled.protocols=TLSv1.2,TLSv1.1,TLSv1 ssl.keystore.type=pkcs12"
                 + " ssl.endpoint.identification.algorithm=HTTPS");
-    assertThat(settings.tls("SSL").orElseThrow().configs())
+    assertThat(SecuritySettings.of(settings).tls("SSL").orElseThrow().configs())
         .containsEntry("ssl.enabled.protocols", List.of("TLSv1.2"))
         .containsEntry("ssl.keystore.type", "PKCS12");
     assertThatThrownBy(() -> parse(TLS + "ssl.enabled.protocols=TLSv1"))
@@ -159,7 +160,7 @@ class KafkaFilesTest {
   void aTuningValueBeyondTheBoundsCountsAsTheNearest(String name, String given, String used)
       throws SettingsException {
     NodeSettings settings = parse(name + "=" + given);
-    assertThat(settings.setting(name).orElseThrow().value()).contains(used);
+    assertThat(settings.descriptions().find(name).orElseThrow().value()).contains(used);
     assertThat(settings.given().getFirst().sentence()).contains(used);
   }
 
@@ -173,7 +174,7 @@ class KafkaFilesTest {
   void aListenersOwnSettingsAreDescribedWithoutPasswords() throws SettingsException {
     NodeSettings settings =
         parse(TLS + "listener.name.ssl.ssl.keystore.type=PEM listener.name.ssl.ssl.key.password=p");
-    assertThat(settings.all())
+    assertThat(settings.descriptions().all())
         .filteredOn(one -> one.name().startsWith("listener.name."))
         .map(one -> one.name() + "=" + one.value().orElse("hidden"))
         .containsExactly(
@@ -183,7 +184,7 @@ class KafkaFilesTest {
   /** Tools write back what they have read. */
   @Test
   void aTuningValueOfAFeatureThatIsOffCanBeChanged() {
-    var changeable = LiveSettings.ofBrokers().changeable();
+    var changeable = NodeCatalog.SETTINGS.ofBrokers().changeable();
     assertThat(changeable.parse(Map.of("sasl.kerberos.min.time.before.relogin", "58000")))
         .containsEntry("sasl.kerberos.min.time.before.relogin", 58_000L);
     assertThatThrownBy(() -> changeable.parse(Map.of("principal.builder.class", "a.B")))

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.settings.LiveSettings;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +25,7 @@ class LiveSettingsTest {
 
   @Test
   void whatTopicsInheritCanBeChanged() throws SettingsException {
-    LiveSettings settings = new LiveSettings(NodeSettings.parse(Map.of("log.retention.ms", "9")));
+    LiveSettings settings = new LiveSettings(NodeCatalog.SETTINGS.parse(Map.of("log.retention.ms", "9")));
     assertThat(settings.topicDefaults(changed("log.retention.ms", "10")))
         .containsEntry("retention.ms", "10");
   }
@@ -33,7 +33,7 @@ class LiveSettingsTest {
   /** Released versions stored it, and a node must open what they wrote. */
   @Test
   void aStoredValueThatIsNoNumberIsNoHarm() throws SettingsException {
-    LiveSettings settings = new LiveSettings(NodeSettings.parse(Map.of()));
+    LiveSettings settings = new LiveSettings(NodeCatalog.SETTINGS.parse(Map.of()));
     assertThat(settings.topicDefaults(changed("log.cleaner.min.cleanable.ratio", "NaN")))
         .containsEntry("min.cleanable.dirty.ratio", "0.5");
   }
@@ -41,7 +41,7 @@ class LiveSettingsTest {
   /** A directory of other nodes, or one that is no longer in log.dirs, stops nobody. */
   @Test
   void aCordonedDirectoryThatIsNotHereIsNoHarm() throws SettingsException {
-    LiveSettings settings = new LiveSettings(NodeSettings.parse(Map.of("log.dirs", "/a,/b")));
+    LiveSettings settings = new LiveSettings(NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/a,/b")));
     ClusterImage image = changed("cordoned.log.dirs", "/elsewhere,/b");
     assertThat(settings.topicDefaults(image)).containsEntry("cleanup.policy", "delete");
     assertThat(settings.isCordoned(Path.of("/a"), image)).isFalse();

@@ -5,6 +5,7 @@ import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
 import io.barnabas.quorum.simulated.SimulatedQuorumOptions;
 import io.barnabas.server.Node;
+import io.barnabas.server.NodeCatalog;
 import io.barnabas.server.NodeView;
 import io.barnabas.server.QuorumFactory;
 import io.barnabas.server.StartupException;
@@ -133,7 +134,7 @@ final class Nodes {
     text.put("leader.imbalance.check.interval.seconds", "2");
     text.putAll(special);
     try {
-      return NodeSettings.parse(text);
+      return NodeCatalog.SETTINGS.parse(text);
     } catch (SettingsException e) {
       throw new IllegalStateException(e);
     }

@@ -24,7 +24,7 @@ import io.barnabas.quorum.SingleNodeQuorum;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.LiveSettings;
-import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
 import io.barnabas.world.World;
 import io.barnabas.world.simulated.RunEnd;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -78,14 +78,19 @@ public final class ControlNode {
 
   /** Runs a test on a new lone node with the id 1. */
   public static void run(Body body) {
+run(SettingCatalog.of(), body);
+}
+
+/** The same, with the defaults of features' settings. */
+public static void run(SettingCatalog catalog, Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
-    assertThat(world.run(() -> with(world, body))).isEqualTo(RunEnd.FINISHED);
+    assertThat(world.run(() -> with(world, catalog, body))).isEqualTo(RunEnd.FINISHED);
   }
 
-  private static void with(World world, Body body) throws Exception {
+  private static void with(World world, SettingCatalog catalog, Body body) throws Exception {
     Path path = Path.of("/control");
     LiveSettings settings =
-        new LiveSettings(NodeSettings.parse(Map.of("log.dirs", "/control", "node.id", "1")));
+        new LiveSettings(catalog.parse(Map.of("log.dirs", "/control", "node.id", "1")));
     try (LogDirectory directory = LogDirectory.open(world, path, LogDirectoryOptions.defaults());
         Controller controller =
             Controller.start(

@@ -1,0 +1,142 @@
+package io.barnabas.security.settings;
+
+import io.barnabas.net.sasl.SaslSettings;
+import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.net.tls.TlsSettings;
+import io.barnabas.settings.ClusterSettings;
+import io.barnabas.settings.Declarations;
+import io.barnabas.settings.ListenerSettings;
+import io.barnabas.settings.Setting;
+import io.barnabas.settings.SettingsException;
+import io.barnabas.settings.SettingsReader;
+import io.barnabas.settings.Values;
+import java.util.Locale;
+import java.util.Optional;
+import org.apache.kafka.common.config.ConfigDef.Type;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
+
+/**
+ * How the controller listener is protected, also for a broker that only connects to it.
+ *
+ * @param listener its name
+ * @param protocol its security protocol
+ * @param tls empty if the protocol has no TLS
+ * @param certificates what the listener does with those of its peers
+ * @param sasl the mechanisms and users of this node's listener, if it has one with SASL
+ * @param user as which this node authenticates, if the protocol has SASL
+ * @param tlsMode how far the quorum has come with its change to TLS
+ * @param admitsOnlyNodes whether the listener takes only certificates of nodes
+ */
+public record ControllerSecurity(
+    String listener,
+    String protocol,
+    Optional<TlsSettings> tls,
+    Certificates certificates,
+    Optional<SaslSettings> sasl,
+    Optional<SaslUser> user,
+    TlsMode tlsMode,
+    boolean admitsOnlyNodes) {
+  private static final String PLAINTEXT = "PLAINTEXT";
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
+
+private static final Setting<Optional<Boolean>> NODES_ONLY = DECLARE.withoutDefault("controller.quorum.nodes.only", Type.BOOLEAN, Boolean.class, null).doc("Whether a listener CONTROLLER with TLS accepts only nodes, and refuses other programs with trusted certificates. A node's certificate has the same subject as this node's, is for a host in controller.quorum.voters, or names a principal in super.users. If it is not given, true where ACLs are enforced.");
+private static final Setting<String> TLS_MODE = DECLARE.ofString("controller.quorum.tls.mode", "required", ValidString.in("allowed", "preferred", "required")).doc("Lets a listener CONTROLLER with the protocol SSL also take plain text, while a cluster changes to TLS one node at a time. With allowed, the node connects to other nodes in plain text. With preferred, it connects with TLS. Only required refuses plain text.");
+
+  static final Declarations ALL = DECLARE.build(ControllerSecurity::check);
+
+  /** The steps from plain text to TLS. Nodes at two steps in a row can talk to each other. */
+  public enum TlsMode {
+    /** The node takes both, and connects in plain text. */
+    ALLOWED,
+    /** The node takes both, and connects with TLS. */
+    PREFERRED,
+    /** The node takes only TLS. */
+    REQUIRED
+  }
+
+  /**
+   * The use of peers' certificates at a listener with the protocol SSL.
+   *
+   * @param hasClientAuth whether {@code ssl.client.auth} asks for them
+   * @param areDemanded whether a certificate is what admits a peer to this node's listener
+   * @param hasGrpcTls whether this node's listener also takes gRPC's own mutual TLS
+   */
+  public record Certificates(boolean hasClientAuth, boolean areDemanded, boolean hasGrpcTls) {
+    private static final Certificates UNUSED = new Certificates(false, false, false);
+  }
+
+  private static void check(SettingsReader reader) throws SettingsException {
+    ListenerSettings listeners = reader.require(ListenerSettings.class);
+    ClusterSettings cluster = reader.require(ClusterSettings.class);
+    Values values = reader.values();
+    reader.keep(cluster.hasQuorum()
+            ? read(values, listeners, cluster.quorumAddress().isPresent())
+            : plain(values, listeners));
+  }
+
+  /**
+   * Reads and checks the listener's keys and credentials.
+   *
+   * @param listens whether the node has the listener itself
+   */
+  static ControllerSecurity read(Values values, ListenerSettings listeners, boolean listens) throws SettingsException {
+    String name = listeners.quorumName();
+    Optional<TlsSettings> tls = Optional.empty();
+    if (listeners.hasTls(name)) {
+      tls = Optional.of(listens ? ListenerTls.forServer(values, name, listeners.hasSasl(name)) : ListenerTls.forClient(values, name));
+    }
+    Certificates certificates = Certificates.UNUSED;
+    Optional<SaslUser> user = Optional.empty();
+    Optional<SaslSettings> sasl = Optional.empty();
+    if (listeners.hasSasl(name)) {
+      SaslReader reader = new SaslReader(values, name);
+      user = Optional.of(reader.controllerUser());
+      sasl = listens ? Optional.of(reader.forController(user.get())) : Optional.empty();
+    } else if (tls.isPresent()) {
+      certificates = certificates(values, listeners, tls.get(), listens);
+    } else if (!listeners.quorumProtocol().equals(PLAINTEXT)) {
+      throw new SettingsException(
+          "The listener %s needs one of the security protocols PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL in listener.security.protocol.map."
+              .formatted(name));
+    }
+    return new ControllerSecurity(name, listeners.quorumProtocol(), tls, certificates, sasl, user, tlsMode(values, listeners), admitsOnlyNodes(values));
+  }
+
+  /** For a node without a quorum. */
+  private static ControllerSecurity plain(Values values, ListenerSettings listeners) throws SettingsException {
+    return new ControllerSecurity(listeners.quorumName(), PLAINTEXT, Optional.empty(), Certificates.UNUSED,
+        Optional.empty(), Optional.empty(), tlsMode(values, listeners), admitsOnlyNodes(values));
+  }
+
+  /**
+   * A node with further listeners demands certificates whenever it can check them: the files of
+   * earlier releases rely on that without ssl.client.auth.
+   */
+  private static Certificates certificates(Values values, ListenerSettings listeners, TlsSettings tls, boolean listens)
+      throws SettingsException {
+    Object clientAuth = tls.configs().get(ListenerTls.CLIENT_AUTH.name());
+    boolean canCheck = listens && ListenerTls.hasTrustStore(tls);
+    boolean isAsked = "required".equals(clientAuth) || values.get(NODES_ONLY).orElse(false);
+    if (listens && isAsked && !canCheck) {
+      throw ListenerTls.missingTrustStore(tls.listener());
+    }
+    return new Certificates(
+        !"none".equals(clientAuth),
+        canCheck && (isAsked || !listeners.listeners().isEmpty()),
+        canCheck && ListenerTls.suitsGrpc(values, tls.listener()));
+  }
+
+  private static TlsMode tlsMode(Values values, ListenerSettings listeners) throws SettingsException {
+    TlsMode mode = TlsMode.valueOf(values.get(TLS_MODE).toUpperCase(Locale.ROOT));
+    if (mode != TlsMode.REQUIRED && !listeners.quorumProtocol().equals("SSL")) {
+      throw new SettingsException(
+          "The setting %s=%s needs %s:SSL in listener.security.protocol.map."
+              .formatted(TLS_MODE, values.get(TLS_MODE), listeners.quorumName()));
+    }
+    return mode;
+  }
+
+  private static boolean admitsOnlyNodes(Values values) {
+    return values.get(NODES_ONLY).orElse(AclSettings.areEnforced(values));
+  }
+}

@@ -1,0 +1,234 @@
+package io.barnabas.security.settings;
+
+import static io.barnabas.net.sasl.SaslServers.OAUTHBEARER;
+import static io.barnabas.net.sasl.SaslServers.PLAIN;
+import static io.barnabas.net.sasl.SaslServers.SCRAM_SHA_256;
+import static io.barnabas.net.sasl.SaslServers.SCRAM_SHA_512;
+import static io.barnabas.security.settings.ListenerSasl.CONTROLLER_MECHANISM;
+import static io.barnabas.security.settings.ListenerSasl.JAAS;
+import static io.barnabas.security.settings.ListenerSasl.MAX_RECEIVE_BYTES;
+import static io.barnabas.security.settings.ListenerSasl.MAX_SESSION_MS;
+import static io.barnabas.security.settings.ListenerSasl.MECHANISMS;
+import static io.barnabas.security.settings.ListenerSasl.NODES_MECHANISM;
+
+import io.barnabas.net.sasl.SaslSettings;
+import io.barnabas.net.sasl.SaslSettings.Mechanism;
+import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.settings.SettingsException;
+import io.barnabas.settings.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
+
+/** Reads the mechanisms of one listener with SASL, and how this node authenticates there. */
+final class SaslReader {
+  private static final List<String> SUPPORTED = List.of(PLAIN, SCRAM_SHA_256, SCRAM_SHA_512, OAUTHBEARER);
+
+  /** In the JAAS text, the options with this prefix are the users of PLAIN. */
+  private static final String USER = "user_";
+
+  private static final String OWN_USER = "username=\"admin\" password=\"secret\"";
+
+  private final Values all;
+  private final String listener;
+  private final Values values;
+
+  SaslReader(Values all, String listener) {
+    this.all = all;
+    this.listener = listener;
+    values = all.forListener(listener);
+  }
+
+  /**
+   * The mechanisms for clients. Files for Kafka often enable PLAIN without users: it is left out,
+   * unless it is the only mechanism or nodes authenticate with it here.
+   */
+  SaslSettings forClients(boolean isInterBroker) throws SettingsException {
+    List<String> enabled = enabled();
+    boolean needsPlain = enabled.stream().allMatch(PLAIN::equals) || (isInterBroker && nodesMechanism().equals(PLAIN));
+    List<Mechanism> mechanisms = new ArrayList<>();
+    for (String name : enabled) {
+      if (!SUPPORTED.contains(name)) {
+        throw new SettingsException(
+            "In listeners, %s has SASL: set %s to one or several of %s, not %s."
+                .formatted(listener, MECHANISMS, String.join(", ", SUPPORTED), name));
+      }
+      if (!name.equals(PLAIN) || needsPlain || hasPlainUsers()) {
+        mechanisms.add(mechanism(name));
+      }
+    }
+    return new SaslSettings(mechanisms, values.get(MAX_RECEIVE_BYTES));
+  }
+
+  /**
+   * The mechanisms of the controller listener. The list for all listeners may name some that are
+   * only for clients: those without users here are left out.
+   */
+  SaslSettings forController(SaslUser self) throws SettingsException {
+    List<String> enabled = values.get(MECHANISMS);
+    if (!enabled.contains(self.mechanism())) {
+      throw new SettingsException(
+          "The setting %s is %s: add it to %s of the listener %s."
+              .formatted(CONTROLLER_MECHANISM, self.mechanism(), MECHANISMS, listener));
+    }
+    List<Mechanism> mechanisms = new ArrayList<>();
+    for (String name : enabled) {
+      boolean hasUsers = name.equals(PLAIN) ? hasPlainUsers() : name.equals(SCRAM_SHA_256) || name.equals(SCRAM_SHA_512);
+      if (hasUsers || name.equals(self.mechanism())) {
+        mechanisms.add(mechanism(name));
+      }
+    }
+    return new SaslSettings(mechanisms, values.get(MAX_RECEIVE_BYTES));
+  }
+
+  /** The user as which this node authenticates at the inter-broker listener of other nodes. */
+  SaslUser nodesUser() throws SettingsException {
+    String mechanism = nodesMechanism();
+    if (mechanism.equals(OAUTHBEARER) || !enabled().contains(mechanism)) {
+      throw new SettingsException(
+          "Nodes authenticate at the listener %s: set %s to PLAIN or SCRAM, as one of its %s, which is not %s."
+              .formatted(listener, NODES_MECHANISM, MECHANISMS, mechanism));
+    }
+    return user(mechanism);
+  }
+
+  boolean hasNodesUser() {
+    try {
+      SaslUser _ = nodesUser();
+      return true;
+    } catch (SettingsException e) {
+      return false;
+    }
+  }
+
+  /** The user as which this node authenticates at controller listeners. */
+  SaslUser controllerUser() throws SettingsException {
+    String mechanism = values.get(CONTROLLER_MECHANISM);
+    if (mechanism.equals(OAUTHBEARER) || !SUPPORTED.contains(mechanism)) {
+      throw new SettingsException(
+          "The listener %s has SASL: set %s to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, not %s."
+              .formatted(listener, CONTROLLER_MECHANISM, mechanism));
+    }
+    return user(mechanism);
+  }
+
+  /** Kafka starts with security protocols among the mechanisms, where they enable nothing. */
+  private List<String> enabled() {
+    List<String> named = values.get(MECHANISMS);
+    List<String> mechanisms = named.stream().filter(name -> !isProtocol(name)).toList();
+    return mechanisms.isEmpty() ? named : mechanisms;
+  }
+
+  /** A security protocol names no mechanism, so nodes then use the one for the controllers. */
+  private String nodesMechanism() {
+    String mechanism = values.get(NODES_MECHANISM);
+    String ofControllers = values.get(CONTROLLER_MECHANISM);
+    return isProtocol(mechanism) && SUPPORTED.contains(ofControllers) ? ofControllers : mechanism;
+  }
+
+  private static boolean isProtocol(String name) {
+    return SecurityProtocol.names().contains(name);
+  }
+
+  private Mechanism mechanism(String name) throws SettingsException {
+    Values own = all.forMechanism(listener, name);
+    return new Mechanism(
+        name,
+        name.equals(PLAIN) ? plainUsers() : Map.of(),
+        name.equals(OAUTHBEARER) ? Optional.of(OAuthSettings.read(own, listener, issuerTls())) : Optional.empty(),
+        own.get(MAX_SESSION_MS));
+  }
+
+  private boolean hasPlainUsers() throws SettingsException {
+    return options(PLAIN).keySet().stream().anyMatch(key -> key.startsWith(USER));
+  }
+
+  private Map<String, Password> plainUsers() throws SettingsException {
+    Map<String, Password> users = new TreeMap<>();
+    options(PLAIN).forEach((option, value) -> {
+              if (option.startsWith(USER)) {
+                users.put(option.substring(USER.length()), value);
+              }
+            });
+    if (users.isEmpty()) {
+      throw new SettingsException(
+          "No client could authenticate at the listener %s with PLAIN: set %s to text like %s"
+              .formatted(listener, JAAS.nameFor(listener, PLAIN), example(PLAIN, "user_alice=\"secret\"")));
+    }
+    return users;
+  }
+
+  /** The TLS options for fetching an issuer's keys. As in Kafka, they are in the JAAS text. */
+  private Map<String, String> issuerTls() throws SettingsException {
+    Map<String, String> tls = new TreeMap<>();
+    options(OAUTHBEARER).forEach((option, value) -> {
+              if (option.startsWith("ssl.")) {
+                tls.put(option, value.value());
+              }
+            });
+    return tls;
+  }
+
+  private SaslUser user(String mechanism) throws SettingsException {
+    Map<String, Password> options = options(mechanism);
+    Password name = options.get("username");
+    Password password = options.get("password");
+    if (name == null || password == null) {
+      throw new SettingsException(
+          "Nodes authenticate at the listener %s with %s: set %s to text like %s"
+              .formatted(listener, mechanism, JAAS.nameFor(listener, mechanism), example(mechanism, OWN_USER)));
+    }
+    return new SaslUser(mechanism, name.value(), password);
+  }
+
+  /** The options in the JAAS text of a mechanism; none if it has no text. */
+  private Map<String, Password> options(String mechanism) throws SettingsException {
+    String setting = JAAS.nameFor(listener, mechanism);
+    String module = module(mechanism);
+    Optional<String> text = all.givenText(setting);
+    String inContext = mechanism.toLowerCase(Locale.ROOT) + "." + JAAS.name();
+    JaasContext context;
+    try {
+      context = JaasContext.loadServerContext(
+              new ListenerName(listener), mechanism, text.map(own -> Map.of(inContext, new Password(own))).orElse(Map.of()));
+    } catch (KafkaException | IllegalArgumentException | SecurityException e) {
+      if (text.isEmpty()) {
+        return Map.of();
+      }
+      // The library's message may contain a password.
+      String form = mechanism.equals(OAUTHBEARER) ? module + " required;" : example(mechanism, OWN_USER);
+      throw new SettingsException("The setting %s must be text like %s".formatted(setting, form));
+    }
+    Map<String, Password> options = new TreeMap<>();
+    for (AppConfigurationEntry entry : context.configurationEntries()) {
+      if (entry.getLoginModuleName().equals(module)) {
+        entry.getOptions().forEach((name, value) -> options.put(name, new Password((String) value)));
+      }
+    }
+    return options;
+  }
+
+  private static String module(String mechanism) {
+    return switch (mechanism) {
+      case PLAIN -> PlainLoginModule.class.getName();
+      case OAUTHBEARER -> OAuthBearerLoginModule.class.getName();
+      default -> ScramLoginModule.class.getName();
+    };
+  }
+
+  private static String example(String mechanism, String options) {
+    return "%s required %s;".formatted(module(mechanism), options);
+  }
+}

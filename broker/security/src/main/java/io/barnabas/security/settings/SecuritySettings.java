@@ -1,0 +1,114 @@
+package io.barnabas.security.settings;
+
+import io.barnabas.metadata.security.Authorizer;
+import io.barnabas.net.sasl.SaslSettings;
+import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.net.tls.TlsSettings;
+import io.barnabas.settings.Declarations;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.ListenerSettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.types.Password;
+
+/** What a node's settings say about its security. */
+public final class SecuritySettings {
+  /** For the node's catalog. Each check needs what those before it have read. */
+  public static final Declarations ALL =
+      Declarations.of(ControllerSecurity.ALL, ListenerTls.ALL, ListenerSasl.ALL, OAuthSettings.ALL,
+          DelegationTokenSettings.ALL, AclSettings.ALL);
+
+  private final NodeSettings node;
+
+  /**
+   * The controller listener of a node without a quorum, which only serves Kafka requests.
+   *
+   * @param tls empty if its protocol has no TLS
+   * @param sasl empty if its protocol has no SASL
+   */
+  public record LoneControllerListener(ListenerAddress address, Optional<TlsSettings> tls, Optional<SaslSettings> sasl) {}
+
+  private SecuritySettings(NodeSettings node) {
+    this.node = node;
+  }
+
+  /** A view of these settings. */
+  public static SecuritySettings of(NodeSettings node) {
+    return new SecuritySettings(node);
+  }
+
+  /** The TLS of one of the node's listeners; empty if it has none. */
+  public Optional<TlsSettings> tls(String listener) {
+    return Optional.ofNullable(node.part(ListenerTls.class).byListener().get(listener));
+  }
+
+  /** The SASL mechanisms of one of the node's listeners; empty if it has none. */
+  public Optional<SaslSettings> sasl(String listener) {
+    return Optional.ofNullable(node.part(ListenerSasl.class).byListener().get(listener));
+  }
+
+  /** The SASL mechanisms of all of the node's listeners. */
+  public Stream<SaslSettings.Mechanism> mechanisms() {
+    return node.part(ListenerSasl.class).byListener().values().stream().flatMap(sasl -> sasl.mechanisms().stream());
+  }
+
+  /** The user as which this node authenticates at other nodes; empty if they expect no SASL. */
+  public Optional<SaslUser> nodesUser() {
+    return node.part(ListenerSasl.class).nodesUser();
+  }
+
+  /** The passwords of the SCRAM users that a new cluster begins with, by name. */
+  public Map<String, Password> firstUsers() {
+    return node.part(ListenerSasl.class).firstUsers();
+  }
+
+  /** Empty if the node has no secret key for delegation tokens. */
+  public Optional<DelegationTokenSettings> delegationTokens() {
+    return DelegationTokenSettings.read(node.values());
+  }
+
+  /** Whether ACLs are enforced. */
+  public boolean enforcesAcls() {
+    return AclSettings.areEnforced(node.values());
+  }
+
+  /** Decides by the ACLs. */
+  public Authorizer authorizer() {
+    return AclSettings.authorizer(node.values());
+  }
+
+  /**
+   * The listeners that take requests between nodes. If ACLs protect such requests, all listeners
+   * take them. Nodes can then move to another listener one after the other.
+   */
+  public Set<String> listenersForNodes() {
+    return enforcesAcls() && !authorizer().allowsWithoutRules()
+        ? node.listeners().stream().map(ListenerAddress::name).collect(Collectors.toSet())
+        : Set.of(node.cluster().interBrokerListener());
+  }
+
+  /** The controller listener of a node with a quorum; without one, it counts as PLAINTEXT. */
+  public ControllerSecurity controller() {
+    return node.part(ControllerSecurity.class);
+  }
+
+  /**
+   * Empty if the node has a quorum, or no controller listener.
+   *
+   * @throws SettingsException if the listener's keys or credentials are incomplete. The node starts
+   *     anyway, because it does not need this listener
+   */
+  public Optional<LoneControllerListener> loneControllerListener() throws SettingsException {
+    ListenerSettings listeners = node.part(ListenerSettings.class);
+    if (node.cluster().hasQuorum() || listeners.quorum().isEmpty()) {
+      return Optional.empty();
+    }
+    ControllerSecurity own = ControllerSecurity.read(node.values(), listeners, true);
+    return Optional.of(new LoneControllerListener(listeners.quorum().get(), own.tls(), own.sasl()));
+  }
+}
