@@ -2,12 +2,12 @@ package io.barnabas.cli;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.api.StartupException;
 import io.barnabas.cli.config.StartSettings;
 import io.barnabas.console.Console;
 import io.barnabas.console.jmx.KafkaBeans;
 import io.barnabas.server.Node;
 import io.barnabas.server.NodeWatch;
-import io.barnabas.server.StartupException;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;

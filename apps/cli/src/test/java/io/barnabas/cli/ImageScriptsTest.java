@@ -248,12 +248,15 @@ class ImageScriptsTest {
         .containsEntry("listener.name.in.ssl.client.auth", "required");
     NodeSettings settings = ConsoleSettings.CATALOG.parse(asMap(file));
     assertThat(settings.given()).allMatch(one -> one.use() == GivenSetting.Use.IN_USE);
-    assertThat(SecuritySettings.of(settings).sasl("OUT").orElseThrow().mechanisms().getFirst().users())
+    assertThat(
+            SecuritySettings.of(settings).sasl("OUT").orElseThrow().mechanisms().getFirst().users())
         .containsOnly(
             Map.entry("alice", new Password("a\"\\$b")),
             Map.entry("bob@example.org", new Password("c")));
-    assertThat(SecuritySettings.of(settings).firstUsers()).containsOnlyKeys("alice", "bob@example.org", "user");
-    assertThat(SecuritySettings.of(settings).nodesUser().orElseThrow().password()).isEqualTo(new Password("n n"));
+    assertThat(SecuritySettings.of(settings).firstUsers())
+        .containsOnlyKeys("alice", "bob@example.org", "user");
+    assertThat(SecuritySettings.of(settings).nodesUser().orElseThrow().password())
+        .isEqualTo(new Password("n n"));
   }
 
   @Test
@@ -273,7 +276,11 @@ class ImageScriptsTest {
                 "KAFKA_INTER_BROKER_PASSWORD", "b",
                 "KAFKA_CONTROLLER_PASSWORD", "c"));
     assertThat(
-            SecuritySettings.of(ConsoleSettings.CATALOG.parse(asMap(file))).controller().sasl().orElseThrow().mechanisms())
+            SecuritySettings.of(ConsoleSettings.CATALOG.parse(asMap(file)))
+                .controller()
+                .sasl()
+                .orElseThrow()
+                .mechanisms())
         .singleElement()
         .satisfies(plain -> assertThat(plain.users()).containsOnlyKeys("controller_user"));
   }
@@ -373,7 +380,7 @@ class ImageScriptsTest {
                 "SCRAM-SHA-256=[password=\"x]\",name=\"b c\"]",
                 "SCRAM-SHA-256=[name=carol,password= d ]"))
         .isZero();
-    assertThat(ConsoleSettings.CATALOG.parse(settings()).firstUsers())
+    assertThat(SecuritySettings.of(ConsoleSettings.CATALOG.parse(settings())).firstUsers())
         .containsOnly(
             Map.entry("old", new Password("a\\b")),
             Map.entry("alice", new Password(password)),

@@ -1,10 +1,9 @@
 package io.barnabas.cli;
 
-import io.barnabas.console.ConsoleSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.server.Node;
-import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,11 +1,11 @@
 package io.barnabas.console;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.console.http.HttpServer;
 import io.barnabas.console.http.Reply;
 import io.barnabas.console.metrics.ClientMetrics;
 import io.barnabas.console.metrics.Metrics;
 import io.barnabas.server.NodeWatch;
-import io.barnabas.server.StartupException;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Listener;
@@ -50,7 +50,10 @@ public final class Console implements AutoCloseable {
     Optional<ListenerAddress> wanted = ConsoleSettings.listener(settings);
     Optional<Listener> bound =
         wanted.isPresent()
-            ? bind(world, wanted.get(), settings.values().ifGiven(ConsoleSettings.HTTP_LISTENER).isPresent())
+            ? bind(
+                world,
+                wanted.get(),
+                settings.values().ifGiven(ConsoleSettings.HTTP_LISTENER).isPresent())
             : Optional.empty();
     Health health = new Health(settings, watch);
     ClientMetrics clients = new ClientMetrics(world.clock());

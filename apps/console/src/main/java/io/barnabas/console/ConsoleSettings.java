@@ -15,7 +15,16 @@ import org.apache.kafka.common.config.ConfigException;
 public final class ConsoleSettings {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-static final Setting<String> HTTP_LISTENER = DECLARE.ofString("http.listener", "http://127.0.0.1:9404", like("http://host:port", ConsoleSettings::checkAddress)).doc("The address for metrics and health. No host means all addresses. Empty means none. If another process has the default port, the node runs without this address.");
+  static final Setting<String> HTTP_LISTENER =
+      DECLARE
+          .ofString(
+              "http.listener",
+              "http://127.0.0.1:9404",
+              like("http://host:port", ConsoleSettings::checkAddress))
+          .doc(
+              "The address for metrics and health. No host means all addresses. Empty means none."
+                  + " If another process has the default port, the node runs without this"
+                  + " address.");
 
   /** The settings of a node that runs with a console, as those of the command line do. */
   public static final SettingCatalog CATALOG = NodeCatalog.SETTINGS.with(DECLARE.build());
@@ -23,7 +32,8 @@ static final Setting<String> HTTP_LISTENER = DECLARE.ofString("http.listener", "
   private ConsoleSettings() {}
 
   private static void checkAddress(String name, String value) {
-    if (!value.isBlank() && ListenerAddress.parse(value).filter(each -> each.name().equals("HTTP")).isEmpty()) {
+    if (!value.isBlank()
+        && ListenerAddress.parse(value).filter(each -> each.name().equals("HTTP")).isEmpty()) {
       throw new ConfigException(name, value, "Value must be like http://127.0.0.1:9404, or empty");
     }
   }

@@ -5,11 +5,11 @@ import static io.barnabas.console.StartedNode.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.console.http.Page;
 import io.barnabas.replica.TrafficCounters;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
-import io.barnabas.server.StartupException;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
@@ -184,7 +184,8 @@ class ConsoleTest {
                       ConsoleSettings.CATALOG.parse(
                           Map.of("log.dirs", "/data", "http.listener", "http://127.0.0.1:9404"));
                   NodeSettings none =
-                      ConsoleSettings.CATALOG.parse(Map.of("log.dirs", "/data", "http.listener", ""));
+                      ConsoleSettings.CATALOG.parse(
+                          Map.of("log.dirs", "/data", "http.listener", ""));
                   try (Console first = Console.start(world, usual, new NodeWatch());
                       Console second = Console.start(world, usual, new NodeWatch());
                       Console without = Console.start(world, none, new NodeWatch())) {

@@ -2,6 +2,7 @@ package io.barnabas.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.console.http.Page;
 import io.barnabas.metadata.topic.CreateTopics;
 import io.barnabas.metadata.topic.TopicDefaults;
@@ -12,7 +13,6 @@ import io.barnabas.server.Node;
 import io.barnabas.server.NodeParts;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.server.QuorumFactory;
-import io.barnabas.server.StartupException;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Connection;
 import io.barnabas.world.simulated.RunEnd;

@@ -83,7 +83,8 @@ final class ConsumerGroupDescribeHandler extends Handler<ConsumerGroupDescribeRe
   }
 
   private DescribedGroup describe(GroupsState state, String group) {
-    return ConsumerReads.describe(state, group, images.get(), ConsumerGroupSettings.limits(settings.values()))
+    return ConsumerReads.describe(
+            state, group, images.get(), ConsumerGroupSettings.limits(settings.values()))
         .orElseGet(
             () ->
                 refused(group, Errors.GROUP_ID_NOT_FOUND)

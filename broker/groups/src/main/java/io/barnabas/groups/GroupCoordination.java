@@ -32,11 +32,14 @@ public final class GroupCoordination {
   static Coordinator<GroupsState, GroupCommand> of(
       World world, NodeSettings settings, Replicas replicas, long maxStateBytes) {
     Values values = settings.values();
-return new Coordinator<>(
+    return new Coordinator<>(
         world,
         replicas,
         settings.nodeId(),
-        new GroupMachine(GroupCoordinatorSettings.limits(values), ConsumerGroupSettings.limits(values), StreamsGroupSettings.limits(values)),
+        new GroupMachine(
+            GroupCoordinatorSettings.limits(values),
+            ConsumerGroupSettings.limits(values),
+            StreamsGroupSettings.limits(values)),
         new CoordinatorOptions(
             Topic.GROUP_METADATA_TOPIC_NAME,
             values.get(GroupCoordinatorSettings.COMMIT_TIMEOUT_MS),

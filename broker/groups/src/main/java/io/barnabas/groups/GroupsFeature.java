@@ -82,7 +82,9 @@ public final class GroupsFeature implements Feature {
         new InternalTopic(
             Topic.GROUP_METADATA_TOPIC_NAME,
             settings.get(GroupCoordinatorSettings.PARTITIONS),
-            image -> NewTopicSettings.replicas(settings, GroupCoordinatorSettings.REPLICATION_FACTOR, image),
+            image ->
+                NewTopicSettings.replicas(
+                    settings, GroupCoordinatorSettings.REPLICATION_FACTOR, image),
             Map.of(
                 "cleanup.policy",
                 "compact",

@@ -37,7 +37,9 @@ class GroupHandlersTest {
   }
 
   private static void beat(SimulatedWorld world, DataNode node) throws Exception {
-    NodeSettings settings = SettingCatalog.of(GroupCoordinatorSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
+    NodeSettings settings =
+        SettingCatalog.of(GroupCoordinatorSettings.ALL)
+            .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> groups =
         GroupCoordination.of(world, settings, node.replicas)) {
       // The replicas do not hear of it, so there is nothing to load from.

@@ -53,7 +53,9 @@ class GroupMemoryTest {
   }
 
   private static void coordinate(DataNode node, long maxBytes, Body body) throws Exception {
-    NodeSettings settings = SettingCatalog.of(GroupCoordinatorSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
+    NodeSettings settings =
+        SettingCatalog.of(GroupCoordinatorSettings.ALL)
+            .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     try (Coordinator<GroupsState, GroupCommand> coordinator =
         GroupCoordination.of(node.world, settings, node.replicas, maxBytes)) {
       coordinator.accept(node.image());

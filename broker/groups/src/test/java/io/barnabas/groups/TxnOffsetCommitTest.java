@@ -51,7 +51,8 @@ class TxnOffsetCommitTest {
                       node.topic("t", 1, Map.of());
                       node.topic(OFFSETS, 1, Map.of());
                       NodeSettings settings =
-                          SettingCatalog.of(GroupCoordinatorSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
+                          SettingCatalog.of(GroupCoordinatorSettings.ALL)
+                              .parse(Map.of("log.dirs", "/data", "node.id", "1"));
                       try (Coordinator<GroupsState, GroupCommand> coordinator =
                           GroupCoordination.of(node.world, settings, node.replicas)) {
                         coordinator.accept(node.image());

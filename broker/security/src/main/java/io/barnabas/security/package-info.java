@@ -1,8 +1,8 @@
 /**
  * Security: TLS, SASL, ACLs and delegation tokens.
  *
- * <p>Owns who may connect to a node, as which principal, and what that principal may do. Start at
- * {@link io.barnabas.security.NodeSecurity}.
+ * <p>Owns the authentication of clients and nodes, and the authorization of their requests. Start
+ * at {@link io.barnabas.security.NodeSecurity}.
  */
 @NullMarked
 package io.barnabas.security;

@@ -1,6 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.api.Lifecycle;
+import io.barnabas.api.StartupException;
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.Controller;
 import io.barnabas.control.membership.BrokerLifecycle;

@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.control.StoredMetadata;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.identity.ForeignDirectoryException;

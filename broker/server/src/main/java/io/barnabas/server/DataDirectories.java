@@ -1,6 +1,7 @@
 package io.barnabas.server;
 
 import io.barnabas.api.Lifecycle;
+import io.barnabas.api.StartupException;
 import io.barnabas.control.identity.DirectoryFormat;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.identity.ForeignDirectoryException;

@@ -24,9 +24,13 @@ record DirectoryNews(Supplier<Set<Uuid>> failed, Supplier<List<Uuid>> cordoned) 
     return new DirectoryNews(
         () -> replicas.failedDirectories(controller.image()),
         () -> cordoned(live, directories, controller.image()));
-}
+  }
 
-private static List<Uuid> cordoned(LiveSettings live, LogDirectories directories, ClusterImage image) {
-return directories.byId().entrySet().stream().filter(each -> live.isCordoned(each.getValue().path(), image)).map(Map.Entry::getKey).toList();
-}
+  private static List<Uuid> cordoned(
+      LiveSettings live, LogDirectories directories, ClusterImage image) {
+    return directories.byId().entrySet().stream()
+        .filter(each -> live.isCordoned(each.getValue().path(), image))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
 }

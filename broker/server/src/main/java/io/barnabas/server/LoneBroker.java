@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.control.Controller;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.log.LogDirectories;

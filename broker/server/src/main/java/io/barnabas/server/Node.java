@@ -3,6 +3,7 @@ package io.barnabas.server;
 import io.barnabas.api.Feature;
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.StartupException;
 import io.barnabas.api.audit.AuditLog;
 import io.barnabas.api.audit.AuditTrail;
 import io.barnabas.api.forwarding.Forwarder;
@@ -39,6 +40,7 @@ import io.barnabas.records.produce.StuckAppends;
 import io.barnabas.records.replication.PeerLinks;
 import io.barnabas.replica.link.ReplicaLinks;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.StartProgress.Stage;
 import io.barnabas.server.audit.AuditFeature;
 import io.barnabas.settings.LiveSettings;
@@ -79,7 +81,7 @@ public final class Node implements AutoCloseable {
   private final NodeSettings settings;
   private final LiveSettings live;
   private final AuditTrail trail;
-private final NodeSecurity security;
+  private final NodeSecurity security;
   private final Lifecycle lifecycle;
   private final CompletableFuture<Optional<String>> ended = new CompletableFuture<>();
   private final ReentrantLock closing = new ReentrantLock();
@@ -91,7 +93,7 @@ private final NodeSecurity security;
   private final Quotas quotas;
   private final AuditLog audit;
   private final RequestPipeline pipeline;
-  
+
   private final Optional<ClusterMembership> membership;
   private final Optional<MemberSessions> sessions;
   private final CompletableFuture<Void> ready;
@@ -110,16 +112,18 @@ private final NodeSecurity security;
     this.world = world;
     this.settings = settings;
     this.lifecycle = lifecycle;
-    
+
     this.watch = watch;
     live = new LiveSettings(settings);
     trail = AuditFeature.newTrail(world, settings);
     // Comes first, so that a node without certificates or ports leaves new directories empty.
     security = new NodeSecurity(world, settings, quorums.port(world, settings), trail, lifecycle);
-amongNodes = security.amongNodes();
-StartProgress progress = new StartProgress(world, settings, watch);
-    ClientServer server = lifecycle.add("The early server", progress.serve(security.listeners(), security.admission()));
-    
+    amongNodes = security.amongNodes();
+    StartProgress progress = new StartProgress(world, settings, watch);
+    ClientServer server =
+        lifecycle.add(
+            "The early server", progress.serve(security.listeners(), security.admission()));
+
     DataDirectories data =
         new DataDirectories(world, settings, lifecycle, quorums.isOnDisk(), this::fail);
     progress.hasDirectories(data);
@@ -150,12 +154,13 @@ StartProgress progress = new StartProgress(world, settings, watch);
     sessions = watchMembers(self);
     audit = new AuditLog(world.clock(), trail);
     pipeline =
-        new RequestPipeline(world.clock(), controller, security.admission(), quotas, audit, forwarder());
+        new RequestPipeline(
+            world.clock(), controller, security.admission(), quotas, audit, forwarder());
     List<Feature> features = startFeatures(server);
     membership = join(self);
     // Must follow the registration: until then the image describes the previous start.
     ready = reconciler.carriedOut();
-    
+
     // Must follow it too: clients would see no broker, or the addresses of the previous start.
     serve(server, features);
     membership.ifPresent(each -> each.onDisk(health -> standAside(health, server)));
@@ -272,11 +277,9 @@ StartProgress progress = new StartProgress(world, settings, watch);
 
   /** The facts that this node proposes first when it becomes the active controller of a cluster. */
   private List<MetadataRecord> firstDecisions(ClusterImage image) {
-    List<MetadataRecord> facts =
-        new ArrayList<>(security.initialRecords(image));
+    List<MetadataRecord> facts = new ArrayList<>(security.initialRecords(image));
     if (settings.cluster().hasQuorum()) {
-      facts.addAll(
-          TopicDefaultSettings.ofCluster(settings, image));
+      facts.addAll(TopicDefaultSettings.ofCluster(settings, image));
     }
     return facts;
   }
@@ -307,9 +310,7 @@ StartProgress progress = new StartProgress(world, settings, watch);
 
   private ReplicaLinks links(NodeIdentity self) {
     return lifecycle
-        .add(
-            "The links to other replicas",
-            new PeerLinks(amongNodes, self, controller, live))
+        .add("The links to other replicas", new PeerLinks(amongNodes, self, controller, live))
         .links();
   }
 
@@ -327,7 +328,8 @@ StartProgress progress = new StartProgress(world, settings, watch);
             new Forwarder.Connections(
                 forwards("barnabas-forward-"), forwards("barnabas-forward-slow-")),
             nodeId(),
-            settings.cluster().interBrokerListener(), security.admission()));
+            settings.cluster().interBrokerListener(),
+            security.admission()));
   }
 
   private Peers forwards(String purpose) {

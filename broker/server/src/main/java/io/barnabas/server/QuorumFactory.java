@@ -1,7 +1,9 @@
 package io.barnabas.server;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.quorum.Quorum;
+import io.barnabas.security.controller.ControllerPort;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.io.IOException;

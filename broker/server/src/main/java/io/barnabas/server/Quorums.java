@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.control.StoredMetadata;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.control.identity.NewIds;
@@ -14,6 +15,8 @@ import io.barnabas.quorum.ratis.RatisQuorum;
 import io.barnabas.quorum.ratis.config.ExistingData;
 import io.barnabas.quorum.ratis.config.RatisOptions;
 import io.barnabas.quorum.ratis.config.RatisTuning;
+import io.barnabas.security.controller.ControllerPort;
+import io.barnabas.security.controller.ReverseConnections;
 import io.barnabas.settings.ClusterSettings;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;

@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import org.apache.kafka.common.errors.UnsupportedVersionException;

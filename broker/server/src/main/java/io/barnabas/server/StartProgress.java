@@ -9,7 +9,6 @@ import io.barnabas.net.server.BoundListeners;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.net.server.EarlyHandlers;
 import io.barnabas.replica.manager.Replicas;
-import io.barnabas.server.api.LoginApis;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.World;
 import java.util.List;
@@ -122,7 +121,7 @@ final class StartProgress {
   /** Takes connections from now on, and answers the few requests that it can. */
   ClientServer serve(BoundListeners listeners, Admission admission) {
     ConnectionLimits limits = ConnectionSettings.limits(settings);
-return ClientServer.early(
+    return ClientServer.early(
         world, limits, listeners, settings.cluster().interBrokerListener(), admission, handlers());
   }
 
@@ -130,6 +129,6 @@ return ClientServer.early(
     return new EarlyHandlers(
         List.of(
             new StartingQuorumHandler(new LeaderlessQuorum(world, settings.nodeId()), this::known)),
-        LoginApis.handlers(settings.nodeId()));
+        StartupApis.handlers(settings.nodeId()));
   }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.directory.StoredPartition;

@@ -17,7 +17,8 @@ import io.barnabas.groups.GroupsFeature;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.records.RecordsFeature;
 import io.barnabas.records.fetch.FetchLimits;
-import io.barnabas.server.api.SecurityApis;
+import io.barnabas.security.credentials.StoredCredentials;
+import io.barnabas.security.handlers.SecurityFeature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -74,7 +75,8 @@ class AuditorsTest {
   private static final short REFUSED = Errors.INVALID_REQUEST.code();
 
   private static void run(ControlNode.Body body) {
-    ControlNode.run(NodeCatalog.SETTINGS, 
+    ControlNode.run(
+        NodeCatalog.SETTINGS,
         node -> {
           TransactionVerifier verifier =
               new TransactionVerifier(node.world(), CoordinatorLink.none());
@@ -106,12 +108,13 @@ class AuditorsTest {
                   node.replicas(),
                   node.client(),
                   verifier),
-              new SecurityApis(
+              new SecurityFeature(
                   node.world(),
                   node.settings().atStart(),
                   node.controller(),
                   node.writer(),
-                  new AuditLog(node.world().clock(), new AuditTrail(node.world(), 1, false)), new StoredCredentials()));
+                  new AuditLog(node.world().clock(), new AuditTrail(node.world(), 1, false)),
+                  new StoredCredentials()));
           body.run(node);
         });
   }

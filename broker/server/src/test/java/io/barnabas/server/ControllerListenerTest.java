@@ -7,6 +7,7 @@ import io.barnabas.net.peers.SaslNetwork;
 import io.barnabas.net.sasl.SaslUser;
 import io.barnabas.net.tls.TlsEngines;
 import io.barnabas.net.tls.TlsNetwork;
+import io.barnabas.security.controller.ConnectionHandOver;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Connection;
@@ -378,7 +379,12 @@ class ControllerListenerTest {
     broker.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
     broker.remove("security.protocol");
     return new TlsNetwork(
-        world, TlsEngines.load(SecuritySettings.of(NodeCatalog.SETTINGS.parse(broker)).controller().tls().orElseThrow()));
+        world,
+        TlsEngines.load(
+            SecuritySettings.of(NodeCatalog.SETTINGS.parse(broker))
+                .controller()
+                .tls()
+                .orElseThrow()));
   }
 
   private Connection connect(Network network, int node) throws IOException {

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;
 import java.io.IOException;
@@ -19,7 +20,8 @@ class DiskErrorsTest {
   @Test
   void aDirectoryThatCannotBeIsRefusedWithTheReason(@TempDir Path folder) throws Exception {
     Path file = Files.createFile(folder.resolve("file"));
-    NodeSettings settings = NodeCatalog.SETTINGS.parse(Map.of("log.dirs", file.resolve("in").toString()));
+    NodeSettings settings =
+        NodeCatalog.SETTINGS.parse(Map.of("log.dirs", file.resolve("in").toString()));
     assertThatThrownBy(() -> Node.start(RealWorld.create(), settings))
         .isInstanceOf(StartupException.class)
         .hasMessage(

@@ -2,6 +2,7 @@ package io.barnabas.server;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.world.simulated.DiskOperation;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

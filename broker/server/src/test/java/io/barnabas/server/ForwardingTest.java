@@ -109,7 +109,8 @@ class ForwardingTest {
       SimulatedMachine machine = world.machine("n" + id);
       LiveSettings settings =
           new LiveSettings(
-              NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/data", "node.id", Integer.toString(id))));
+              NodeCatalog.SETTINGS.parse(
+                  Map.of("log.dirs", "/data", "node.id", Integer.toString(id))));
       Controller controller =
           Controller.start(
               machine,

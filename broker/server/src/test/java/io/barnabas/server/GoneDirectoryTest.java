@@ -199,6 +199,7 @@ class GoneDirectoryTest {
 
   private static Node alone(SimulatedWorld world, String directories) throws Exception {
     return Node.start(
-        world, NodeCatalog.SETTINGS.parse(Map.of("log.dirs", directories, "metadata.log.dir", "/m")));
+        world,
+        NodeCatalog.SETTINGS.parse(Map.of("log.dirs", directories, "metadata.log.dir", "/m")));
   }
 }

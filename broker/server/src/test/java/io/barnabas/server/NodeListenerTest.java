@@ -187,7 +187,8 @@ class NodeListenerTest {
   static TlsEngines engines(Map<String, String> settings) throws Exception {
     Map<String, String> all = new TreeMap<>(settings);
     all.put("listeners", "SSL://n1:9092");
-    return TlsEngines.load(SecuritySettings.of(NodeCatalog.SETTINGS.parse(all)).tls("SSL").orElseThrow());
+    return TlsEngines.load(
+        SecuritySettings.of(NodeCatalog.SETTINGS.parse(all)).tls("SSL").orElseThrow());
   }
 
   private static Map<String, String> settings(String who, Certificates certificates)

@@ -39,7 +39,8 @@ class NodeSettingsTest {
     assertThat(settings.logDirs()).containsExactly(Path.of("./data"));
     assertThat(settings.metadataLogDir()).isEqualTo(Path.of("./data"));
     assertThat(settings.clusterId()).isEmpty();
-    assertThat(settings.descriptions().find("auto.create.topics.enable").orElseThrow().value()).contains("true");
+    assertThat(settings.descriptions().find("auto.create.topics.enable").orElseThrow().value())
+        .contains("true");
     assertThat(settings.descriptions().all())
         .filteredOn(Description::isGiven)
         .extracting(Description::name)
@@ -70,7 +71,8 @@ class NodeSettingsTest {
     assertThat(defaults).isEqualTo(LogConfig.of(Map.of()));
     LogConfig changed =
         LogConfig.of(
-            NodeCatalog.SETTINGS.parse(
+            NodeCatalog.SETTINGS
+                .parse(
                     Map.of(
                         "log.retention.minutes", "5",
                         "log.retention.hours", "3",
@@ -232,14 +234,18 @@ class NodeSettingsTest {
 
   @Test
   void kafkasWayToSetNoLimitOfRequestsMeansTheDefault() throws SettingsException {
-    long usual = ConnectionSettings.limits(NodeCatalog.SETTINGS.parse(Map.of())).maxQueuedRequestBytes();
+    long usual =
+        ConnectionSettings.limits(NodeCatalog.SETTINGS.parse(Map.of())).maxQueuedRequestBytes();
     assertThat(queuedBytes("-1", "104857600")).isEqualTo(usual);
     assertThat(queuedBytes("-1", "999999999")).isEqualTo(999_999_999);
     assertThat(queuedBytes("2048", "1024")).isEqualTo(2048);
   }
 
   private static long queuedBytes(String value, String largestRequest) throws SettingsException {
-    return ConnectionSettings.limits(NodeCatalog.SETTINGS.parse(Map.of("queued.max.request.bytes", value, "socket.request.max.bytes", largestRequest))).maxQueuedRequestBytes();
+    return ConnectionSettings.limits(
+            NodeCatalog.SETTINGS.parse(
+                Map.of(
+                    "queued.max.request.bytes", value, "socket.request.max.bytes", largestRequest)))
+        .maxQueuedRequestBytes();
   }
-
-  }
+}

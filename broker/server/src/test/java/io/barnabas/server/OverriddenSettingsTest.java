@@ -37,7 +37,8 @@ class OverriddenSettingsTest {
             "log.retention.ms", " 1000 ",
             "log.roll.ms", "1000",
             "max.connections", "100");
-    assertThat(OverriddenSettings.warnings(new LiveSettings(NodeCatalog.SETTINGS.parse(file)), image))
+    assertThat(
+            OverriddenSettings.warnings(new LiveSettings(NodeCatalog.SETTINGS.parse(file)), image))
         .satisfiesExactly(
             one -> assertThat(one).startsWith("max.connections is 9, as").contains(" --node 7 "),
             one ->

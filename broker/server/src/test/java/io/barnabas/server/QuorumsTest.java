@@ -3,6 +3,7 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.real.RealWorld;

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.server.StrayRecovery.Outcome;
@@ -236,7 +237,8 @@ class StrayRecoveryTest {
     run(
         world -> {
           Node.start(
-                  world, NodeCatalog.SETTINGS.parse(Map.of("log.dirs", other.toString(), "node.id", "2")))
+                  world,
+                  NodeCatalog.SETTINGS.parse(Map.of("log.dirs", other.toString(), "node.id", "2")))
               .close();
           assertThatThrownBy(() -> StrayRecovery.open(world, List.of(DATA, other)))
               .hasMessage("/data and /other are of different nodes.");

@@ -33,7 +33,8 @@ class TransactionTopicTest {
   private static final Uuid UNFIT = new Uuid(7, 7);
 
   private static void run(ControlNode.Body body) {
-    ControlNode.run(NodeCatalog.SETTINGS, 
+    ControlNode.run(
+        NodeCatalog.SETTINGS,
         node -> {
           node.install(
               new DiscoveryFeature(

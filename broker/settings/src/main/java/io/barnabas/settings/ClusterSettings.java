@@ -36,40 +36,115 @@ public record ClusterSettings(
     int heartbeatIntervalMs,
     int sessionTimeoutMs,
     boolean controlledShutdown) {
-private static final int SESSION_TIMEOUT_MS = 3_000;
-private static final int KAFKAS_SESSION_TIMEOUT_MS = 9_000;
-private static final Declarations.Builder DECLARE = new Declarations.Builder();
+  private static final int SESSION_TIMEOUT_MS = 3_000;
+  private static final int KAFKAS_SESSION_TIMEOUT_MS = 9_000;
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-static final Setting<List<String>> ROLES = DECLARE.ofList("process.roles", "broker,controller", ValidList.in(false, "broker", "controller")).doc(HIGH, "The node's roles. A broker holds partitions. A controller can become the active controller, which decides for the cluster.");
-static final Setting<List<String>> VOTERS = DECLARE.ofList("controller.quorum.voters", "").doc(HIGH, "The controllers of the cluster, as ID@host:port, one to five; the same at all nodes. Without it and controller.quorum.bootstrap.servers, this node is the whole cluster. The port is for the cluster's metadata alone, and no Kafka client can use it.");
-static final Setting<List<String>> BOOTSTRAP_SERVERS = DECLARE.ofList("controller.quorum.bootstrap.servers", "").doc(HIGH, "The controllers as host:port, one to five, if controller.quorum.voters is empty. They become the voters of a new cluster. A node with both roles that names only its own listener is the whole cluster, unless controller.quorum.auto.join.enable is true.");
-static final Setting<Boolean> AUTO_JOIN = DECLARE.ofBoolean("controller.quorum.auto.join.enable", false).doc(LOW, "Whether a controller with controller.quorum.bootstrap.servers becomes a voter by itself once it has caught up.");
-static final Setting<Integer> ELECTION_TIMEOUT_MS = DECLARE.ofInt("controller.quorum.election.timeout.ms", 300, atLeast(50)).doc(LOW, "How long voters hear nothing from the active controller before they elect another. Each waits a random time of up to twice this value.");
-static final Setting<Long> SNAPSHOT_BYTES = DECLARE.ofLong("metadata.log.max.record.bytes.between.snapshots", 20L << 20, atLeast(1)).doc(LOW, "The nodes of a cluster write a snapshot after this many bytes of metadata records, or after 20,000 entries. They then delete the metadata log before it.");
-public static final Setting<String> INTER_BROKER_LISTENER = DECLARE.ofString("inter.broker.listener.name", "").alias("security.inter.broker.protocol").doc("The name in listeners of the address at which other nodes reach this one; the same at all nodes. Empty means the first one. No other listener takes requests between nodes, unless authorizer.class.name is set: then each takes them from super users.");
-static final Setting<Integer> HEARTBEAT_MS = DECLARE.ofInt("broker.heartbeat.interval.ms", 500, atLeast(10)).doc("The pause between two heartbeats of a broker to the active controller.");
-static final Setting<Integer> SESSION_MS = DECLARE.ofInt("broker.session.timeout.ms", SESSION_TIMEOUT_MS, atLeast(100)).unlessGiven(ClusterSettings::defaultSessionTimeoutMs).doc("The active controller fences a broker, which loses its leaderships, after this long without a heartbeat. At least twice broker.heartbeat.interval.ms.");
-static final Setting<Boolean> CONTROLLED_SHUTDOWN = DECLARE.ofBoolean("controlled.shutdown.enable", true).doc("Whether a stopping broker first hands its leaderships to other brokers.");
+  static final Setting<List<String>> ROLES =
+      DECLARE
+          .ofList("process.roles", "broker,controller", ValidList.in(false, "broker", "controller"))
+          .doc(
+              HIGH,
+              "The node's roles. A broker holds partitions. A controller can become the active"
+                  + " controller, which decides for the cluster.");
+  static final Setting<List<String>> VOTERS =
+      DECLARE
+          .ofList("controller.quorum.voters", "")
+          .doc(
+              HIGH,
+              "The controllers of the cluster, as ID@host:port, one to five; the same at all nodes."
+                  + " Without it and controller.quorum.bootstrap.servers, this node is the whole"
+                  + " cluster. The port is for the cluster's metadata alone, and no Kafka client"
+                  + " can use it.");
+  static final Setting<List<String>> BOOTSTRAP_SERVERS =
+      DECLARE
+          .ofList("controller.quorum.bootstrap.servers", "")
+          .doc(
+              HIGH,
+              "The controllers as host:port, one to five, if controller.quorum.voters is empty."
+                  + " They become the voters of a new cluster. A node with both roles that names"
+                  + " only its own listener is the whole cluster, unless"
+                  + " controller.quorum.auto.join.enable is true.");
+  static final Setting<Boolean> AUTO_JOIN =
+      DECLARE
+          .ofBoolean("controller.quorum.auto.join.enable", false)
+          .doc(
+              LOW,
+              "Whether a controller with controller.quorum.bootstrap.servers becomes a voter by"
+                  + " itself once it has caught up.");
+  static final Setting<Integer> ELECTION_TIMEOUT_MS =
+      DECLARE
+          .ofInt("controller.quorum.election.timeout.ms", 300, atLeast(50))
+          .doc(
+              LOW,
+              "How long voters hear nothing from the active controller before they elect another."
+                  + " Each waits a random time of up to twice this value.");
+  static final Setting<Long> SNAPSHOT_BYTES =
+      DECLARE
+          .ofLong("metadata.log.max.record.bytes.between.snapshots", 20L << 20, atLeast(1))
+          .doc(
+              LOW,
+              "The nodes of a cluster write a snapshot after this many bytes of metadata records,"
+                  + " or after 20,000 entries. They then delete the metadata log before it.");
+  public static final Setting<String> INTER_BROKER_LISTENER =
+      DECLARE
+          .ofString("inter.broker.listener.name", "")
+          .alias("security.inter.broker.protocol")
+          .doc(
+              "The name in listeners of the address at which other nodes reach this one; the same"
+                  + " at all nodes. Empty means the first one. No other listener takes requests"
+                  + " between nodes, unless authorizer.class.name is set: then each takes them from"
+                  + " super users.");
+  static final Setting<Integer> HEARTBEAT_MS =
+      DECLARE
+          .ofInt("broker.heartbeat.interval.ms", 500, atLeast(10))
+          .doc("The pause between two heartbeats of a broker to the active controller.");
+  static final Setting<Integer> SESSION_MS =
+      DECLARE
+          .ofInt("broker.session.timeout.ms", SESSION_TIMEOUT_MS, atLeast(100))
+          .unlessGiven(ClusterSettings::defaultSessionTimeoutMs)
+          .doc(
+              "The active controller fences a broker, which loses its leaderships, after this long"
+                  + " without a heartbeat. At least twice broker.heartbeat.interval.ms.");
+  static final Setting<Boolean> CONTROLLED_SHUTDOWN =
+      DECLARE
+          .ofBoolean("controlled.shutdown.enable", true)
+          .doc("Whether a stopping broker first hands its leaderships to other brokers.");
 
-static final Declarations ALL = DECLARE.build(ClusterSettingsReader::check);
+  static final Declarations ALL = DECLARE.build(ClusterSettingsReader::check);
 
-/** Copies the lists. */
+  /** Copies the lists. */
   public ClusterSettings {
     voters = List.copyOf(voters);
     bootstrapServers = List.copyOf(bootstrapServers);
   }
 
   /** A file for Kafka may set a heartbeat interval that suits only Kafka's default timeout. */
-private static int defaultSessionTimeoutMs(Values values) {
-return 2L * values.get(HEARTBEAT_MS) > SESSION_TIMEOUT_MS ? KAFKAS_SESSION_TIMEOUT_MS : SESSION_TIMEOUT_MS;
-}
+  private static int defaultSessionTimeoutMs(Values values) {
+    return 2L * values.get(HEARTBEAT_MS) > SESSION_TIMEOUT_MS
+        ? KAFKAS_SESSION_TIMEOUT_MS
+        : SESSION_TIMEOUT_MS;
+  }
 
-/** A copy with another of the node's listeners for requests between nodes. */
-public ClusterSettings withInterBrokerListener(String listener) {
-return new ClusterSettings(isBroker, isController, voters, bootstrapServers, autoJoins, quorumListener, quorumAddress, listener, electionTimeoutMs, snapshotBytes, heartbeatIntervalMs, sessionTimeoutMs, controlledShutdown);
-}
+  /** A copy with another of the node's listeners for requests between nodes. */
+  public ClusterSettings withInterBrokerListener(String listener) {
+    return new ClusterSettings(
+        isBroker,
+        isController,
+        voters,
+        bootstrapServers,
+        autoJoins,
+        quorumListener,
+        quorumAddress,
+        listener,
+        electionTimeoutMs,
+        snapshotBytes,
+        heartbeatIntervalMs,
+        sessionTimeoutMs,
+        controlledShutdown);
+  }
 
-/** Whether there may be other nodes. */
+  /** Whether there may be other nodes. */
   public boolean hasQuorum() {
     return !voters.isEmpty() || !bootstrapServers.isEmpty();
   }
@@ -82,5 +157,4 @@ return new ClusterSettings(isBroker, isController, voters, bootstrapServers, aut
    * @param port 1 to 65535
    */
   public record Voter(int nodeId, String host, int port) {}
-
-  }
+}

@@ -32,23 +32,30 @@ final class ClusterSettingsReader {
 
   private final Values values;
   private final ListenerSettings listeners;
-  
+
   private final int nodeId;
 
   private ClusterSettingsReader(Values values, ListenerSettings listeners) {
     this.values = values;
     this.listeners = listeners;
-    
+
     nodeId = values.get(NodeSettings.NODE_ID);
   }
 
   static void check(SettingsReader reader) throws SettingsException {
-ListenerSettings listeners = reader.require(ListenerSettings.class);
-reader.requireValid(NodeSettings.NODE_ID, ROLES, VOTERS, BOOTSTRAP_SERVERS, INTER_BROKER_LISTENER, HEARTBEAT_MS, SESSION_MS);
-reader.keep(new ClusterSettingsReader(reader.values(), listeners).read());
-}
+    ListenerSettings listeners = reader.require(ListenerSettings.class);
+    reader.requireValid(
+        NodeSettings.NODE_ID,
+        ROLES,
+        VOTERS,
+        BOOTSTRAP_SERVERS,
+        INTER_BROKER_LISTENER,
+        HEARTBEAT_MS,
+        SESSION_MS);
+    reader.keep(new ClusterSettingsReader(reader.values(), listeners).read());
+  }
 
-private ClusterSettings read() throws SettingsException {
+  private ClusterSettings read() throws SettingsException {
     List<String> roles = values.get(ROLES);
     boolean isBroker = roles.contains("broker");
     boolean isController = roles.contains("controller");
@@ -74,14 +81,13 @@ private ClusterSettings read() throws SettingsException {
         quorumAddress,
         interBrokerListener(),
         values.get(ELECTION_TIMEOUT_MS),
-        Math.clamp(
-            values.get(SNAPSHOT_BYTES), 1, Integer.MAX_VALUE),
+        Math.clamp(values.get(SNAPSHOT_BYTES), 1, Integer.MAX_VALUE),
         values.get(HEARTBEAT_MS),
         sessionTimeoutMs(),
         values.get(CONTROLLED_SHUTDOWN));
-}
+  }
 
-private List<Voter> voters() throws SettingsException {
+  private List<Voter> voters() throws SettingsException {
     TreeMap<Integer, Voter> voters = new TreeMap<>();
     for (String text : values.get(VOTERS)) {
       Voter voter = voter(text);
@@ -143,7 +149,7 @@ private List<Voter> voters() throws SettingsException {
    * runs without Raft, as in earlier releases, which could not open its data otherwise.
    */
   private List<ListenerAddress> bootstrapServers(boolean hasBothRoles) throws SettingsException {
-    
+
     if (hasBothRoles
         && !values.get(AUTO_JOIN)
         && values.get(BOOTSTRAP_SERVERS).stream().allMatch(this::isOwn)) {
@@ -249,5 +255,4 @@ private List<Voter> voters() throws SettingsException {
     }
     return session;
   }
-
-  }
+}

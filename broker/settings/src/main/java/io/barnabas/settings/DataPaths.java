@@ -20,22 +20,41 @@ import java.util.Set;
 record DataPaths(List<Path> logDirs, Path metadataLogDir) {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-private static final Setting<List<String>> LOG_DIRS = DECLARE.ofList("log.dirs", "./data").alias("log.dir").doc(HIGH, "The data directories, one for each disk (JBOD). A new partition goes into the directory with the fewest partitions. A directory that fails takes only its own partitions offline.");
-static final Setting<List<String>> CORDONED = DECLARE.ofList("cordoned.log.dirs", "").live().doc("The data directories of log.dirs that take no new partitions; * means all. Their partitions stay, and can be moved away.");
-private static final Setting<String> METADATA_DIR = DECLARE.ofString("metadata.log.dir", "").doc(HIGH, "The directory of the cluster metadata. The node cannot run without it. Empty means the first of log.dirs.");
+  private static final Setting<List<String>> LOG_DIRS =
+      DECLARE
+          .ofList("log.dirs", "./data")
+          .alias("log.dir")
+          .doc(
+              HIGH,
+              "The data directories, one for each disk (JBOD). A new partition goes into the"
+                  + " directory with the fewest partitions. A directory that fails takes only its"
+                  + " own partitions offline.");
+  static final Setting<List<String>> CORDONED =
+      DECLARE
+          .ofList("cordoned.log.dirs", "")
+          .live()
+          .doc(
+              "The data directories of log.dirs that take no new partitions; * means all. Their"
+                  + " partitions stay, and can be moved away.");
+  private static final Setting<String> METADATA_DIR =
+      DECLARE
+          .ofString("metadata.log.dir", "")
+          .doc(
+              HIGH,
+              "The directory of the cluster metadata. The node cannot run without it. Empty means"
+                  + " the first of log.dirs.");
 
-static final Declarations ALL = DECLARE.build(reader -> reader.keep(read(reader.values())));
+  static final Declarations ALL = DECLARE.build(reader -> reader.keep(read(reader.values())));
 
-private static DataPaths read(Values values) throws SettingsException {
-List<Path> logDirs = paths(LOG_DIRS, values.get(LOG_DIRS));
-if (logDirs.isEmpty()) {
+  private static DataPaths read(Values values) throws SettingsException {
+    List<Path> logDirs = paths(LOG_DIRS, values.get(LOG_DIRS));
+    if (logDirs.isEmpty()) {
       throw new SettingsException("The setting log.dirs must name a directory.");
     }
     for (String each : values.get(CORDONED)) {
       if (logDirs.stream().noneMatch(directory -> isNamed(each, directory))) {
         throw new SettingsException(
-            "The setting %s names %s, which is not in log.dirs."
-                .formatted(CORDONED, each));
+            "The setting %s names %s, which is not in log.dirs.".formatted(CORDONED, each));
       }
     }
     return new DataPaths(logDirs, metadataLogDir(values.text(METADATA_DIR), logDirs));

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
-import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
@@ -56,7 +56,9 @@ public final class Declarations {
     return new Declarations(settings, checks);
   }
 
-  /** A validator of text, which throws {@link ConfigException}. The reference page shows the form. */
+  /**
+   * A validator of text, which throws {@link ConfigException}. The reference page shows the form.
+   */
   public static Validator like(String form, BiConsumer<String, String> check) {
     return LambdaValidator.with((name, value) -> check.accept(name, (String) value), () -> form);
   }
@@ -93,27 +95,36 @@ public final class Declarations {
 
     /** A 32-bit number. */
     public Setting.Builder<Integer> ofInt(String name, int byDefault, Validator validator) {
-      return of(name, Type.INT, byDefault, validator, value -> (Integer) value.orElseThrow());
+      return of(
+          name, ConfigDef.Type.INT, byDefault, validator, value -> (Integer) value.orElseThrow());
     }
 
     /** A 16-bit number. */
     public Setting.Builder<Integer> ofShort(String name, int byDefault, Validator validator) {
-      return of(name, Type.SHORT, (short) byDefault, validator, value -> ((Short) value.orElseThrow()).intValue());
+      return of(
+          name,
+          ConfigDef.Type.SHORT,
+          (short) byDefault,
+          validator,
+          value -> ((Short) value.orElseThrow()).intValue());
     }
 
     /** A 64-bit number. */
     public Setting.Builder<Long> ofLong(String name, long byDefault, Validator validator) {
-      return of(name, Type.LONG, byDefault, validator, value -> (Long) value.orElseThrow());
+      return of(
+          name, ConfigDef.Type.LONG, byDefault, validator, value -> (Long) value.orElseThrow());
     }
 
     /** A decimal number. */
     public Setting.Builder<Double> ofDouble(String name, double byDefault, Validator validator) {
-      return of(name, Type.DOUBLE, byDefault, validator, value -> (Double) value.orElseThrow());
+      return of(
+          name, ConfigDef.Type.DOUBLE, byDefault, validator, value -> (Double) value.orElseThrow());
     }
 
     /** A switch. */
     public Setting.Builder<Boolean> ofBoolean(String name, boolean byDefault) {
-      return of(name, Type.BOOLEAN, byDefault, null, value -> (Boolean) value.orElseThrow());
+      return of(
+          name, ConfigDef.Type.BOOLEAN, byDefault, null, value -> (Boolean) value.orElseThrow());
     }
 
     /** Any text, without the blanks around it. */
@@ -122,8 +133,10 @@ public final class Declarations {
     }
 
     /** Text of a certain form, without the blanks around it. */
-    public Setting.Builder<String> ofString(String name, String byDefault, @Nullable Validator validator) {
-      return of(name, Type.STRING, byDefault, validator, value -> (String) value.orElseThrow());
+    public Setting.Builder<String> ofString(
+        String name, String byDefault, @Nullable Validator validator) {
+      return of(
+          name, ConfigDef.Type.STRING, byDefault, validator, value -> (String) value.orElseThrow());
     }
 
     /** Any elements, with commas between them. */
@@ -132,28 +145,45 @@ public final class Declarations {
     }
 
     /** Certain elements, with commas between them. */
-    public Setting.Builder<List<String>> ofList(String name, String byDefault, @Nullable Validator validator) {
-      return of(name, Type.LIST, byDefault, validator,
-          value -> ((List<?>) value.orElseThrow()).stream().map(each -> each.toString().trim()).toList());
+    public Setting.Builder<List<String>> ofList(
+        String name, String byDefault, @Nullable Validator validator) {
+      return of(
+          name,
+          ConfigDef.Type.LIST,
+          byDefault,
+          validator,
+          value ->
+              ((List<?>) value.orElseThrow())
+                  .stream().map(each -> each.toString().trim()).toList());
     }
 
     /** A secret, which is never shown. */
     public Setting.Builder<Optional<Password>> ofPassword(String name) {
-      return withoutDefault(name, Type.PASSWORD, Password.class, null);
+      return of(
+          name, ConfigDef.Type.PASSWORD, null, null, value -> value.map(Password.class::cast));
     }
 
-    /**
-     * A setting that has no value unless it is given.
-     *
-     * @param javaType the class that Kafka parses the type to
-     */
-    public <T> Setting.Builder<Optional<T>> withoutDefault(
-        String name, Type type, Class<T> javaType, @Nullable Validator validator) {
-      return of(name, type, null, validator, value -> value.map(javaType::cast));
+    /** A 32-bit number that has no value unless it is given. */
+    public Setting.Builder<Optional<Integer>> optionalInt(String name, Validator validator) {
+      return of(name, ConfigDef.Type.INT, null, validator, value -> value.map(Integer.class::cast));
     }
 
-    <T> Setting.Builder<T> of(String name, Type type, @Nullable Object byDefault,
-        @Nullable Validator validator, Function<Optional<Object>, T> convert) {
+    /** A 64-bit number that has no value unless it is given. */
+    public Setting.Builder<Optional<Long>> optionalLong(String name, Validator validator) {
+      return of(name, ConfigDef.Type.LONG, null, validator, value -> value.map(Long.class::cast));
+    }
+
+    /** A switch that has no value unless it is given. */
+    public Setting.Builder<Optional<Boolean>> optionalBoolean(String name) {
+      return of(name, ConfigDef.Type.BOOLEAN, null, null, value -> value.map(Boolean.class::cast));
+    }
+
+    <T> Setting.Builder<T> of(
+        String name,
+        ConfigDef.Type type,
+        @Nullable Object byDefault,
+        @Nullable Validator validator,
+        Function<Optional<Object>, T> convert) {
       return new Setting.Builder<>(this, name, type, byDefault, validator, convert).per(scopes);
     }
 

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class GivenSettings {
   private static final String JAAS = "sasl.jaas.config";
-private static final String WITHOUT_MECHANISM =
+  private static final String WITHOUT_MECHANISM =
       "As in Apache Kafka, it must name the listener and the mechanism:"
           + " listener.name.NAME.MECHANISM.sasl.jaas.config, both in small letters.";
 
   private final SettingCatalog catalog;
-private final Map<String, String> given;
+  private final Map<String, String> given;
   private final Map<String, GivenSetting> sorted = new TreeMap<>();
   private final Map<String, String> own = new TreeMap<>();
   private final Map<String, String> kafkaOnly = new TreeMap<>();
@@ -33,7 +33,7 @@ private final Map<String, String> given;
   private final Map<String, String> written = new TreeMap<>();
 
   GivenSettings(SettingCatalog catalog, Map<String, String> given) {
-this.catalog = catalog;
+    this.catalog = catalog;
     this.given = new TreeMap<>(given);
     this.given.forEach((name, value) -> sorted.put(name, sort(name, value)));
   }
@@ -57,7 +57,8 @@ this.catalog = catalog;
   boolean isAnyWrong(List<Setting<?>> settings) {
     return sorted.values().stream()
         .filter(setting -> setting.use() == Use.WRONG)
-        .flatMap(setting -> catalog.find(catalog.ownName(setting.name())).stream()).anyMatch(settings::contains);
+        .flatMap(setting -> catalog.find(catalog.ownName(setting.name())).stream())
+        .anyMatch(settings::contains);
   }
 
   /**
@@ -114,23 +115,24 @@ this.catalog = catalog;
   }
 
   private GivenSetting sort(String name, String value) {
-Optional<ListenerSetting> ofListener = ListenerSetting.parse(catalog, name);
-if (ofListener.isPresent()) {
-// Apache Kafka ignores listener.name.INTERNAL.ssl.client.auth, but the file asks for it.
-return ofThisNode(name, name.toLowerCase(Locale.ROOT), value, ofListener.get().setting());
-}
-if (name.endsWith(JAAS)) {
-return new GivenSetting(name, Use.LEFT_OVER, WITHOUT_MECHANISM);
-}
-if (name.startsWith(NodeSettings.PROVIDERS.name() + ".")) {
-return new GivenSetting(name, Use.IN_USE, "");
-}
-Optional<Setting<?>> declared = catalog.find(catalog.ownName(name));
-if (declared.isPresent()) {
-return ofThisNode(name, declared.get().name(), value, declared.get());
-}
-String ofAll = BrokerSettings.withoutListener(name);
-    return catalog.kafkaOnly()
+    Optional<ListenerSetting> ofListener = ListenerSetting.parse(catalog, name);
+    if (ofListener.isPresent()) {
+      // Apache Kafka ignores listener.name.INTERNAL.ssl.client.auth, but the file asks for it.
+      return ofThisNode(name, name.toLowerCase(Locale.ROOT), value, ofListener.get().setting());
+    }
+    if (name.endsWith(JAAS)) {
+      return new GivenSetting(name, Use.LEFT_OVER, WITHOUT_MECHANISM);
+    }
+    if (name.startsWith(NodeSettings.PROVIDERS.name() + ".")) {
+      return new GivenSetting(name, Use.IN_USE, "");
+    }
+    Optional<Setting<?>> declared = catalog.find(catalog.ownName(name));
+    if (declared.isPresent()) {
+      return ofThisNode(name, declared.get().name(), value, declared.get());
+    }
+    String ofAll = BrokerSettings.withoutListener(name);
+    return catalog
+        .kafkaOnly()
         .section(ofAll)
         .map(section -> ofKafka(name, ofAll, value, section))
         .or(() -> OldNames.find(name, ofAll, value))
@@ -143,8 +145,8 @@ String ofAll = BrokerSettings.withoutListener(name);
           + " backslash.";
     }
     Set<String> known = new TreeSet<>();
-catalog.withKafkaOnly().forEach(setting -> known.add(setting.name()));
-return SimilarName.noSetting(name, known);
+    catalog.withKafkaOnly().forEach(setting -> known.add(setting.name()));
+    return SimilarName.noSetting(name, known);
   }
 
   private GivenSetting ofThisNode(String name, String here, String value, Setting<?> setting) {
@@ -190,5 +192,4 @@ return SimilarName.noSetting(name, known);
   private static GivenSetting wrong(String name, String sentence) {
     return new GivenSetting(name, Use.WRONG, sentence);
   }
-
-  }
+}

@@ -28,29 +28,34 @@ final class KafkaOnly {
       "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator";
 
   private final Map<String, Setting<?>> settings = new HashMap<>();
-private final Map<String, Section> sections = new HashMap<>();
-private final Declarations declarations;
+  private final Map<String, Section> sections = new HashMap<>();
+  private final Declarations declarations;
 
-/**
- * Settings about one thing.
- *
- * @param isReliedOn whether they switch on a feature that Barnabas lacks
- * @param sentence the remark for the operator
- * @param rows one for each setting
- */
-record Section(boolean isReliedOn, String sentence, String rows) {}
+  /**
+   * Settings about one thing.
+   *
+   * @param isReliedOn whether they switch on a feature that Barnabas lacks
+   * @param sentence the remark for the operator
+   * @param rows one for each setting
+   */
+  record Section(boolean isReliedOn, String sentence, String rows) {}
 
-/** Leaves out the names that a feature has declared. */
-KafkaOnly(Set<String> declared) {
-Declarations.Builder declare = new Declarations.Builder();
-for (Section section : KafkaRows.SECTIONS) {
-section.rows().lines().map(row -> row.trim().split("\\s+", -1)).filter(row -> !declared.contains(row[0])).forEach(row -> declare(declare, section, row));
-}
-declarations = declare.build();
-}
+  /** Leaves out the names that a feature has declared. */
+  KafkaOnly(Set<String> declared) {
+    Declarations.Builder declare = new Declarations.Builder();
+    for (Section section : KafkaRows.SECTIONS) {
+      section
+          .rows()
+          .lines()
+          .map(row -> row.trim().split("\\s+", -1))
+          .filter(row -> !declared.contains(row[0]))
+          .forEach(row -> declare(declare, section, row));
+    }
+    declarations = declare.build();
+  }
 
-private void declare(Declarations.Builder declare, Section section, String... row) {
-String name = row[0];
+  private void declare(Declarations.Builder declare, Section section, String... row) {
+    String name = row[0];
     boolean isClass = row[1].equals(ConfigDef.Type.CLASS.name());
     ConfigDef.Type type = isClass ? ConfigDef.Type.STRING : ConfigDef.Type.valueOf(row[1]);
     @Nullable String value =
@@ -62,18 +67,19 @@ String name = row[0];
     List<String> marks = List.of(row).subList(4, row.length);
     ConfigDef.Validator validator =
         section.isReliedOn() ? onlyDefault(type, value, section.sentence()) : bounds(row[3]);
-    Setting.Builder<Optional<Object>> setting = declare.of(name, type, value, validator, parsed -> parsed);
-if (marks.contains("hidden")) {
-setting.internal();
-}
-if (marks.contains("live")) {
-setting.live();
-}
-if (isClass) {
-setting.namesClass();
-}
-settings.put(name, setting.doc(LOW, section.sentence()));
-sections.put(name, section);
+    Setting.Builder<Optional<Object>> setting =
+        declare.of(name, type, value, validator, parsed -> parsed);
+    if (marks.contains("hidden")) {
+      setting.internal();
+    }
+    if (marks.contains("live")) {
+      setting.live();
+    }
+    if (isClass) {
+      setting.namesClass();
+    }
+    settings.put(name, setting.doc(LOW, section.sentence()));
+    sections.put(name, section);
   }
 
   private static ConfigDef.Validator bounds(String text) {
@@ -109,15 +115,15 @@ sections.put(name, section);
   }
 
   /** In the order of the sections. */
-Declarations declarations() {
-return declarations;
-}
+  Declarations declarations() {
+    return declarations;
+  }
 
-Optional<Setting<?>> find(String name) {
-return Optional.ofNullable(settings.get(name));
-}
+  Optional<Setting<?>> find(String name) {
+    return Optional.ofNullable(settings.get(name));
+  }
 
-/** The section of a setting; empty if it is not one of these settings. */
+  /** The section of a setting; empty if it is not one of these settings. */
   Optional<Section> section(String name) {
     return Optional.ofNullable(sections.get(name));
   }

@@ -225,35 +225,48 @@ final class KafkaRows {
       unstable.feature.versions.enable BOOLEAN false * hidden
       """;
 
-  static final List<Section> SECTIONS = List.of(new Section(false, "It changes nothing here.", TUNING),
-new Section(true, MissingFeatures.ACCESS,
-"""
-      principal.builder.class CLASS \
-          org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder * live
-      """),
-new Section(true, MissingFeatures.SASL,
-"""
-      sasl.oauthbearer.jwt.validator.class CLASS \
-          org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator *
-      """),
-new Section(true, MissingFeatures.QUOTAS, "client.quota.callback.class CLASS - *"),
-new Section(true, MissingFeatures.POLICIES,
-"""
-      alter.config.policy.class.name CLASS - *
-      create.topic.policy.class.name CLASS - *
-      """),
-new Section(true, MissingFeatures.METRICS,
-"""
-      kafka.metrics.reporters LIST "" *
-      metric.reporters LIST org.apache.kafka.common.metrics.JmxReporter * live
-      """),
-new Section(true, MissingFeatures.TIERS, "remote.log.storage.system.enable BOOLEAN false *"),
-new Section(true, MissingFeatures.CRYPTO,
-"""
-      security.providers STRING - *
-      ssl.engine.factory.class CLASS - * live
-      ssl.provider STRING - * live
-      """));
+  static final List<Section> SECTIONS =
+      List.of(
+          new Section(false, "It changes nothing here.", TUNING),
+          new Section(
+              true,
+              MissingFeatures.ACCESS,
+              """
+              principal.builder.class CLASS \
+                  org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder * live
+              """),
+          new Section(
+              true,
+              MissingFeatures.SASL,
+              """
+              sasl.oauthbearer.jwt.validator.class CLASS \
+                  org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator *
+              """),
+          new Section(true, MissingFeatures.QUOTAS, "client.quota.callback.class CLASS - *"),
+          new Section(
+              true,
+              MissingFeatures.POLICIES,
+              """
+              alter.config.policy.class.name CLASS - *
+              create.topic.policy.class.name CLASS - *
+              """),
+          new Section(
+              true,
+              MissingFeatures.METRICS,
+              """
+              kafka.metrics.reporters LIST "" *
+              metric.reporters LIST org.apache.kafka.common.metrics.JmxReporter * live
+              """),
+          new Section(
+              true, MissingFeatures.TIERS, "remote.log.storage.system.enable BOOLEAN false *"),
+          new Section(
+              true,
+              MissingFeatures.CRYPTO,
+              """
+              security.providers STRING - *
+              ssl.engine.factory.class CLASS - * live
+              ssl.provider STRING - * live
+              """));
 
-private KafkaRows() {}
+  private KafkaRows() {}
 }

@@ -26,10 +26,14 @@ record ListenerSetting(String listener, Setting<?> setting) {
       String rest = name.substring(dot + 1);
       Optional<Setting<?>> setting = catalog.find(rest).filter(one -> one.has(Scope.LISTENER));
       if (setting.isEmpty() && rest.contains(".")) {
-        setting = catalog.find(rest.substring(rest.indexOf('.') + 1)).filter(one -> one.has(Scope.MECHANISM));
+        setting =
+            catalog
+                .find(rest.substring(rest.indexOf('.') + 1))
+                .filter(one -> one.has(Scope.MECHANISM));
       }
       if (setting.isPresent()) {
-        return Optional.of(new ListenerSetting(name.substring(PREFIX.length(), dot), setting.get()));
+        return Optional.of(
+            new ListenerSetting(name.substring(PREFIX.length(), dot), setting.get()));
       }
       dot = name.indexOf('.', dot + 1);
     }

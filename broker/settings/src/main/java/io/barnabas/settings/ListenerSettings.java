@@ -39,24 +39,54 @@ public record ListenerSettings(
   private static final Set<String> SERVED = Set.of(PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL);
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-private static final Setting<List<String>> LISTENERS = DECLARE.ofList("listeners", "PLAINTEXT://127.0.0.1:9092").doc(HIGH, "Where the node listens, as NAME://host:port. No host means all addresses, port 0 any free port.");
-private static final Setting<List<String>> ADVERTISED = DECLARE.ofList("advertised.listeners", "").doc(HIGH, "Where clients are told to connect, for each name in listeners. Empty means as listeners.");
-private static final Setting<String> PROTOCOLS = DECLARE.ofString("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT").doc(LOW, "The security protocol of each listener name, as NAME:PROTOCOL. The protocols are PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL. The last two authenticate clients with SASL.");
-private static final Setting<List<String>> CONTROLLER_NAMES = DECLARE.ofList("controller.listener.names", "CONTROLLER").doc(HIGH, "The name of the controller listener, which carries the quorum and requests to controllers. A controller without it in listeners binds its address in controller.quorum.voters. A broker needs only its security protocol and credentials.");
+  private static final Setting<List<String>> LISTENERS =
+      DECLARE
+          .ofList("listeners", "PLAINTEXT://127.0.0.1:9092")
+          .doc(
+              HIGH,
+              "Where the node listens, as NAME://host:port. No host means all addresses, port 0 any"
+                  + " free port.");
+  private static final Setting<List<String>> ADVERTISED =
+      DECLARE
+          .ofList("advertised.listeners", "")
+          .doc(
+              HIGH,
+              "Where clients are told to connect, for each name in listeners. Empty means as"
+                  + " listeners.");
+  private static final Setting<String> PROTOCOLS =
+      DECLARE
+          .ofString(
+              "listener.security.protocol.map",
+              "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,"
+                  + "CONTROLLER:PLAINTEXT")
+          .doc(
+              LOW,
+              "The security protocol of each listener name, as NAME:PROTOCOL. The protocols are"
+                  + " PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL. The last two authenticate"
+                  + " clients with SASL.");
+  private static final Setting<List<String>> CONTROLLER_NAMES =
+      DECLARE
+          .ofList("controller.listener.names", "CONTROLLER")
+          .doc(
+              HIGH,
+              "The name of the controller listener, which carries the quorum and requests to"
+                  + " controllers. A controller without it in listeners binds its address in"
+                  + " controller.quorum.voters. A broker needs only its security protocol and"
+                  + " credentials.");
 
-static final Declarations ALL = DECLARE.build(ListenerSettings::check);
+  static final Declarations ALL = DECLARE.build(ListenerSettings::check);
 
-private static void check(SettingsReader reader) throws SettingsException {
-reader.requireValid(LISTENERS, ADVERTISED, PROTOCOLS, CONTROLLER_NAMES);
-ListenerSettings listeners = read(reader.values());
-reader.keep(listeners);
-reader.passOver(listeners);
-}
+  private static void check(SettingsReader reader) throws SettingsException {
+    reader.requireValid(LISTENERS, ADVERTISED, PROTOCOLS, CONTROLLER_NAMES);
+    ListenerSettings listeners = read(reader.values());
+    reader.keep(listeners);
+    reader.passOver(listeners);
+  }
 
-private static ListenerSettings read(Values values) throws SettingsException {
-List<ListenerAddress> all = addresses(values, LISTENERS);
-List<ListenerAddress> told = addresses(values, ADVERTISED);
-List<String> quorumNames = quorumNames(values);
+  private static ListenerSettings read(Values values) throws SettingsException {
+    List<ListenerAddress> all = addresses(values, LISTENERS);
+    List<ListenerAddress> told = addresses(values, ADVERTISED);
+    List<String> quorumNames = quorumNames(values);
     String quorumName = quorumNames.getFirst();
     List<ListenerAddress> listeners = without(quorumNames, all);
     ListenerSettings settings =

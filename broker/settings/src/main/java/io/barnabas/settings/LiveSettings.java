@@ -126,10 +126,11 @@ public final class LiveSettings {
    */
   public List<Value> valuesForTopic(String topicSetting, ClusterImage image) {
     List<Value> values = new ArrayList<>();
-    for (Setting<?> setting : atStart.catalog().byTopicSetting().getOrDefault(topicSetting, List.of())) {
-values.addAll(values(atStart.descriptions().of(setting), image));
-}
-return values;
+    for (Setting<?> setting :
+        atStart.catalog().byTopicSetting().getOrDefault(topicSetting, List.of())) {
+      values.addAll(values(atStart.descriptions().of(setting), image));
+    }
+    return values;
   }
 
   /** The settings that the node was started with. */

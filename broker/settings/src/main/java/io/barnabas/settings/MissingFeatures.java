@@ -4,13 +4,13 @@ package io.barnabas.settings;
 public final class MissingFeatures {
   static final String ACCESS =
       "No other classes are loaded: authorizer.class.name switches ACLs on.";
-  
-/** The mechanisms and classes of SASL. */
-public static final String SASL =
-      "Clients authenticate with SASL PLAIN, SCRAM and OAUTHBEARER, nodes with PLAIN and SCRAM: there are"
-          + " no Kerberos and no classes of your own.";
-  
-static final String QUOTAS = "The quotas that 'barnabas quotas' sets are enforced, no others.";
+
+  /** The mechanisms and classes of SASL. */
+  public static final String SASL =
+      "Clients authenticate with SASL PLAIN, SCRAM and OAUTHBEARER, nodes with PLAIN and SCRAM:"
+          + " there are no Kerberos and no classes of your own.";
+
+  static final String QUOTAS = "The quotas that 'barnabas quotas' sets are enforced, no others.";
   static final String POLICIES =
       "No other classes are loaded: no policy would check the topics and settings of clients.";
   static final String METRICS =

@@ -10,8 +10,16 @@ import io.barnabas.metadata.config.ClusterDefaults;
 public final class NewTopicSettings {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-public static final Setting<Integer> PARTITIONS = DECLARE.ofInt("num.partitions", 1, atLeast(1)).doc("The partitions of a topic that is created without a count.");
-public static final Setting<Integer> REPLICATION_FACTOR = DECLARE.ofInt("default.replication.factor", 1, between(1, Short.MAX_VALUE)).doc("The replicas of a topic that is created without a count. If it is not given, 3 in a cluster of three brokers or more.");
+  public static final Setting<Integer> PARTITIONS =
+      DECLARE
+          .ofInt("num.partitions", 1, atLeast(1))
+          .doc("The partitions of a topic that is created without a count.");
+  public static final Setting<Integer> REPLICATION_FACTOR =
+      DECLARE
+          .ofInt("default.replication.factor", 1, between(1, Short.MAX_VALUE))
+          .doc(
+              "The replicas of a topic that is created without a count. If it is not given, 3 in a"
+                  + " cluster of three brokers or more.");
 
   static final Declarations ALL = DECLARE.build();
 
@@ -19,6 +27,9 @@ public static final Setting<Integer> REPLICATION_FACTOR = DECLARE.ofInt("default
 
   /** The given value of a replication factor, or else one that suits the size of the cluster. */
   public static int replicas(NodeSettings settings, Setting<Integer> factor, ClusterImage image) {
-    return settings.values().ifGiven(factor).orElseGet(() -> ClusterDefaults.replicationFactor(image));
+    return settings
+        .values()
+        .ifGiven(factor)
+        .orElseGet(() -> ClusterDefaults.replicationFactor(image));
   }
 }

@@ -18,10 +18,31 @@ import org.apache.kafka.common.config.types.Password;
 public final class NodeSettings {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-static final Setting<List<String>> PROVIDERS = DECLARE.ofList("config.providers", "").doc(LOW, "The names of providers, which supply values from files or the environment. With config.providers=file and config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider, ${file:/run/secrets.properties:admin} stands for the value admin in that file. DirectoryConfigProvider takes a whole file, EnvVarConfigProvider a variable of the environment.");
-static final Setting<Integer> NODE_ID = DECLARE.ofInt("node.id", 1, atLeast(0)).alias("broker.id").doc(HIGH, "The id of this node.");
-private static final Setting<String> CLUSTER_ID = DECLARE.ofString("cluster.id", "").doc(HIGH, "The cluster that this node belongs to. Empty means the cluster of its data directory, or a new cluster if the directory is empty.");
-private static final Setting<String> RACK = DECLARE.ofString("broker.rack", "").doc("The rack of this node; empty if that does not matter.");
+  static final Setting<List<String>> PROVIDERS =
+      DECLARE
+          .ofList("config.providers", "")
+          .doc(
+              LOW,
+              "The names of providers, which supply values from files or the environment. With"
+                  + " config.providers=file and"
+                  + " config.providers.file.class="
+                  + "org.apache.kafka.common.config.provider.FileConfigProvider,"
+                  + " ${file:/run/secrets.properties:admin} stands for the value admin in that"
+                  + " file. DirectoryConfigProvider takes a whole file, EnvVarConfigProvider a"
+                  + " variable of the environment.");
+  static final Setting<Integer> NODE_ID =
+      DECLARE.ofInt("node.id", 1, atLeast(0)).alias("broker.id").doc(HIGH, "The id of this node.");
+  private static final Setting<String> CLUSTER_ID =
+      DECLARE
+          .ofString("cluster.id", "")
+          .doc(
+              HIGH,
+              "The cluster that this node belongs to. Empty means the cluster of its data"
+                  + " directory, or a new cluster if the directory is empty.");
+  private static final Setting<String> RACK =
+      DECLARE
+          .ofString("broker.rack", "")
+          .doc("The rack of this node; empty if that does not matter.");
 
   static final Declarations ALL = DECLARE.build();
 
@@ -32,7 +53,8 @@ private static final Setting<String> RACK = DECLARE.ofString("broker.rack", "").
   private final Map<Class<?>, Object> parts;
   private final int nodeId;
 
-  NodeSettings(SettingCatalog catalog, GivenSettings given, Values values, Map<Class<?>, Object> parts) {
+  NodeSettings(
+      SettingCatalog catalog, GivenSettings given, Values values, Map<Class<?>, Object> parts) {
     this.catalog = catalog;
     this.values = values;
     this.parts = Map.copyOf(parts);
@@ -119,16 +141,25 @@ private static final Setting<String> RACK = DECLARE.ofString("broker.rack", "").
   /** The values of topics' settings where neither a topic nor the cluster has its own. */
   public Map<String, String> topicDefaults() {
     Map<String, String> defaults = new TreeMap<>();
-    catalog.byTopicSetting().forEach((name, settings) -> settings.forEach(
-        setting -> forTopics(setting).ifPresent(value -> defaults.putIfAbsent(name, value))));
+    catalog
+        .byTopicSetting()
+        .forEach(
+            (name, settings) ->
+                settings.forEach(
+                    setting ->
+                        forTopics(setting).ifPresent(value -> defaults.putIfAbsent(name, value))));
     return defaults;
   }
 
   private Optional<String> forTopics(Setting<?> setting) {
     Optional<TimeUnit> unit = setting.topicDefault().orElseThrow().unit();
-    return values.parsed(setting).map(value -> unit.isPresent() && value instanceof Number time
-        ? Long.toString(Math.max(-1, unit.get().toMillis(time.longValue())))
-        : Values.string(value));
+    return values
+        .parsed(setting)
+        .map(
+            value ->
+                unit.isPresent() && value instanceof Number time
+                    ? Long.toString(Math.max(-1, unit.get().toMillis(time.longValue())))
+                    : Values.string(value));
   }
 
   /** A copy of these settings with some values replaced. */

@@ -13,7 +13,6 @@ import java.util.function.LongUnaryOperator;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigDef.Importance;
-import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,9 @@ public final class Setting<T> {
   public enum Scope {
     /** For one listener, as {@code listener.name.LISTENER.setting}. */
     LISTENER,
-    /** For one SASL mechanism of a listener, as {@code listener.name.LISTENER.MECHANISM.setting}. */
+    /**
+     * For one SASL mechanism of a listener, as {@code listener.name.LISTENER.MECHANISM.setting}.
+     */
     MECHANISM
   }
 
@@ -40,7 +41,7 @@ public final class Setting<T> {
   record TopicDefault(String name, Optional<TimeUnit> unit) {}
 
   private final ConfigKey key;
-  private final Type shownType;
+  private final ConfigDef.Type shownType;
   private final Function<Optional<Object>, T> convert;
   private final boolean isLive;
   private final Set<Scope> scopes;
@@ -51,7 +52,7 @@ public final class Setting<T> {
 
   private Setting(Builder<T> from, ConfigKey key) {
     this.key = key;
-    shownType = from.namesClass ? Type.CLASS : key.type;
+    shownType = from.namesClass ? ConfigDef.Type.CLASS : key.type;
     convert = from.convert;
     isLive = from.isLive;
     scopes = Set.copyOf(from.scopes);
@@ -85,7 +86,7 @@ public final class Setting<T> {
     return key;
   }
 
-  Type shownType() {
+  ConfigDef.Type shownType() {
     return shownType;
   }
 
@@ -142,14 +143,14 @@ public final class Setting<T> {
 
   /** A remark on a likely typo in a value. Passwords get none. */
   Optional<String> typo(String value) {
-    return key.type == Type.PASSWORD ? Optional.empty() : ValueTypos.in(key.name, value);
+    return key.type == ConfigDef.Type.PASSWORD ? Optional.empty() : ValueTypos.in(key.name, value);
   }
 
   /** A declaration under way. {@link #doc} completes it. */
   public static final class Builder<T> {
     private final Declarations.Builder owner;
     private final String name;
-    private final Type type;
+    private final ConfigDef.Type type;
     private final @Nullable Object defaultValue;
     private final @Nullable Validator validator;
     private final Function<Optional<Object>, T> convert;
@@ -162,8 +163,13 @@ public final class Setting<T> {
     private Optional<LongUnaryOperator> nearest = Optional.empty();
     private Optional<Function<Values, T>> computedDefault = Optional.empty();
 
-    Builder(Declarations.Builder owner, String name, Type type, @Nullable Object defaultValue,
-        @Nullable Validator validator, Function<Optional<Object>, T> convert) {
+    Builder(
+        Declarations.Builder owner,
+        String name,
+        ConfigDef.Type type,
+        @Nullable Object defaultValue,
+        @Nullable Validator validator,
+        Function<Optional<Object>, T> convert) {
       this.owner = owner;
       this.name = name;
       this.type = type;

@@ -41,8 +41,10 @@ public final class SettingCatalog {
       definitions.define(setting.key());
       byName.put(setting.name(), setting);
       setting.alias().ifPresent(alias -> byAlias.put(alias, setting));
-      setting.topicDefault()
-          .ifPresent(of -> byTopicSetting.computeIfAbsent(of.name(), _ -> new ArrayList<>()).add(setting));
+      setting
+          .topicDefault()
+          .ifPresent(
+              of -> byTopicSetting.computeIfAbsent(of.name(), _ -> new ArrayList<>()).add(setting));
       if (setting.isLive()) {
         live.add(setting.name());
       }
@@ -52,8 +54,13 @@ public final class SettingCatalog {
   /** The settings of every node, and those of these features. */
   public static SettingCatalog of(Declarations... features) {
     return new SettingCatalog(
-        Declarations.of(NodeSettings.ALL, ListenerSettings.ALL, ClusterSettings.ALL, DataPaths.ALL,
-            NewTopicSettings.ALL, Declarations.of(features)));
+        Declarations.of(
+            NodeSettings.ALL,
+            ListenerSettings.ALL,
+            ClusterSettings.ALL,
+            DataPaths.ALL,
+            NewTopicSettings.ALL,
+            Declarations.of(features)));
   }
 
   /** This catalog with the settings of one more feature. */

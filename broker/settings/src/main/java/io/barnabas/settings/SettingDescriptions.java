@@ -53,7 +53,8 @@ public final class SettingDescriptions {
 
   /** The setting of this name. */
   public Optional<Description> find(String name) {
-    return catalog.find(name)
+    return catalog
+        .find(name)
         .map(this::of)
         .or(() -> Optional.ofNullable(catalog.byAlias().get(name)).map(own -> ofAlias(name, own)))
         .or(() -> ofListener(name))
@@ -70,9 +71,12 @@ public final class SettingDescriptions {
     Optional<String> value =
         setting.equals(ClusterSettings.INTER_BROKER_LISTENER)
             ? Optional.ofNullable(
-                node.part(ListenerSettings.class).protocols().get(node.cluster().interBrokerListener()))
+                node.part(ListenerSettings.class)
+                    .protocols()
+                    .get(node.cluster().interBrokerListener()))
             : same.value();
-    return new Description(alias, value, value, same.isGiven(), same.type(), "Another name of " + setting + ".");
+    return new Description(
+        alias, value, value, same.isGiven(), same.type(), "Another name of " + setting + ".");
   }
 
   /** Such a setting exists only if it was given. */
@@ -80,9 +84,14 @@ public final class SettingDescriptions {
     return ListenerSetting.parse(catalog, name)
         .filter(_ -> values.givenText(name).isPresent())
         .map(parsed -> of(parsed.setting()))
-        .map(general -> new Description(
+        .map(
+            general ->
+                new Description(
                     name,
-                    values.givenText(name).filter(_ -> general.type() != ConfigDef.Type.PASSWORD).map(String::trim),
+                    values
+                        .givenText(name)
+                        .filter(_ -> general.type() != ConfigDef.Type.PASSWORD)
+                        .map(String::trim),
                     Optional.empty(),
                     true,
                     general.type(),
@@ -92,7 +101,8 @@ public final class SettingDescriptions {
   private Description ofKafka(Setting<?> setting) {
     ConfigKey key = setting.key();
     String given = kafkaOnly.get(key.name);
-    Object value = given == null ? key.defaultValue : ConfigDef.parseType(key.name, given, key.type);
+    Object value =
+        given == null ? key.defaultValue : ConfigDef.parseType(key.name, given, key.type);
     return shown(setting, Optional.ofNullable(value), given != null);
   }
 

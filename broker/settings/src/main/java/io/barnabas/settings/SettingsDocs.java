@@ -72,33 +72,41 @@ public final class SettingsDocs {
 
   /** All settings with meaning, default and bounds, as Markdown, the important ones first. */
   public static String reference(SettingCatalog catalog) {
-return HEAD
-+ table(NODE_COLUMNS, catalog.definitions(), key -> catalog.isChangeable(key.name) ? "cluster-wide | " : "read-only | ")
-+ TOPICS
-+ table(TOPIC_COLUMNS, TopicSettings.definitions(), key -> "")
-+ ofKafkaAlone(catalog.kafkaOnly());
-}
+    return HEAD
+        + table(
+            NODE_COLUMNS,
+            catalog.definitions(),
+            key -> catalog.isChangeable(key.name) ? "cluster-wide | " : "read-only | ")
+        + TOPICS
+        + table(TOPIC_COLUMNS, TopicSettings.definitions(), key -> "")
+        + ofKafkaAlone(catalog.kafkaOnly());
+  }
 
-private static String ofKafkaAlone(KafkaOnly others) {
-Map<KafkaOnly.Section, StringJoiner> names = new LinkedHashMap<>();
-for (Setting<?> setting : others.declarations().settings()) {
-if (!setting.key().internalConfig) {
-names.computeIfAbsent(others.section(setting.name()).orElseThrow(), _ -> new StringJoiner(", ")).add("`" + setting + "`");
-}
-}
-StringBuilder tuning = new StringBuilder("A node takes these settings, and they change nothing: ");
-StringBuilder reliedOn = new StringBuilder(RELIED_ON);
-names.forEach((section, some) -> {
-if (section.isReliedOn()) {
-reliedOn.append("| %s | %s |\n".formatted(some, section.sentence()));
-} else {
-tuning.append(some);
-}
-});
-return KAFKAS + tuning + ".\n\n" + reliedOn;
-}
+  private static String ofKafkaAlone(KafkaOnly others) {
+    Map<KafkaOnly.Section, StringJoiner> names = new LinkedHashMap<>();
+    for (Setting<?> setting : others.declarations().settings()) {
+      if (!setting.key().internalConfig) {
+        names
+            .computeIfAbsent(
+                others.section(setting.name()).orElseThrow(), _ -> new StringJoiner(", "))
+            .add("`" + setting + "`");
+      }
+    }
+    StringBuilder tuning =
+        new StringBuilder("A node takes these settings, and they change nothing: ");
+    StringBuilder reliedOn = new StringBuilder(RELIED_ON);
+    names.forEach(
+        (section, some) -> {
+          if (section.isReliedOn()) {
+            reliedOn.append("| %s | %s |\n".formatted(some, section.sentence()));
+          } else {
+            tuning.append(some);
+          }
+        });
+    return KAFKAS + tuning + ".\n\n" + reliedOn;
+  }
 
-private static String table(
+  private static String table(
       String columns, ConfigDef definitions, Function<ConfigKey, String> more) {
     List<ConfigKey> keys =
         definitions.configKeys().values().stream()

@@ -22,12 +22,14 @@ public class SettingsException extends Exception {
   }
 
   /** Rewords a message of Kafka's library: "setting" for "configuration", and a full stop. */
-static String sentence(Exception refusal) {
-String sentence = String.valueOf(refusal.getMessage()).replaceFirst(" for configuration ", " for the setting ");
-return sentence.endsWith(".") ? sentence : sentence + ".";
-}
+  static String sentence(Exception refusal) {
+    String sentence =
+        String.valueOf(refusal.getMessage())
+            .replaceFirst(" for configuration ", " for the setting ");
+    return sentence.endsWith(".") ? sentence : sentence + ".";
+  }
 
-/** The refused settings; empty if only a sentence is known. */
+  /** The refused settings; empty if only a sentence is known. */
   public List<GivenSetting> refused() {
     return refused;
   }

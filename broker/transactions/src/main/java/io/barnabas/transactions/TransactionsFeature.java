@@ -129,13 +129,15 @@ public final class TransactionsFeature implements Feature {
     configs.put("unclean.leader.election.enable", "false");
     configs.put("segment.bytes", Integer.toString(settings.get(TransactionSettings.SEGMENT_BYTES)));
     settings
-        .values().ifGiven(TransactionSettings.MIN_ISR)
+        .values()
+        .ifGiven(TransactionSettings.MIN_ISR)
         .ifPresent(count -> configs.put("min.insync.replicas", Integer.toString(count)));
     return List.of(
         new InternalTopic(
             TransactionTopic.NAME,
             settings.get(TransactionSettings.PARTITIONS),
-            image -> NewTopicSettings.replicas(settings, TransactionSettings.REPLICATION_FACTOR, image),
+            image ->
+                NewTopicSettings.replicas(settings, TransactionSettings.REPLICATION_FACTOR, image),
             configs,
             TransactionTopic::isInTheWay));
   }

@@ -123,7 +123,9 @@ class TransactionHandlersTest {
 
   private static Coordinator<GroupsState, GroupCommand> groups(DataNode node)
       throws SettingsException {
-    NodeSettings settings = SettingCatalog.of(TransactionSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
+    NodeSettings settings =
+        SettingCatalog.of(TransactionSettings.ALL)
+            .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     return GroupCoordination.of(node.world, settings, node.replicas);
   }
 
@@ -428,7 +430,8 @@ class TransactionHandlersTest {
 
   @Test
   void offsetsOfATransactionCountWhenItsMarkerIsWritten() {
-    ControlNode.run(SettingCatalog.of(TransactionSettings.ALL), 
+    ControlNode.run(
+        SettingCatalog.of(TransactionSettings.ALL),
         control ->
             with(
                 control.world(),

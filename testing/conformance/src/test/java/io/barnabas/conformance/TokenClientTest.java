@@ -46,7 +46,7 @@ class TokenClientTest {
   private NodeSettings settings() throws Exception {
     Map<String, String> given = new HashMap<>();
     given.put("listeners", "SASL_PLAINTEXT://127.0.0.1:0");
-    
+
     given.put("log.dirs", directory.resolve("data").toString());
     given.put("sasl.enabled.mechanisms", "OAUTHBEARER");
     given.put("listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config", MODULE);

@@ -1,14 +1,13 @@
 package io.barnabas.cli.config;
 
-import io.barnabas.console.ConsoleSettings;
 import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.cli.options.PropertiesFile.Entry;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.settings.GivenSetting;
 import io.barnabas.settings.GivenSetting.Use;
-import io.barnabas.settings.NodeSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.barnabas.cli.config;
 
-import io.barnabas.console.ConsoleSettings;
 import io.barnabas.admin.AdminException;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.cli.options.PropertiesFile.Entry;
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.settings.GivenSetting;
 import io.barnabas.settings.GivenSetting.Use;
 import io.barnabas.settings.NodeSettings;
@@ -123,7 +123,9 @@ public final class StartSettings {
             .sorted(Comparator.comparingInt(one -> lines.getOrDefault(one.name(), 0)))
             .collect(
                 Collectors.partitioningBy(
-                    one -> ConsoleSettings.CATALOG.shownName(one.name()).equals(one.name()) || !lines.containsKey(one.name())));
+                    one ->
+                        ConsoleSettings.CATALOG.shownName(one.name()).equals(one.name())
+                            || !lines.containsKey(one.name())));
     String named =
         isShown.getOrDefault(true, List.of()).stream()
             .map(one -> " " + place(one.name()) + one.sentence())

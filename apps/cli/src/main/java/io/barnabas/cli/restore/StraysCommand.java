@@ -1,9 +1,9 @@
 package io.barnabas.cli.restore;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.api.StartupException;
 import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.text.Table;
-import io.barnabas.server.StartupException;
 import io.barnabas.server.StrayRecovery;
 import io.barnabas.world.real.RealWorld;
 import java.nio.file.Path;

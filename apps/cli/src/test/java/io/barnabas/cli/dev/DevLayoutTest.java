@@ -1,11 +1,11 @@
 package io.barnabas.cli.dev;
 
-import io.barnabas.console.ConsoleSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.options.PropertiesFile;
+import io.barnabas.console.ConsoleSettings;
 import io.barnabas.settings.NodeSettings;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -46,7 +46,8 @@ class DevLayoutTest {
       assertThat(settings.cluster().voters()).hasSize(3);
       assertThat(settings.cluster().quorumListener().orElseThrow().port())
           .isEqualTo(20_002 + member.id());
-      assertThat(ConsoleSettings.listener(settings).orElseThrow().port()).isEqualTo(20_005 + member.id());
+      assertThat(ConsoleSettings.listener(settings).orElseThrow().port())
+          .isEqualTo(20_005 + member.id());
       assertThat(settings.topicDefaults()).containsEntry("min.insync.replicas", "2");
       directories.add(settings.metadataLogDir());
     }

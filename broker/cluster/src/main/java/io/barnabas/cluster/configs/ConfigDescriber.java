@@ -107,7 +107,9 @@ public final class ConfigDescriber {
 
   /** Only the settings that were changed for all nodes while they ran. */
   List<DescribeConfigsResourceResult> allNodes() {
-    return settings.atStart().descriptions().all().stream().flatMap(s -> changedForAll(s).stream()).toList();
+    return settings.atStart().descriptions().all().stream()
+        .flatMap(s -> changedForAll(s).stream())
+        .toList();
   }
 
   private Optional<DescribeConfigsResourceResult> changedForAll(Description setting) {
@@ -155,7 +157,8 @@ public final class ConfigDescriber {
     String name = GroupSettings.brokerSynonym(key.name);
     return settings
         .atStart()
-        .descriptions().find(name)
+        .descriptions()
+        .find(name)
         .map(
             setting ->
                 settings.values(setting, image).stream().map(ConfigDescriber::synonym).toList())

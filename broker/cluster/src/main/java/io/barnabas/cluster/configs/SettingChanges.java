@@ -133,7 +133,10 @@ record SettingChanges(Supplier<ClusterImage> newest, NodeSettings node) implemen
   }
 
   private boolean isKnownAsPublic(String name) {
-    return node.descriptions().find(name).filter(each -> each.type() != ConfigDef.Type.PASSWORD).isPresent();
+    return node.descriptions()
+        .find(name)
+        .filter(each -> each.type() != ConfigDef.Type.PASSWORD)
+        .isPresent();
   }
 
   private static Optional<String> value(ClusterImage image, ConfigResource resource, Op op) {

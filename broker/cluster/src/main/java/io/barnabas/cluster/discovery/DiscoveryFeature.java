@@ -15,12 +15,16 @@ import java.util.function.Supplier;
 public record DiscoveryFeature(
     NodeSettings settings, Supplier<ClusterImage> images, Replicas replicas, InternalClient client)
     implements Feature {
-private static final Declarations.Builder DECLARE = new Declarations.Builder();
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-static final Setting<Boolean> AUTO_CREATE_TOPICS = DECLARE.ofBoolean("auto.create.topics.enable", true).doc("Create a missing topic when a client asks for it.");
+  static final Setting<Boolean> AUTO_CREATE_TOPICS =
+      DECLARE
+          .ofBoolean("auto.create.topics.enable", true)
+          .doc("Create a missing topic when a client asks for it.");
 
-/** For the node's catalog. */
-public static final Declarations SETTINGS = DECLARE.build();
+  /** For the node's catalog. */
+  public static final Declarations SETTINGS = DECLARE.build();
+
   @Override
   public List<Route<?>> routes() {
     // A node that stands aside as a leader hides itself. Otherwise its clients would keep asking

@@ -123,7 +123,8 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
           .forEach(topic -> answer.mustAdd(found(topic, shown)));
       return;
     }
-    boolean creates = request.allowAutoTopicCreation() && settings.get(DiscoveryFeature.AUTO_CREATE_TOPICS);
+    boolean creates =
+        request.allowAutoTopicCreation() && settings.get(DiscoveryFeature.AUTO_CREATE_TOPICS);
     for (Object key : keys(asked)) {
       answer.mustAdd(
           key instanceof Uuid id ? byId(id, shown) : byName((String) key, shown, creates, call));

@@ -31,13 +31,24 @@ public record PartitionsFeature(
     MetadataWriter writer,
     Optional<ReplicaEndOffsets> replicaEnds)
     implements Feature {
-private static final Declarations.Builder DECLARE = new Declarations.Builder();
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-private static final Setting<Boolean> AUTO_REBALANCE = DECLARE.ofBoolean("auto.leader.rebalance.enable", true).doc("Whether a partition's preferred replica automatically leads again once it is back in the ISR.");
-private static final Setting<Long> CHECK_SECONDS = DECLARE.ofLong("leader.imbalance.check.interval.seconds", 300, atLeast(1)).doc("How often the active controller looks for partitions that their preferred replica does not lead.");
+  private static final Setting<Boolean> AUTO_REBALANCE =
+      DECLARE
+          .ofBoolean("auto.leader.rebalance.enable", true)
+          .doc(
+              "Whether a partition's preferred replica automatically leads again once it is back in"
+                  + " the ISR.");
+  private static final Setting<Long> CHECK_SECONDS =
+      DECLARE
+          .ofLong("leader.imbalance.check.interval.seconds", 300, atLeast(1))
+          .doc(
+              "How often the active controller looks for partitions that their preferred replica"
+                  + " does not lead.");
 
-/** For the node's catalog. */
-public static final Declarations SETTINGS = DECLARE.build();
+  /** For the node's catalog. */
+  public static final Declarations SETTINGS = DECLARE.build();
+
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new PartitionChanges();
@@ -54,8 +65,9 @@ public static final Declarations SETTINGS = DECLARE.build();
   @Override
   public void startTasks(Lifecycle lifecycle) {
     if (settings.get(AUTO_REBALANCE) && settings.cluster().hasQuorum()) {
-Duration interval = Duration.ofSeconds(settings.get(CHECK_SECONDS));
-lifecycle.add("The preferred leader election", PreferredLeaders.start(world, controller, interval));
-}
-}
+      Duration interval = Duration.ofSeconds(settings.get(CHECK_SECONDS));
+      lifecycle.add(
+          "The preferred leader election", PreferredLeaders.start(world, controller, interval));
+    }
+  }
 }

@@ -27,12 +27,20 @@ import org.apache.kafka.common.message.DescribeQuorumRequestData;
 public record QuorumFeature(
     World world, NodeSettings settings, Controller controller, Optional<MembershipRequests> members)
     implements Feature {
-private static final Declarations.Builder DECLARE = new Declarations.Builder();
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-private static final Setting<Long> UPGRADE_DELAY_MS = DECLARE.ofLong("barnabas.version.raise.delay.ms", 86_400_000, atLeast(-1)).doc("After a rolling upgrade, how long all nodes must have run the new release before the cluster raises barnabas.version. Until then nodes can go back to the previous release. -1 leaves it to `barnabas cluster features`. The time begins again when another controller becomes active.");
+  private static final Setting<Long> UPGRADE_DELAY_MS =
+      DECLARE
+          .ofLong("barnabas.version.raise.delay.ms", 86_400_000, atLeast(-1))
+          .doc(
+              "After a rolling upgrade, how long all nodes must have run the new release before the"
+                  + " cluster raises barnabas.version. Until then nodes can go back to the previous"
+                  + " release. -1 leaves it to `barnabas cluster features`. The time begins again"
+                  + " when another controller becomes active.");
 
-/** For the node's catalog. */
-public static final Declarations SETTINGS = DECLARE.build();
+  /** For the node's catalog. */
+  public static final Declarations SETTINGS = DECLARE.build();
+
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new QuorumChanges();
@@ -67,8 +75,8 @@ public static final Declarations SETTINGS = DECLARE.build();
   @Override
   public void startTasks(Lifecycle lifecycle) {
     long delayMs = settings.get(UPGRADE_DELAY_MS);
-if (delayMs >= 0) {
-controller.upgrade().start(Duration.ofMillis(delayMs));
-}
+    if (delayMs >= 0) {
+      controller.upgrade().start(Duration.ofMillis(delayMs));
+    }
   }
 }

@@ -25,12 +25,19 @@ public record TelemetryFeature(
     Supplier<ClusterImage> images,
     Optional<ClientMetricsReceiver> receiver)
     implements Feature {
-private static final Declarations.Builder DECLARE = new Declarations.Builder();
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-static final Setting<Integer> MAX_BYTES = DECLARE.ofInt("telemetry.max.bytes", 1 << 20, atLeast(1)).doc(LOW, "The most metrics that a client may push at once, both before and after decompression.");
+  static final Setting<Integer> MAX_BYTES =
+      DECLARE
+          .ofInt("telemetry.max.bytes", 1 << 20, atLeast(1))
+          .doc(
+              LOW,
+              "The most metrics that a client may push at once, both before and after"
+                  + " decompression.");
 
-/** For the node's catalog. */
-public static final Declarations SETTINGS = DECLARE.build();
+  /** For the node's catalog. */
+  public static final Declarations SETTINGS = DECLARE.build();
+
   @Override
   public List<Route<?>> routes() {
     if (receiver.isEmpty()) {

@@ -21,12 +21,18 @@ public record TopicsFeature(
     MetadataWriter writer,
     Quotas quotas)
     implements Feature {
-private static final Declarations.Builder DECLARE = new Declarations.Builder();
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-static final Setting<Boolean> DELETE_TOPICS = DECLARE.ofBoolean("delete.topic.enable", true).doc("Whether topics can be deleted. The active controller decides, so give all controllers the same value.");
+  static final Setting<Boolean> DELETE_TOPICS =
+      DECLARE
+          .ofBoolean("delete.topic.enable", true)
+          .doc(
+              "Whether topics can be deleted. The active controller decides, so give all"
+                  + " controllers the same value.");
 
-/** For the node's catalog. */
-public static final Declarations SETTINGS = DECLARE.build();
+  /** For the node's catalog. */
+  public static final Declarations SETTINGS = DECLARE.build();
+
   @Override
   public List<Route<?>> routes() {
     Auditor auditor = new TopicChanges();

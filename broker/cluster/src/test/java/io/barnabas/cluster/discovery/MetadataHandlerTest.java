@@ -29,7 +29,8 @@ class MetadataHandlerTest {
   private static final int LATEST = 13;
 
   private static void run(ControlNode.Body body) {
-    ControlNode.run(SettingCatalog.of(DiscoveryFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(DiscoveryFeature.SETTINGS),
         node -> {
           node.install(
               new DiscoveryFeature(

@@ -124,7 +124,8 @@ class TelemetryHandlersTest {
 
   @Test
   void clientsAreToldWhatTheSubscriptionsSay() {
-    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
         node -> {
           Telemetry telemetry = new Telemetry(node);
           GetTelemetrySubscriptionsResponseData nothing = telemetry.ask(Uuid.ZERO_UUID);
@@ -153,7 +154,8 @@ class TelemetryHandlersTest {
 
   @Test
   void pushesComeOnceInAnInterval() {
-    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "*");
@@ -171,7 +173,8 @@ class TelemetryHandlersTest {
 
   @Test
   void aClientAsksAgainAtOnceAfterAChange() {
-    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "a");
@@ -190,7 +193,8 @@ class TelemetryHandlersTest {
 
   @Test
   void onlyMetricsOfTheClientsSubscriptionsAreKept() {
-    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("others", "client_id=other", "*");
@@ -208,7 +212,8 @@ class TelemetryHandlersTest {
 
   @Test
   void fewerClientsAreRememberedIfEachHasManyNames() {
-    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
         node -> {
           Telemetry telemetry = new Telemetry(node);
           List<String> names = IntStream.range(0, 5_000).mapToObj(Integer::toString).toList();
@@ -225,7 +230,8 @@ class TelemetryHandlersTest {
 
   @Test
   void badPushesAreRefused() {
-    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "*");
@@ -246,7 +252,8 @@ class TelemetryHandlersTest {
   /** A client may send as many of these as it likes. */
   @Test
   void anAddressGetsOneLogLineAboutUnreadableMetrics() {
-    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
         node -> {
           PushTelemetryHandler pushes = new Telemetry(node).pushes;
           Client client = new FakeCall(0).client();
@@ -259,7 +266,8 @@ class TelemetryHandlersTest {
   @ParameterizedTest
   @EnumSource
   void whatIsPackedIsUnpackedUpToTheLimit(CompressionType type) {
-    ControlNode.run(SettingCatalog.of(TelemetryFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(TelemetryFeature.SETTINGS),
         node -> {
           Telemetry telemetry = new Telemetry(node);
           telemetry.subscribe("all", "", "*");

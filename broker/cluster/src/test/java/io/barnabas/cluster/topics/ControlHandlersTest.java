@@ -40,7 +40,8 @@ class ControlHandlersTest {
   private static final int WAIT_MS = 1_000;
 
   private static void run(ControlNode.Body body) {
-    ControlNode.run(SettingCatalog.of(TopicsFeature.SETTINGS), 
+    ControlNode.run(
+        SettingCatalog.of(TopicsFeature.SETTINGS),
         node -> {
           node.install(
               new TopicsFeature(

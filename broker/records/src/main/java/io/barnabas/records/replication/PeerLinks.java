@@ -25,15 +25,10 @@ public final class PeerLinks implements AutoCloseable {
   /**
    * Opens no connection yet.
    *
-   * @param settings the limits of a fetch, and the time after which a follower is out of sync
-   * @param throttles the limits for the speed of copying replicas
+   * @param live has the limits of fetches, and the throttles
    */
-  public PeerLinks(
-      World world,
-      NodeIdentity self,
-      Controller controller,
-      LiveSettings live) {
-NodeSettings settings = live.atStart();
+  public PeerLinks(World world, NodeIdentity self, Controller controller, LiveSettings live) {
+    NodeSettings settings = live.atStart();
     peers = new Peers(world, "barnabas-isr", PeerLimits.forControl());
     forClients = new Peers(world, "barnabas-log-ends", PeerLimits.forControl());
     ActiveController activeController =
@@ -60,7 +55,8 @@ NodeSettings settings = live.atStart();
             reports,
             new PeerLogEnds(self, controller::image, peers, forClients),
             settings.get(ReplicationSettings.MAX_LAG_MS),
-            settings.get(ReplicationSettings.FETCH_WAIT_MS), ReplicationSettings.throttles(live));
+            settings.get(ReplicationSettings.FETCH_WAIT_MS),
+            ReplicationSettings.throttles(live));
   }
 
   /** The links for the replicas. */

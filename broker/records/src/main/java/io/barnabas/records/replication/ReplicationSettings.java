@@ -15,16 +15,70 @@ import io.barnabas.settings.Setting;
 public final class ReplicationSettings {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-static final Setting<Long> MAX_LAG_MS = DECLARE.ofLong("replica.lag.time.max.ms", 30_000, atLeast(1)).doc(HIGH, "A follower leaves the ISR if it has not caught up for this long.");
-static final Setting<Integer> FETCH_WAIT_MS = DECLARE.ofInt("replica.fetch.wait.max.ms", 500, between(0, 10_000)).nearest(given -> Math.min(given, 10_000)).doc(HIGH, "How long a follower's fetch waits at a leader that has no new records; much less than replica.lag.time.max.ms.");
-static final Setting<Integer> FETCH_MIN_BYTES = DECLARE.ofInt("replica.fetch.min.bytes", 1, atLeast(0)).doc(HIGH, "How many bytes complete a follower's fetch before replica.fetch.wait.max.ms.");
-static final Setting<Integer> FETCH_PARTITION_BYTES = DECLARE.ofInt("replica.fetch.max.bytes", 1 << 20, atLeast(0)).doc("How many bytes of one partition a follower fetches at once; a first batch may be longer.");
-static final Setting<Integer> FETCH_RESPONSE_BYTES = DECLARE.ofInt("replica.fetch.response.max.bytes", 10 << 20, between(0, 64 << 20)).nearest(given -> Math.min(given, 64 << 20)).doc("How many bytes of all partitions a follower fetches at once; a first batch may be longer.");
-private static final Setting<Long> LEADER_RATE = DECLARE.ofLong("leader.replication.throttled.rate", Long.MAX_VALUE, atLeast(0)).live().doc("How many bytes a second the broker sends for its replicas that a topic names in leader.replication.throttled.replicas. Followers in the ISR are never throttled, but the bytes sent to them count.");
-private static final Setting<Long> FOLLOWER_RATE = DECLARE.ofLong("follower.replication.throttled.rate", Long.MAX_VALUE, atLeast(0)).live().doc("How many bytes a second the broker fetches for its replicas that a topic names in follower.replication.throttled.replicas. Replicas that do not lag are never throttled, but the bytes fetched for them count.");
-private static final Setting<Long> MOVE_RATE = DECLARE.ofLong("replica.alter.log.dirs.io.max.bytes.per.second", Long.MAX_VALUE, atLeast(0)).live().doc("How many bytes a second the broker copies from one of its data directories to another, for replicas that are moved there.");
-private static final Setting<Integer> WINDOWS = DECLARE.ofInt("replication.quota.window.num", 11, between(1, 1_000)).doc(LOW, "How many windows the replication throttles are averaged over, the present one among them.");
-private static final Setting<Integer> WINDOW_SECONDS = DECLARE.ofInt("replication.quota.window.size.seconds", 1, between(1, 3_600)).doc(LOW, "The length of one window of the replication throttles.");
+  static final Setting<Long> MAX_LAG_MS =
+      DECLARE
+          .ofLong("replica.lag.time.max.ms", 30_000, atLeast(1))
+          .doc(HIGH, "A follower leaves the ISR if it has not caught up for this long.");
+  static final Setting<Integer> FETCH_WAIT_MS =
+      DECLARE
+          .ofInt("replica.fetch.wait.max.ms", 500, between(0, 10_000))
+          .nearest(given -> Math.min(given, 10_000))
+          .doc(
+              HIGH,
+              "How long a follower's fetch waits at a leader that has no new records; much less"
+                  + " than replica.lag.time.max.ms.");
+  static final Setting<Integer> FETCH_MIN_BYTES =
+      DECLARE
+          .ofInt("replica.fetch.min.bytes", 1, atLeast(0))
+          .doc(
+              HIGH, "How many bytes complete a follower's fetch before replica.fetch.wait.max.ms.");
+  static final Setting<Integer> FETCH_PARTITION_BYTES =
+      DECLARE
+          .ofInt("replica.fetch.max.bytes", 1 << 20, atLeast(0))
+          .doc(
+              "How many bytes of one partition a follower fetches at once; a first batch may be"
+                  + " longer.");
+  static final Setting<Integer> FETCH_RESPONSE_BYTES =
+      DECLARE
+          .ofInt("replica.fetch.response.max.bytes", 10 << 20, between(0, 64 << 20))
+          .nearest(given -> Math.min(given, 64 << 20))
+          .doc(
+              "How many bytes of all partitions a follower fetches at once; a first batch may be"
+                  + " longer.");
+  private static final Setting<Long> LEADER_RATE =
+      DECLARE
+          .ofLong("leader.replication.throttled.rate", Long.MAX_VALUE, atLeast(0))
+          .live()
+          .doc(
+              "How many bytes a second the broker sends for its replicas that a topic names in"
+                  + " leader.replication.throttled.replicas. Followers in the ISR are never"
+                  + " throttled, but the bytes sent to them count.");
+  private static final Setting<Long> FOLLOWER_RATE =
+      DECLARE
+          .ofLong("follower.replication.throttled.rate", Long.MAX_VALUE, atLeast(0))
+          .live()
+          .doc(
+              "How many bytes a second the broker fetches for its replicas that a topic names in"
+                  + " follower.replication.throttled.replicas. Replicas that do not lag are never"
+                  + " throttled, but the bytes fetched for them count.");
+  private static final Setting<Long> MOVE_RATE =
+      DECLARE
+          .ofLong("replica.alter.log.dirs.io.max.bytes.per.second", Long.MAX_VALUE, atLeast(0))
+          .live()
+          .doc(
+              "How many bytes a second the broker copies from one of its data directories to"
+                  + " another, for replicas that are moved there.");
+  private static final Setting<Integer> WINDOWS =
+      DECLARE
+          .ofInt("replication.quota.window.num", 11, between(1, 1_000))
+          .doc(
+              LOW,
+              "How many windows the replication throttles are averaged over, the present one among"
+                  + " them.");
+  private static final Setting<Integer> WINDOW_SECONDS =
+      DECLARE
+          .ofInt("replication.quota.window.size.seconds", 1, between(1, 3_600))
+          .doc(LOW, "The length of one window of the replication throttles.");
 
   /** For the node's catalog. */
   public static final Declarations ALL = DECLARE.build();
@@ -35,7 +89,8 @@ private static final Setting<Integer> WINDOW_SECONDS = DECLARE.ofInt("replicatio
     return new ThrottleSettings(
         image -> {
           NodeSettings now = live.asOf(image);
-          return new ThrottleSettings.Rates(now.get(LEADER_RATE), now.get(FOLLOWER_RATE), now.get(MOVE_RATE));
+          return new ThrottleSettings.Rates(
+              now.get(LEADER_RATE), now.get(FOLLOWER_RATE), now.get(MOVE_RATE));
         },
         live.atStart().get(WINDOWS),
         live.atStart().get(WINDOW_SECONDS));

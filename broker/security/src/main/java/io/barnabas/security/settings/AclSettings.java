@@ -24,13 +24,33 @@ final class AclSettings {
 
   /** The authorizers of Apache Kafka's releases, which all decide alike. */
   private static final Set<String> AUTHORIZERS =
-      Set.of("", STANDARD, "kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer");
+      Set.of(
+          "",
+          STANDARD,
+          "kafka.security.authorizer.AclAuthorizer",
+          "kafka.security.auth.SimpleAclAuthorizer");
 
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-private static final Setting<String> AUTHORIZER = DECLARE.ofString("authorizer.class.name", "", like("Kafka's own", AclSettings::checkAuthorizer)).doc(LOW, "Set it to Kafka's org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce ACLs. That class's names in older releases work too. The same at all nodes. Empty means that each client may do everything.");
-private static final Setting<String> SUPER_USERS = DECLARE.ofString("super.users", "", like("User:NAME;User:NAME", AclSettings::checkUsers)).doc("The principals that may do everything, as User:NAME with semicolons between them. The nodes' own principal must be one of them: User:ANONYMOUS at a listener without authentication.");
-private static final Setting<Boolean> ALLOW_WITHOUT_ACLS = DECLARE.ofBoolean("allow.everyone.if.no.acl.found", false).doc("Whether each client may use the resources that have no ACLs.");
+  private static final Setting<String> AUTHORIZER =
+      DECLARE
+          .ofString("authorizer.class.name", "", like("Kafka's own", AclSettings::checkAuthorizer))
+          .doc(
+              LOW,
+              "Set it to Kafka's org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce"
+                  + " ACLs. That class's names in older releases work too. The same at all nodes."
+                  + " Empty means that each client may do everything.");
+  private static final Setting<String> SUPER_USERS =
+      DECLARE
+          .ofString("super.users", "", like("User:NAME;User:NAME", AclSettings::checkUsers))
+          .doc(
+              "The principals that may do everything, as User:NAME with semicolons between them."
+                  + " The nodes' own principal must be one of them: User:ANONYMOUS at a listener"
+                  + " without authentication.");
+  private static final Setting<Boolean> ALLOW_WITHOUT_ACLS =
+      DECLARE
+          .ofBoolean("allow.everyone.if.no.acl.found", false)
+          .doc("Whether each client may use the resources that have no ACLs.");
 
   static final Declarations ALL = DECLARE.build(AclSettings::checkNodes);
 
@@ -38,18 +58,23 @@ private static final Setting<Boolean> ALLOW_WITHOUT_ACLS = DECLARE.ofBoolean("al
 
   private static void checkAuthorizer(String name, String value) {
     if (!AUTHORIZERS.contains(value)) {
-      throw new ConfigException("The setting %s must be %s: no other classes are loaded".formatted(name, STANDARD));
+      throw new ConfigException(
+          "The setting %s must be %s: no other classes are loaded".formatted(name, STANDARD));
     }
   }
 
   private static void checkUsers(String name, String value) {
     if (users(value).stream().anyMatch(user -> user.indexOf(':') <= 0)) {
-      throw new ConfigException("The setting %s must be like User:alice;User:bob, not %s".formatted(name, value));
+      throw new ConfigException(
+          "The setting %s must be like User:alice;User:bob, not %s".formatted(name, value));
     }
   }
 
   private static Set<String> users(String text) {
-    return Arrays.stream(text.split(";", -1)).map(String::trim).filter(user -> !user.isEmpty()).collect(Collectors.toSet());
+    return Arrays.stream(text.split(";", -1))
+        .map(String::trim)
+        .filter(user -> !user.isEmpty())
+        .collect(Collectors.toSet());
   }
 
   /** A node that is no super user could not even join its cluster, which has no ACLs at first. */
@@ -73,14 +98,16 @@ private static final Setting<Boolean> ALLOW_WITHOUT_ACLS = DECLARE.ofBoolean("al
     }
   }
 
-  private static void checkSuperUser(Values values, ListenerSettings listeners, String listener, Optional<SaslUser> self)
+  private static void checkSuperUser(
+      Values values, ListenerSettings listeners, String listener, Optional<SaslUser> self)
       throws SettingsException {
     // The name in a certificate is known only when its file is read.
     boolean isKnown = self.isPresent() || !listeners.hasTls(listener);
     String user = "User:" + self.map(SaslUser::name).orElse("ANONYMOUS");
     if (isKnown && !authorizer(values).superUsers().contains(user)) {
       throw new SettingsException(
-          "The setting super.users must contain %s, the principal of the nodes at the listener %s.".formatted(user, listener));
+          "The setting super.users must contain %s, the principal of the nodes at the listener %s."
+              .formatted(user, listener));
     }
   }
 

@@ -12,7 +12,6 @@ import io.barnabas.settings.SettingsReader;
 import io.barnabas.settings.Values;
 import java.util.Locale;
 import java.util.Optional;
-import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 
 /**
@@ -39,8 +38,25 @@ public record ControllerSecurity(
   private static final String PLAINTEXT = "PLAINTEXT";
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-private static final Setting<Optional<Boolean>> NODES_ONLY = DECLARE.withoutDefault("controller.quorum.nodes.only", Type.BOOLEAN, Boolean.class, null).doc("Whether a listener CONTROLLER with TLS accepts only nodes, and refuses other programs with trusted certificates. A node's certificate has the same subject as this node's, is for a host in controller.quorum.voters, or names a principal in super.users. If it is not given, true where ACLs are enforced.");
-private static final Setting<String> TLS_MODE = DECLARE.ofString("controller.quorum.tls.mode", "required", ValidString.in("allowed", "preferred", "required")).doc("Lets a listener CONTROLLER with the protocol SSL also take plain text, while a cluster changes to TLS one node at a time. With allowed, the node connects to other nodes in plain text. With preferred, it connects with TLS. Only required refuses plain text.");
+  private static final Setting<Optional<Boolean>> NODES_ONLY =
+      DECLARE
+          .optionalBoolean("controller.quorum.nodes.only")
+          .doc(
+              "Whether a listener CONTROLLER with TLS accepts only nodes, and refuses other"
+                  + " programs with trusted certificates. A node's certificate has the same subject"
+                  + " as this node's, is for a host in controller.quorum.voters, or names a"
+                  + " principal in super.users. If it is not given, true where ACLs are enforced.");
+  private static final Setting<String> TLS_MODE =
+      DECLARE
+          .ofString(
+              "controller.quorum.tls.mode",
+              "required",
+              ValidString.in("allowed", "preferred", "required"))
+          .doc(
+              "Lets a listener CONTROLLER with the protocol SSL also take plain text, while a"
+                  + " cluster changes to TLS one node at a time. With allowed, the node connects to"
+                  + " other nodes in plain text. With preferred, it connects with TLS. Only"
+                  + " required refuses plain text.");
 
   static final Declarations ALL = DECLARE.build(ControllerSecurity::check);
 
@@ -69,7 +85,8 @@ private static final Setting<String> TLS_MODE = DECLARE.ofString("controller.quo
     ListenerSettings listeners = reader.require(ListenerSettings.class);
     ClusterSettings cluster = reader.require(ClusterSettings.class);
     Values values = reader.values();
-    reader.keep(cluster.hasQuorum()
+    reader.keep(
+        cluster.hasQuorum()
             ? read(values, listeners, cluster.quorumAddress().isPresent())
             : plain(values, listeners));
   }
@@ -79,11 +96,16 @@ private static final Setting<String> TLS_MODE = DECLARE.ofString("controller.quo
    *
    * @param listens whether the node has the listener itself
    */
-  static ControllerSecurity read(Values values, ListenerSettings listeners, boolean listens) throws SettingsException {
+  static ControllerSecurity read(Values values, ListenerSettings listeners, boolean listens)
+      throws SettingsException {
     String name = listeners.quorumName();
     Optional<TlsSettings> tls = Optional.empty();
     if (listeners.hasTls(name)) {
-      tls = Optional.of(listens ? ListenerTls.forServer(values, name, listeners.hasSasl(name)) : ListenerTls.forClient(values, name));
+      tls =
+          Optional.of(
+              listens
+                  ? ListenerTls.forServer(values, name, listeners.hasSasl(name))
+                  : ListenerTls.forClient(values, name));
     }
     Certificates certificates = Certificates.UNUSED;
     Optional<SaslUser> user = Optional.empty();
@@ -96,23 +118,41 @@ private static final Setting<String> TLS_MODE = DECLARE.ofString("controller.quo
       certificates = certificates(values, listeners, tls.get(), listens);
     } else if (!listeners.quorumProtocol().equals(PLAINTEXT)) {
       throw new SettingsException(
-          "The listener %s needs one of the security protocols PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL in listener.security.protocol.map."
+          ("The listener %s needs one of the security protocols PLAINTEXT, SSL, SASL_PLAINTEXT and"
+                  + " SASL_SSL in listener.security.protocol.map.")
               .formatted(name));
     }
-    return new ControllerSecurity(name, listeners.quorumProtocol(), tls, certificates, sasl, user, tlsMode(values, listeners), admitsOnlyNodes(values));
+    return new ControllerSecurity(
+        name,
+        listeners.quorumProtocol(),
+        tls,
+        certificates,
+        sasl,
+        user,
+        tlsMode(values, listeners),
+        admitsOnlyNodes(values));
   }
 
   /** For a node without a quorum. */
-  private static ControllerSecurity plain(Values values, ListenerSettings listeners) throws SettingsException {
-    return new ControllerSecurity(listeners.quorumName(), PLAINTEXT, Optional.empty(), Certificates.UNUSED,
-        Optional.empty(), Optional.empty(), tlsMode(values, listeners), admitsOnlyNodes(values));
+  private static ControllerSecurity plain(Values values, ListenerSettings listeners)
+      throws SettingsException {
+    return new ControllerSecurity(
+        listeners.quorumName(),
+        PLAINTEXT,
+        Optional.empty(),
+        Certificates.UNUSED,
+        Optional.empty(),
+        Optional.empty(),
+        tlsMode(values, listeners),
+        admitsOnlyNodes(values));
   }
 
   /**
    * A node with further listeners demands certificates whenever it can check them: the files of
    * earlier releases rely on that without ssl.client.auth.
    */
-  private static Certificates certificates(Values values, ListenerSettings listeners, TlsSettings tls, boolean listens)
+  private static Certificates certificates(
+      Values values, ListenerSettings listeners, TlsSettings tls, boolean listens)
       throws SettingsException {
     Object clientAuth = tls.configs().get(ListenerTls.CLIENT_AUTH.name());
     boolean canCheck = listens && ListenerTls.hasTrustStore(tls);
@@ -126,7 +166,8 @@ private static final Setting<String> TLS_MODE = DECLARE.ofString("controller.quo
         canCheck && ListenerTls.suitsGrpc(values, tls.listener()));
   }
 
-  private static TlsMode tlsMode(Values values, ListenerSettings listeners) throws SettingsException {
+  private static TlsMode tlsMode(Values values, ListenerSettings listeners)
+      throws SettingsException {
     TlsMode mode = TlsMode.valueOf(values.get(TLS_MODE).toUpperCase(Locale.ROOT));
     if (mode != TlsMode.REQUIRED && !listeners.quorumProtocol().equals("SSL")) {
       throw new SettingsException(

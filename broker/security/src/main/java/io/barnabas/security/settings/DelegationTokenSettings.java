@@ -18,7 +18,8 @@ import org.apache.kafka.common.config.types.Password;
  * @param maxPeriodMs how long a token is valid after its creation or renewal
  * @param checkInterval the pause between two removals of expired tokens
  */
-public record DelegationTokenSettings(Password key, long maxLifetimeMs, long maxPeriodMs, Duration checkInterval) {
+public record DelegationTokenSettings(
+    Password key, long maxLifetimeMs, long maxPeriodMs, Duration checkInterval) {
   private static final long HOUR_MS = 3_600_000;
 
   /** Timers count in nanoseconds, which the greatest value of the setting would overflow. */
@@ -26,19 +27,38 @@ public record DelegationTokenSettings(Password key, long maxLifetimeMs, long max
 
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-private static final Setting<Optional<Password>> KEY = DECLARE.ofPassword("delegation.token.secret.key").doc("The secret from which nodes compute the HMACs of delegation tokens. All nodes need the same one. Without it there are no such tokens.");
-private static final Setting<Long> LIFETIME_MS = DECLARE.ofLong("delegation.token.max.lifetime.ms", 7 * 24 * HOUR_MS, atLeast(1)).doc("The longest life of a delegation token. No renewal goes beyond it.");
-private static final Setting<Long> PERIOD_MS = DECLARE.ofLong("delegation.token.expiry.time.ms", 24 * HOUR_MS, atLeast(1)).doc("How long a delegation token is valid after its creation or its last renewal.");
-private static final Setting<Long> CHECK_MS = DECLARE.ofLong("delegation.token.expiry.check.interval.ms", HOUR_MS, atLeast(1)).doc(LOW, "The pause between two removals of expired delegation tokens.");
+  private static final Setting<Optional<Password>> KEY =
+      DECLARE
+          .ofPassword("delegation.token.secret.key")
+          .doc(
+              "The secret from which nodes compute the HMACs of delegation tokens. All nodes need"
+                  + " the same one. Without it there are no such tokens.");
+  private static final Setting<Long> LIFETIME_MS =
+      DECLARE
+          .ofLong("delegation.token.max.lifetime.ms", 7 * 24 * HOUR_MS, atLeast(1))
+          .doc("The longest life of a delegation token. No renewal goes beyond it.");
+  private static final Setting<Long> PERIOD_MS =
+      DECLARE
+          .ofLong("delegation.token.expiry.time.ms", 24 * HOUR_MS, atLeast(1))
+          .doc("How long a delegation token is valid after its creation or its last renewal.");
+  private static final Setting<Long> CHECK_MS =
+      DECLARE
+          .ofLong("delegation.token.expiry.check.interval.ms", HOUR_MS, atLeast(1))
+          .doc(LOW, "The pause between two removals of expired delegation tokens.");
 
   static final Declarations ALL = DECLARE.build();
 
   /** Empty if the node has no secret key. */
   static Optional<DelegationTokenSettings> read(Values values) {
-    Duration interval = Duration.ofMillis(Math.min(values.get(CHECK_MS), LONGEST_INTERVAL.toMillis()));
-    return values.get(KEY)
+    Duration interval =
+        Duration.ofMillis(Math.min(values.get(CHECK_MS), LONGEST_INTERVAL.toMillis()));
+    return values
+        .get(KEY)
         .filter(key -> !key.value().isEmpty())
-        .map(key -> new DelegationTokenSettings(key, values.get(LIFETIME_MS), values.get(PERIOD_MS), interval));
+        .map(
+            key ->
+                new DelegationTokenSettings(
+                    key, values.get(LIFETIME_MS), values.get(PERIOD_MS), interval));
   }
 
   /** The longest life of a token for which a client asks; 0 or less asks for the most. */

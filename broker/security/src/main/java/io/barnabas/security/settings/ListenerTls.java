@@ -33,27 +33,105 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
  */
 record ListenerTls(Map<String, TlsSettings> byListener) {
   private static final List<String> SPOKEN = List.of("TLSv1.2", "TLSv1.3");
-  private static final Validator STORE_TYPES = CaseInsensitiveValidString.in("JKS", "JCEKS", "PKCS12", "PEM");
+  private static final Validator STORE_TYPES =
+      CaseInsensitiveValidString.in("JKS", "JCEKS", "PKCS12", "PEM");
   private static final Declarations.Builder DECLARE = new Declarations.Builder(Scope.LISTENER);
 
-private static final Setting<String> KEY_STORE_TYPE = DECLARE.ofString("ssl.keystore.type", "JKS", STORE_TYPES).doc("The format of ssl.keystore.location.");
-private static final Setting<String> KEY_STORE = DECLARE.ofString("ssl.keystore.location", "").doc(HIGH, "The file with this node's private key and certificate, for listeners with TLS. listener.name.NAME.ssl.keystore.location, NAME in lower case, overrides it for one listener. The same holds for all settings that begin with ssl. In a PEM file the key comes first, then the certificate and its chain. A file that changes is reloaded within a minute.");
-private static final Setting<Optional<Password>> KEY = DECLARE.ofPassword("ssl.keystore.key").doc(HIGH, "The private key as PEM text, in place of ssl.keystore.location; ssl.keystore.type must be PEM.");
-private static final Setting<String> TRUST_STORE_TYPE = DECLARE.ofString("ssl.truststore.type", "JKS", STORE_TYPES).doc("The format of ssl.truststore.location.");
-private static final Setting<String> TRUST_STORE = DECLARE.ofString("ssl.truststore.location", "").doc(HIGH, "The file with the certificate authorities that this node trusts. A node that only presents its own certificate to clients needs none.");
-private static final Setting<Optional<Password>> TRUSTED = DECLARE.ofPassword("ssl.truststore.certificates").doc(HIGH, "The certificates that this node trusts as PEM text, in place of ssl.truststore.location; ssl.truststore.type must be PEM.");
-static final Setting<String> CLIENT_AUTH = DECLARE.ofString("ssl.client.auth", "none", ValidString.in("required", "requested", "none")).doc("Whether clients must present a certificate too (mutual TLS). For listeners with the protocol SASL_SSL only listener.name.NAME.ssl.client.auth counts.");
-private static final Setting<String> PRINCIPAL_RULES = DECLARE.ofString("ssl.principal.mapping.rules", "DEFAULT").doc("How the subject of a client's certificate becomes its principal, as in Kafka: RULE:pattern/replacement/ with L or U behind it for lower or upper case, and commas between rules. The first rule that matches counts. DEFAULT takes the subject as it is.");
-private static final Setting<List<String>> VERSIONS = DECLARE.ofList("ssl.enabled.protocols", "TLSv1.2,TLSv1.3", ValidList.in(true, "TLSv1.2", "TLSv1.3", "TLSv1.1", "TLSv1", "SSLv3")).doc("The versions of TLS. Those before TLSv1.2 are ignored.");
-private static final Setting<List<String>> CIPHER_SUITES = DECLARE.ofList("ssl.cipher.suites", "").doc(LOW, "The cipher suites that are used, by their names in Java. Empty means those of the JDK.");
-private static final Setting<String> HOST_CHECK = DECLARE.ofString("ssl.endpoint.identification.algorithm", "https", CaseInsensitiveValidString.in("https", "")).doc(LOW, "How a node checks that a peer's certificate is for the host that it connects to. Empty switches the check off.");
+  private static final Setting<String> KEY_STORE_TYPE =
+      DECLARE
+          .ofString("ssl.keystore.type", "JKS", STORE_TYPES)
+          .doc("The format of ssl.keystore.location.");
+  private static final Setting<String> KEY_STORE =
+      DECLARE
+          .ofString("ssl.keystore.location", "")
+          .doc(
+              HIGH,
+              "The file with this node's private key and certificate, for listeners with TLS."
+                  + " listener.name.NAME.ssl.keystore.location, NAME in lower case, overrides it"
+                  + " for one listener. The same holds for all settings that begin with ssl. In a"
+                  + " PEM file the key comes first, then the certificate and its chain. A file that"
+                  + " changes is reloaded within a minute.");
+  private static final Setting<Optional<Password>> KEY =
+      DECLARE
+          .ofPassword("ssl.keystore.key")
+          .doc(
+              HIGH,
+              "The private key as PEM text, in place of ssl.keystore.location; ssl.keystore.type"
+                  + " must be PEM.");
+  private static final Setting<String> TRUST_STORE_TYPE =
+      DECLARE
+          .ofString("ssl.truststore.type", "JKS", STORE_TYPES)
+          .doc("The format of ssl.truststore.location.");
+  private static final Setting<String> TRUST_STORE =
+      DECLARE
+          .ofString("ssl.truststore.location", "")
+          .doc(
+              HIGH,
+              "The file with the certificate authorities that this node trusts. A node that only"
+                  + " presents its own certificate to clients needs none.");
+  private static final Setting<Optional<Password>> TRUSTED =
+      DECLARE
+          .ofPassword("ssl.truststore.certificates")
+          .doc(
+              HIGH,
+              "The certificates that this node trusts as PEM text, in place of"
+                  + " ssl.truststore.location; ssl.truststore.type must be PEM.");
+  static final Setting<String> CLIENT_AUTH =
+      DECLARE
+          .ofString("ssl.client.auth", "none", ValidString.in("required", "requested", "none"))
+          .doc(
+              "Whether clients must present a certificate too (mutual TLS). For listeners with the"
+                  + " protocol SASL_SSL only listener.name.NAME.ssl.client.auth counts.");
+  private static final Setting<String> PRINCIPAL_RULES =
+      DECLARE
+          .ofString("ssl.principal.mapping.rules", "DEFAULT")
+          .doc(
+              "How the subject of a client's certificate becomes its principal, as in Kafka:"
+                  + " RULE:pattern/replacement/ with L or U behind it for lower or upper case, and"
+                  + " commas between rules. The first rule that matches counts. DEFAULT takes the"
+                  + " subject as it is.");
+  private static final Setting<List<String>> VERSIONS =
+      DECLARE
+          .ofList(
+              "ssl.enabled.protocols",
+              "TLSv1.2,TLSv1.3",
+              ValidList.in(true, "TLSv1.2", "TLSv1.3", "TLSv1.1", "TLSv1", "SSLv3"))
+          .doc("The versions of TLS. Those before TLSv1.2 are ignored.");
+  private static final Setting<List<String>> CIPHER_SUITES =
+      DECLARE
+          .ofList("ssl.cipher.suites", "")
+          .doc(
+              LOW,
+              "The cipher suites that are used, by their names in Java. Empty means those of the"
+                  + " JDK.");
+  private static final Setting<String> HOST_CHECK =
+      DECLARE
+          .ofString(
+              "ssl.endpoint.identification.algorithm",
+              "https",
+              CaseInsensitiveValidString.in("https", ""))
+          .doc(
+              LOW,
+              "How a node checks that a peer's certificate is for the host that it connects to."
+                  + " Empty switches the check off.");
 
   // Only Kafka's library reads these.
   static {
-DECLARE.ofPassword("ssl.keystore.password").doc(HIGH, "The password of the file in ssl.keystore.location.");
-DECLARE.ofPassword("ssl.key.password").doc(HIGH, "The password of the private key in ssl.keystore.location, if the key has one of its own.");
-DECLARE.ofPassword("ssl.keystore.certificate.chain").doc(HIGH, "The certificate for ssl.keystore.key and its chain, as PEM text.");
-DECLARE.ofPassword("ssl.truststore.password").doc(HIGH, "The password of the file in ssl.truststore.location.");
+    DECLARE
+        .ofPassword("ssl.keystore.password")
+        .doc(HIGH, "The password of the file in ssl.keystore.location.");
+    DECLARE
+        .ofPassword("ssl.key.password")
+        .doc(
+            HIGH,
+            "The password of the private key in ssl.keystore.location, if the key has one of its"
+                + " own.");
+    DECLARE
+        .ofPassword("ssl.keystore.certificate.chain")
+        .doc(HIGH, "The certificate for ssl.keystore.key and its chain, as PEM text.");
+    DECLARE
+        .ofPassword("ssl.truststore.password")
+        .doc(HIGH, "The password of the file in ssl.truststore.location.");
   }
 
   static final Declarations ALL = DECLARE.build(ListenerTls::check);
@@ -74,7 +152,8 @@ DECLARE.ofPassword("ssl.truststore.password").doc(HIGH, "The password of the fil
    * The settings of a listener that this node binds. As in Kafka, a listener with SASL asks for
    * clients' certificates only if its own setting says so.
    */
-  static TlsSettings forServer(Values all, String listener, boolean hasSasl) throws SettingsException {
+  static TlsSettings forServer(Values all, String listener, boolean hasSasl)
+      throws SettingsException {
     Map<String, Object> configs = configs(all.forListener(listener));
     if (hasSasl && all.givenText(CLIENT_AUTH.nameFor(listener)).isEmpty()) {
       configs.put(CLIENT_AUTH.name(), "none");
@@ -102,9 +181,11 @@ DECLARE.ofPassword("ssl.truststore.password").doc(HIGH, "The password of the fil
       configs.put(type.name(), values.get(type).toUpperCase(Locale.ROOT));
     }
     try {
-      SslPrincipalMapper _ = SslPrincipalMapper.fromRules(String.valueOf(configs.get(PRINCIPAL_RULES.name())));
+      SslPrincipalMapper _ =
+          SslPrincipalMapper.fromRules(String.valueOf(configs.get(PRINCIPAL_RULES.name())));
     } catch (IllegalArgumentException e) {
-      throw new SettingsException("The setting %s cannot be read: %s.".formatted(PRINCIPAL_RULES, e.getMessage()));
+      throw new SettingsException(
+          "The setting %s cannot be read: %s.".formatted(PRINCIPAL_RULES, e.getMessage()));
     }
     for (Setting<String> store : List.of(KEY_STORE, TRUST_STORE)) {
       try {
@@ -119,9 +200,11 @@ DECLARE.ofPassword("ssl.truststore.password").doc(HIGH, "The password of the fil
   /** Old files list versions that the JDK has switched off, for Apache Kafka too. */
   private static List<String> versions(Values values) throws SettingsException {
     List<String> given = values.get(VERSIONS);
-    List<String> versions = given.isEmpty() ? SPOKEN : SPOKEN.stream().filter(given::contains).toList();
+    List<String> versions =
+        given.isEmpty() ? SPOKEN : SPOKEN.stream().filter(given::contains).toList();
     if (versions.isEmpty()) {
-      throw new SettingsException("The setting %s must name TLSv1.2 or TLSv1.3.".formatted(VERSIONS));
+      throw new SettingsException(
+          "The setting %s must name TLSv1.2 or TLSv1.3.".formatted(VERSIONS));
     }
     return versions;
   }

@@ -30,18 +30,79 @@ final class OAuthSettings {
 
   private static final Declarations.Builder DECLARE = new Declarations.Builder(Scope.MECHANISM);
 
-private static final Setting<String> KEYS = DECLARE.ofString("sasl.oauthbearer.jwks.endpoint.url", "").per(Scope.LISTENER).doc("The location of the keys that verify clients' tokens, for listeners with OAUTHBEARER: an address of the issuer with https:, or a file like file:///etc/keys.json. The content is a JWKS. This and all other sasl.oauthbearer settings may be given for a listener, or a mechanism of it, as sasl.jaas.config is.");
-private static final Setting<String> ISSUER = DECLARE.ofString("sasl.oauthbearer.expected.issuer", "").per(Scope.LISTENER).doc("The issuer (iss) that tokens must name. Must be given for listeners with OAUTHBEARER.");
-private static final Setting<List<String>> AUDIENCE = DECLARE.ofList("sasl.oauthbearer.expected.audience", "").per(Scope.LISTENER).doc("Tokens must be for one of these audiences (aud). Must be given for listeners with OAUTHBEARER.");
-private static final Setting<String> USER_CLAIM = DECLARE.ofString("sasl.oauthbearer.sub.claim.name", "sub").per(Scope.LISTENER).doc(LOW, "The claim of a token that names the principal.");
-private static final Setting<String> SCOPE_CLAIM = DECLARE.ofString("sasl.oauthbearer.scope.claim.name", "scope").per(Scope.LISTENER).doc(LOW, "The claim of a token with its scopes. They allow no operations: ACLs do.");
-private static final Setting<Integer> CLOCK_SKEW = DECLARE.ofInt("sasl.oauthbearer.clock.skew.seconds", 30, atLeast(0)).per(Scope.LISTENER).doc(LOW, "How far the clocks of the tokens' issuer and of this node may differ.");
-private static final Setting<Long> REFRESH_MS = DECLARE.ofLong("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000, atLeast(1)).per(Scope.LISTENER).doc(LOW, "The pause between two reads of the tokens' keys. A token with an unknown key causes one at once. A file is read every 30 s.");
-private static final Setting<Long> RETRY_MS = DECLARE.ofLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100, atLeast(1)).per(Scope.LISTENER).doc(LOW, "The pause after a failed read of the tokens' keys. It doubles with each further failure.");
-private static final Setting<Long> MAX_RETRY_MS = DECLARE.ofLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10_000, atLeast(1)).per(Scope.LISTENER).doc(LOW, "The longest pause after a failed read.");
+  private static final Setting<String> KEYS =
+      DECLARE
+          .ofString("sasl.oauthbearer.jwks.endpoint.url", "")
+          .per(Scope.LISTENER)
+          .doc(
+              "The location of the keys that verify clients' tokens, for listeners with"
+                  + " OAUTHBEARER: an address of the issuer with https:, or a file like"
+                  + " file:///etc/keys.json. The content is a JWKS. This and all other"
+                  + " sasl.oauthbearer settings may be given for a listener, or a mechanism of it,"
+                  + " as sasl.jaas.config is.");
+  private static final Setting<String> ISSUER =
+      DECLARE
+          .ofString("sasl.oauthbearer.expected.issuer", "")
+          .per(Scope.LISTENER)
+          .doc(
+              "The issuer (iss) that tokens must name. Must be given for listeners with"
+                  + " OAUTHBEARER.");
+  private static final Setting<List<String>> AUDIENCE =
+      DECLARE
+          .ofList("sasl.oauthbearer.expected.audience", "")
+          .per(Scope.LISTENER)
+          .doc(
+              "Tokens must be for one of these audiences (aud). Must be given for listeners with"
+                  + " OAUTHBEARER.");
+  private static final Setting<String> USER_CLAIM =
+      DECLARE
+          .ofString("sasl.oauthbearer.sub.claim.name", "sub")
+          .per(Scope.LISTENER)
+          .doc(LOW, "The claim of a token that names the principal.");
+  private static final Setting<String> SCOPE_CLAIM =
+      DECLARE
+          .ofString("sasl.oauthbearer.scope.claim.name", "scope")
+          .per(Scope.LISTENER)
+          .doc(LOW, "The claim of a token with its scopes. They allow no operations: ACLs do.");
+  private static final Setting<Integer> CLOCK_SKEW =
+      DECLARE
+          .ofInt("sasl.oauthbearer.clock.skew.seconds", 30, atLeast(0))
+          .per(Scope.LISTENER)
+          .doc(LOW, "How far the clocks of the tokens' issuer and of this node may differ.");
+  private static final Setting<Long> REFRESH_MS =
+      DECLARE
+          .ofLong("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000, atLeast(1))
+          .per(Scope.LISTENER)
+          .doc(
+              LOW,
+              "The pause between two reads of the tokens' keys. A token with an unknown key causes"
+                  + " one at once. A file is read every 30 s.");
+  private static final Setting<Long> RETRY_MS =
+      DECLARE
+          .ofLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", 100, atLeast(1))
+          .per(Scope.LISTENER)
+          .doc(
+              LOW,
+              "The pause after a failed read of the tokens' keys. It doubles with each further"
+                  + " failure.");
+  private static final Setting<Long> MAX_RETRY_MS =
+      DECLARE
+          .ofLong("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", 10_000, atLeast(1))
+          .per(Scope.LISTENER)
+          .doc(LOW, "The longest pause after a failed read.");
 
   static {
-DECLARE.ofString("sasl.server.callback.handler.class", "", like("empty or " + OWN_HANDLER, OAuthSettings::checkHandler)).namesClass().doc(LOW, "The class that checks credentials. The node accepts only Apache Kafka's classes for PLAIN and signed tokens, and makes their checks without this setting, too. It loads no other classes.");
+    DECLARE
+        .ofString(
+            "sasl.server.callback.handler.class",
+            "",
+            like("empty or " + OWN_HANDLER, OAuthSettings::checkHandler))
+        .namesClass()
+        .doc(
+            LOW,
+            "The class that checks credentials. The node accepts only Apache Kafka's classes for"
+                + " PLAIN and signed tokens, and makes their checks without this setting, too. It"
+                + " loads no other classes.");
   }
 
   static final Declarations ALL = DECLARE.build();
@@ -49,7 +110,9 @@ DECLARE.ofString("sasl.server.callback.handler.class", "", like("empty or " + OW
   private OAuthSettings() {}
 
   private static void checkHandler(String name, String handler) {
-    boolean isOwn = handler.startsWith("org.apache.kafka.common.security.oauthbearer.") && handler.endsWith("." + OWN_HANDLER);
+    boolean isOwn =
+        handler.startsWith("org.apache.kafka.common.security.oauthbearer.")
+            && handler.endsWith("." + OWN_HANDLER);
     if (!handler.isEmpty() && !isOwn && !handler.equals(PLAIN_HANDLER)) {
       throw new ConfigException("%s: %s".formatted(name, MissingFeatures.SASL));
     }
@@ -61,8 +124,11 @@ DECLARE.ofString("sasl.server.callback.handler.class", "", like("empty or " + OW
    * @param values as they hold for the mechanism at that listener
    * @param tls the TLS options in the listener's JAAS text, for fetching the keys
    */
-  static TokenSettings read(Values values, String listener, Map<String, String> tls) throws SettingsException {
-    String keys = "where its issuer's keys are, or take OAUTHBEARER out of sasl.enabled.mechanisms. Unsigned tokens are not accepted: with them any client could be any principal";
+  static TokenSettings read(Values values, String listener, Map<String, String> tls)
+      throws SettingsException {
+    String keys =
+        "where its issuer's keys are, or take OAUTHBEARER out of sasl.enabled.mechanisms. Unsigned"
+            + " tokens are not accepted: with them any client could be any principal";
     URI address = address(required(values, listener, KEYS, keys));
     String issuer = required(values, listener, ISSUER, "the issuer whose tokens count");
     if (values.get(AUDIENCE).stream().allMatch(String::isBlank)) {
@@ -75,16 +141,20 @@ DECLARE.ofString("sasl.server.callback.handler.class", "", like("empty or " + OW
             required(values, listener, USER_CLAIM, "the claim with the user's name"),
             required(values, listener, SCOPE_CLAIM, "the claim with the scopes"),
             values.get(CLOCK_SKEW)),
-        new TokenSettings.Keys(address, values.get(REFRESH_MS), values.get(RETRY_MS), values.get(MAX_RETRY_MS), tls));
+        new TokenSettings.Keys(
+            address, values.get(REFRESH_MS), values.get(RETRY_MS), values.get(MAX_RETRY_MS), tls));
   }
 
-  private static String required(Values values, String listener, Setting<String> setting, String meaning)
+  private static String required(
+      Values values, String listener, Setting<String> setting, String meaning)
       throws SettingsException {
     return values.text(setting).orElseThrow(() -> missing(listener, setting, meaning));
   }
 
   private static SettingsException missing(String listener, Setting<?> setting, String meaning) {
-    return new SettingsException("The listener %s takes tokens (OAUTHBEARER): set %s to %s.".formatted(listener, setting, meaning));
+    return new SettingsException(
+        "The listener %s takes tokens (OAUTHBEARER): set %s to %s."
+            .formatted(listener, setting, meaning));
   }
 
   private static URI address(String text) throws SettingsException {
@@ -99,6 +169,8 @@ DECLARE.ofString("sasl.server.callback.handler.class", "", like("empty or " + OW
       // The exception below describes the right form.
     }
     throw new SettingsException(
-        "The setting %s must be like https://issuer.example.org/keys or file:///etc/keys.json, not %s.".formatted(KEYS, text));
+        ("The setting %s must be like https://issuer.example.org/keys or"
+                + " file:///etc/keys.json, not %s.")
+            .formatted(KEYS, text));
   }
 }

@@ -34,7 +34,8 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 
 /** Reads the mechanisms of one listener with SASL, and how this node authenticates there. */
 final class SaslReader {
-  private static final List<String> SUPPORTED = List.of(PLAIN, SCRAM_SHA_256, SCRAM_SHA_512, OAUTHBEARER);
+  private static final List<String> SUPPORTED =
+      List.of(PLAIN, SCRAM_SHA_256, SCRAM_SHA_512, OAUTHBEARER);
 
   /** In the JAAS text, the options with this prefix are the users of PLAIN. */
   private static final String USER = "user_";
@@ -57,7 +58,9 @@ final class SaslReader {
    */
   SaslSettings forClients(boolean isInterBroker) throws SettingsException {
     List<String> enabled = enabled();
-    boolean needsPlain = enabled.stream().allMatch(PLAIN::equals) || (isInterBroker && nodesMechanism().equals(PLAIN));
+    boolean needsPlain =
+        enabled.stream().allMatch(PLAIN::equals)
+            || (isInterBroker && nodesMechanism().equals(PLAIN));
     List<Mechanism> mechanisms = new ArrayList<>();
     for (String name : enabled) {
       if (!SUPPORTED.contains(name)) {
@@ -85,7 +88,10 @@ final class SaslReader {
     }
     List<Mechanism> mechanisms = new ArrayList<>();
     for (String name : enabled) {
-      boolean hasUsers = name.equals(PLAIN) ? hasPlainUsers() : name.equals(SCRAM_SHA_256) || name.equals(SCRAM_SHA_512);
+      boolean hasUsers =
+          name.equals(PLAIN)
+              ? hasPlainUsers()
+              : name.equals(SCRAM_SHA_256) || name.equals(SCRAM_SHA_512);
       if (hasUsers || name.equals(self.mechanism())) {
         mechanisms.add(mechanism(name));
       }
@@ -98,7 +104,8 @@ final class SaslReader {
     String mechanism = nodesMechanism();
     if (mechanism.equals(OAUTHBEARER) || !enabled().contains(mechanism)) {
       throw new SettingsException(
-          "Nodes authenticate at the listener %s: set %s to PLAIN or SCRAM, as one of its %s, which is not %s."
+          ("Nodes authenticate at the listener %s: set %s to PLAIN or SCRAM, as one of its %s,"
+                  + " which is not %s.")
               .formatted(listener, NODES_MECHANISM, MECHANISMS, mechanism));
     }
     return user(mechanism);
@@ -147,7 +154,9 @@ final class SaslReader {
     return new Mechanism(
         name,
         name.equals(PLAIN) ? plainUsers() : Map.of(),
-        name.equals(OAUTHBEARER) ? Optional.of(OAuthSettings.read(own, listener, issuerTls())) : Optional.empty(),
+        name.equals(OAUTHBEARER)
+            ? Optional.of(OAuthSettings.read(own, listener, issuerTls()))
+            : Optional.empty(),
         own.get(MAX_SESSION_MS));
   }
 
@@ -157,7 +166,9 @@ final class SaslReader {
 
   private Map<String, Password> plainUsers() throws SettingsException {
     Map<String, Password> users = new TreeMap<>();
-    options(PLAIN).forEach((option, value) -> {
+    options(PLAIN)
+        .forEach(
+            (option, value) -> {
               if (option.startsWith(USER)) {
                 users.put(option.substring(USER.length()), value);
               }
@@ -165,7 +176,10 @@ final class SaslReader {
     if (users.isEmpty()) {
       throw new SettingsException(
           "No client could authenticate at the listener %s with PLAIN: set %s to text like %s"
-              .formatted(listener, JAAS.nameFor(listener, PLAIN), example(PLAIN, "user_alice=\"secret\"")));
+              .formatted(
+                  listener,
+                  JAAS.nameFor(listener, PLAIN),
+                  example(PLAIN, "user_alice=\"secret\"")));
     }
     return users;
   }
@@ -173,7 +187,9 @@ final class SaslReader {
   /** The TLS options for fetching an issuer's keys. As in Kafka, they are in the JAAS text. */
   private Map<String, String> issuerTls() throws SettingsException {
     Map<String, String> tls = new TreeMap<>();
-    options(OAUTHBEARER).forEach((option, value) -> {
+    options(OAUTHBEARER)
+        .forEach(
+            (option, value) -> {
               if (option.startsWith("ssl.")) {
                 tls.put(option, value.value());
               }
@@ -188,7 +204,11 @@ final class SaslReader {
     if (name == null || password == null) {
       throw new SettingsException(
           "Nodes authenticate at the listener %s with %s: set %s to text like %s"
-              .formatted(listener, mechanism, JAAS.nameFor(listener, mechanism), example(mechanism, OWN_USER)));
+              .formatted(
+                  listener,
+                  mechanism,
+                  JAAS.nameFor(listener, mechanism),
+                  example(mechanism, OWN_USER)));
     }
     return new SaslUser(mechanism, name.value(), password);
   }
@@ -201,20 +221,26 @@ final class SaslReader {
     String inContext = mechanism.toLowerCase(Locale.ROOT) + "." + JAAS.name();
     JaasContext context;
     try {
-      context = JaasContext.loadServerContext(
-              new ListenerName(listener), mechanism, text.map(own -> Map.of(inContext, new Password(own))).orElse(Map.of()));
+      context =
+          JaasContext.loadServerContext(
+              new ListenerName(listener),
+              mechanism,
+              text.map(own -> Map.of(inContext, new Password(own))).orElse(Map.of()));
     } catch (KafkaException | IllegalArgumentException | SecurityException e) {
       if (text.isEmpty()) {
         return Map.of();
       }
       // The library's message may contain a password.
-      String form = mechanism.equals(OAUTHBEARER) ? module + " required;" : example(mechanism, OWN_USER);
+      String form =
+          mechanism.equals(OAUTHBEARER) ? module + " required;" : example(mechanism, OWN_USER);
       throw new SettingsException("The setting %s must be text like %s".formatted(setting, form));
     }
     Map<String, Password> options = new TreeMap<>();
     for (AppConfigurationEntry entry : context.configurationEntries()) {
       if (entry.getLoginModuleName().equals(module)) {
-        entry.getOptions().forEach((name, value) -> options.put(name, new Password((String) value)));
+        entry
+            .getOptions()
+            .forEach((name, value) -> options.put(name, new Password((String) value)));
       }
     }
     return options;

@@ -20,8 +20,13 @@ import org.apache.kafka.common.config.types.Password;
 public final class SecuritySettings {
   /** For the node's catalog. Each check needs what those before it have read. */
   public static final Declarations ALL =
-      Declarations.of(ControllerSecurity.ALL, ListenerTls.ALL, ListenerSasl.ALL, OAuthSettings.ALL,
-          DelegationTokenSettings.ALL, AclSettings.ALL);
+      Declarations.of(
+          ControllerSecurity.ALL,
+          ListenerTls.ALL,
+          ListenerSasl.ALL,
+          OAuthSettings.ALL,
+          DelegationTokenSettings.ALL,
+          AclSettings.ALL);
 
   private final NodeSettings node;
 
@@ -31,7 +36,8 @@ public final class SecuritySettings {
    * @param tls empty if its protocol has no TLS
    * @param sasl empty if its protocol has no SASL
    */
-  public record LoneControllerListener(ListenerAddress address, Optional<TlsSettings> tls, Optional<SaslSettings> sasl) {}
+  public record LoneControllerListener(
+      ListenerAddress address, Optional<TlsSettings> tls, Optional<SaslSettings> sasl) {}
 
   private SecuritySettings(NodeSettings node) {
     this.node = node;
@@ -54,7 +60,8 @@ public final class SecuritySettings {
 
   /** The SASL mechanisms of all of the node's listeners. */
   public Stream<SaslSettings.Mechanism> mechanisms() {
-    return node.part(ListenerSasl.class).byListener().values().stream().flatMap(sasl -> sasl.mechanisms().stream());
+    return node.part(ListenerSasl.class).byListener().values().stream()
+        .flatMap(sasl -> sasl.mechanisms().stream());
   }
 
   /** The user as which this node authenticates at other nodes; empty if they expect no SASL. */

@@ -43,18 +43,19 @@ class SaslSettingsTest {
   @Test
   void eachListenerAndMechanismMayHaveItsOwn() throws SettingsException {
     NodeSettings settings =
-        SettingCatalog.of(SecuritySettings.ALL).parse(
-            given(
-                "sasl.enabled.mechanisms",
-                "SCRAM-SHA-256",
-                "listener.name.clients.sasl.enabled.mechanisms",
-                "PLAIN,SCRAM-SHA-512",
-                "listener.name.clients.plain.sasl.jaas.config",
-                plain("username=\"admin\" password=\"x\" user_alice=\"a b\""),
-                "connections.max.reauth.ms",
-                "60000",
-                "listener.name.clients.scram-sha-512.connections.max.reauth.ms",
-                "5000"));
+        SettingCatalog.of(SecuritySettings.ALL)
+            .parse(
+                given(
+                    "sasl.enabled.mechanisms",
+                    "SCRAM-SHA-256",
+                    "listener.name.clients.sasl.enabled.mechanisms",
+                    "PLAIN,SCRAM-SHA-512",
+                    "listener.name.clients.plain.sasl.jaas.config",
+                    plain("username=\"admin\" password=\"x\" user_alice=\"a b\""),
+                    "connections.max.reauth.ms",
+                    "60000",
+                    "listener.name.clients.scram-sha-512.connections.max.reauth.ms",
+                    "5000"));
     assertThat(SecuritySettings.of(settings).sasl("CLIENTS"))
         .contains(
             new SaslSettings(
@@ -81,7 +82,8 @@ class SaslSettingsTest {
     assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(cluster))
         .hasMessageContaining("sasl.mechanism.inter.broker.protocol");
     cluster.put("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512");
-    assertThat(SecuritySettings.of(SettingCatalog.of(SecuritySettings.ALL).parse(cluster)).nodesUser())
+    assertThat(
+            SecuritySettings.of(SettingCatalog.of(SecuritySettings.ALL).parse(cluster)).nodesUser())
         .contains(new SaslUser("SCRAM-SHA-512", "admin", new Password("secret")));
     cluster.put(jaas, scram("username=\"admin\""));
     assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(cluster))
@@ -97,14 +99,19 @@ class SaslSettingsTest {
             "SCRAM-SHA-512,PLAIN",
             "sasl.mechanism.inter.broker.protocol",
             "PLAIN");
-    assertThat(SecuritySettings.of(SettingCatalog.of(SecuritySettings.ALL).parse(given)).sasl("CLIENTS").orElseThrow().mechanisms())
+    assertThat(
+            SecuritySettings.of(SettingCatalog.of(SecuritySettings.ALL).parse(given))
+                .sasl("CLIENTS")
+                .orElseThrow()
+                .mechanisms())
         .extracting(Mechanism::name)
         .containsExactly("SCRAM-SHA-512");
     given.put("controller.quorum.voters", "1@h:9093");
     given.put(
         "listener.name.clients.plain.sasl.jaas.config",
         plain("username=\"admin\" password=\"secret\""));
-    assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(given)).hasMessageContaining("user_alice=");
+    assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(given))
+        .hasMessageContaining("user_alice=");
   }
 
   @Test
@@ -126,7 +133,8 @@ class SaslSettingsTest {
     assertThat(SecuritySettings.of(settings).nodesUser())
         .contains(new SaslUser("SCRAM-SHA-256", "admin", new Password("secret")));
     given.put("sasl.enabled.mechanisms", "SASL_SSL");
-    assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(given)).hasMessageContaining("not SASL_SSL");
+    assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(given))
+        .hasMessageContaining("not SASL_SSL");
   }
 
   @Test
@@ -153,29 +161,35 @@ class SaslSettingsTest {
     assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(given))
         .hasMessageContaining("initial.scram.users: there is no value for ${dir:");
     given.put("config.providers.dir.class", "org.example.Vault");
-    assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(given)).hasMessageContaining("FileConfigProvider");
+    assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(given))
+        .hasMessageContaining("FileConfigProvider");
   }
 
   @Test
   void whatCannotBeReadIsExplainedWithoutItsPasswords() {
     assertThatThrownBy(
             () ->
-                SettingCatalog.of(SecuritySettings.ALL).parse(
-                    given(
-                        "sasl.enabled.mechanisms",
-                        "PLAIN",
-                        "listener.name.clients.plain.sasl.jaas.config",
-                        "required user_alice=hush")))
+                SettingCatalog.of(SecuritySettings.ALL)
+                    .parse(
+                        given(
+                            "sasl.enabled.mechanisms",
+                            "PLAIN",
+                            "listener.name.clients.plain.sasl.jaas.config",
+                            "required user_alice=hush")))
         .hasMessageContaining("PlainLoginModule required")
         .hasMessageNotContaining("hush");
-    assertThatThrownBy(() -> SettingCatalog.of(SecuritySettings.ALL).parse(given("sasl.enabled.mechanisms", "PLAIN")))
+    assertThatThrownBy(
+            () ->
+                SettingCatalog.of(SecuritySettings.ALL)
+                    .parse(given("sasl.enabled.mechanisms", "PLAIN")))
         .hasMessageContaining("No client could authenticate")
         .hasMessageContaining("listener.name.clients.plain.sasl.jaas.config");
   }
 
   @Test
   void aUserWithoutListenerAndMechanismChangesNothingAsInKafka() throws SettingsException {
-    assertThat(SettingCatalog.of(SecuritySettings.ALL).parse(Map.of("sasl.jaas.config", "x")).given())
+    assertThat(
+            SettingCatalog.of(SecuritySettings.ALL).parse(Map.of("sasl.jaas.config", "x")).given())
         .singleElement()
         .satisfies(one -> assertThat(one.sentence()).contains("must name the listener"));
   }

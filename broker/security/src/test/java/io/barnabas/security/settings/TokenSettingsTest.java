@@ -37,7 +37,11 @@ class TokenSettingsTest {
               "log,other"));
 
   private Mechanism read() throws SettingsException {
-    return SecuritySettings.of(SettingCatalog.of(SecuritySettings.ALL).parse(given)).sasl("CLIENTS").orElseThrow().mechanisms().getFirst();
+    return SecuritySettings.of(SettingCatalog.of(SecuritySettings.ALL).parse(given))
+        .sasl("CLIENTS")
+        .orElseThrow()
+        .mechanisms()
+        .getFirst();
   }
 
   @Test

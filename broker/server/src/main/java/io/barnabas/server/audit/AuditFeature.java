@@ -31,30 +31,38 @@ public record AuditFeature(
     InternalClient client,
     AuditTrail trail)
     implements Feature {
-private static final Declarations.Builder DECLARE = new Declarations.Builder();
+  private static final Declarations.Builder DECLARE = new Declarations.Builder();
 
-private static final Setting<String> TOPIC = DECLARE.ofString("barnabas.audit.topic", "", like("a topic", AuditFeature::checkTopic)).doc(LOW, "The topic that gets a record of each change that clients make to the cluster, and of each refused request. The same at all nodes. Empty means that only the log output has them.");
+  private static final Setting<String> TOPIC =
+      DECLARE
+          .ofString("barnabas.audit.topic", "", like("a topic", AuditFeature::checkTopic))
+          .doc(
+              LOW,
+              "The topic that gets a record of each change that clients make to the cluster, and of"
+                  + " each refused request. The same at all nodes. Empty means that only the log"
+                  + " output has them.");
 
-/** For the node's catalog. */
-public static final Declarations SETTINGS = DECLARE.build();
+  /** For the node's catalog. */
+  public static final Declarations SETTINGS = DECLARE.build();
 
-private static void checkTopic(String name, String topic) {
-if (!topic.isEmpty()) {
-try {
-Topic.validate(topic);
-} catch (InvalidTopicException e) {
-throw new ConfigException(name, topic, e.getMessage());
-}
-if (Topic.isInternal(topic)) {
-throw new ConfigException(name, topic, "Kafka keeps its own records there");
-}
-}
-}
+  private static void checkTopic(String name, String topic) {
+    if (!topic.isEmpty()) {
+      try {
+        Topic.validate(topic);
+      } catch (InvalidTopicException e) {
+        throw new ConfigException(name, topic, e.getMessage());
+      }
+      if (Topic.isInternal(topic)) {
+        throw new ConfigException(name, topic, "Kafka keeps its own records there");
+      }
+    }
+  }
 
-/** Takes records from the node's first connection on, long before the feature is built. */
-public static AuditTrail newTrail(World world, NodeSettings settings) {
-return new AuditTrail(world, settings.nodeId(), settings.values().text(TOPIC).isPresent());
-}
+  /** Takes records from the node's first connection on, long before the feature is built. */
+  public static AuditTrail newTrail(World world, NodeSettings settings) {
+    return new AuditTrail(world, settings.nodeId(), settings.values().text(TOPIC).isPresent());
+  }
+
   @Override
   public List<Route<?>> routes() {
     return List.of();
@@ -71,15 +79,27 @@ return new AuditTrail(world, settings.nodeId(), settings.values().text(TOPIC).is
             Long.toString(TimeUnit.DAYS.toMillis(365)),
             "retention.bytes",
             Long.toString(10L << 30));
-    return settings.values().text(TOPIC)
-        .map(name -> new InternalTopic(name, 1, image -> NewTopicSettings.replicas(settings, NewTopicSettings.REPLICATION_FACTOR, image), configs))
+    return settings
+        .values()
+        .text(TOPIC)
+        .map(
+            name ->
+                new InternalTopic(
+                    name,
+                    1,
+                    image ->
+                        NewTopicSettings.replicas(
+                            settings, NewTopicSettings.REPLICATION_FACTOR, image),
+                    configs))
         .stream()
         .toList();
   }
 
   @Override
   public void startTasks(Lifecycle lifecycle) {
-    settings.values().text(TOPIC)
+    settings
+        .values()
+        .text(TOPIC)
         .ifPresent(
             name ->
                 lifecycle.add(

@@ -28,7 +28,8 @@ class BootstrapServersTest {
   void aNodeWithBothRolesThatNamesOnlyItselfIsAlone(
       String roles, String servers, String autoJoin, String expected) throws SettingsException {
     ClusterSettings cluster =
-        NodeCatalog.SETTINGS.parse(
+        NodeCatalog.SETTINGS
+            .parse(
                 Map.of(
                     "process.roles", roles,
                     "listeners", "PLAINTEXT://two:9092,CONTROLLER://0.0.0.0:9093",

@@ -112,18 +112,24 @@ class ClusterSettingsTest {
         .containsEntry("ssl.truststore.password", new Password("rosebud"))
         .containsEntry("ssl.client.auth", "required")
         .containsEntry("ssl.cipher.suites", List.of());
-    TlsSettings forOthersOnly = SecuritySettings.of(parse(
-                "controller.quorum.voters", "1@one:9093",
-                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL",
-                "ssl.keystore.location", "k",
-                "ssl.truststore.location", "t",
-                "ssl.enabled.protocols", "TLSv1.3",
-                "listener.name.controller.ssl.enabled.protocols", "TLSv1.2,TLSv1.3")).controller()
+    TlsSettings forOthersOnly =
+        SecuritySettings.of(
+                parse(
+                    "controller.quorum.voters", "1@one:9093",
+                    "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL",
+                    "ssl.keystore.location", "k",
+                    "ssl.truststore.location", "t",
+                    "ssl.enabled.protocols", "TLSv1.3",
+                    "listener.name.controller.ssl.enabled.protocols", "TLSv1.2,TLSv1.3"))
+            .controller()
             .tls()
             .orElseThrow();
     assertThat(forOthersOnly.configs())
         .containsEntry("ssl.enabled.protocols", List.of("TLSv1.2", "TLSv1.3"));
-    assertThat(settings.descriptions().all() + SecuritySettings.of(settings).controller().toString() + tls.configs())
+    assertThat(
+            settings.descriptions().all()
+                + SecuritySettings.of(settings).controller().toString()
+                + tls.configs())
         .doesNotContain("rosebud");
   }
 

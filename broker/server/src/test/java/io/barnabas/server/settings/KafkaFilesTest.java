@@ -129,7 +129,7 @@ class KafkaFilesTest {
     given.put(
         "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config",
         "org.apache.kafka.common.security.scram.ScramLoginModule required username=a password=b;");
-    assertThat(SecuritySettings.of(NodeCatalog.SETTINGS.parse(given)).cluster().interBrokerListener())
+    assertThat(NodeCatalog.SETTINGS.parse(given).cluster().interBrokerListener())
         .isEqualTo("SASL_PLAINTEXT");
   }
 

@@ -25,7 +25,8 @@ class LiveSettingsTest {
 
   @Test
   void whatTopicsInheritCanBeChanged() throws SettingsException {
-    LiveSettings settings = new LiveSettings(NodeCatalog.SETTINGS.parse(Map.of("log.retention.ms", "9")));
+    LiveSettings settings =
+        new LiveSettings(NodeCatalog.SETTINGS.parse(Map.of("log.retention.ms", "9")));
     assertThat(settings.topicDefaults(changed("log.retention.ms", "10")))
         .containsEntry("retention.ms", "10");
   }
@@ -41,7 +42,8 @@ class LiveSettingsTest {
   /** A directory of other nodes, or one that is no longer in log.dirs, stops nobody. */
   @Test
   void aCordonedDirectoryThatIsNotHereIsNoHarm() throws SettingsException {
-    LiveSettings settings = new LiveSettings(NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/a,/b")));
+    LiveSettings settings =
+        new LiveSettings(NodeCatalog.SETTINGS.parse(Map.of("log.dirs", "/a,/b")));
     ClusterImage image = changed("cordoned.log.dirs", "/elsewhere,/b");
     assertThat(settings.topicDefaults(image)).containsEntry("cleanup.policy", "delete");
     assertThat(settings.isCordoned(Path.of("/a"), image)).isFalse();

@@ -1,5 +1,6 @@
 package io.barnabas.server.simulation;
 
+import io.barnabas.api.StartupException;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
@@ -8,7 +9,6 @@ import io.barnabas.server.Node;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.server.NodeView;
 import io.barnabas.server.QuorumFactory;
-import io.barnabas.server.StartupException;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.simulated.DelayRange;

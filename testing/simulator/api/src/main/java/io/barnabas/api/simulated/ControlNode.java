@@ -78,11 +78,11 @@ public final class ControlNode {
 
   /** Runs a test on a new lone node with the id 1. */
   public static void run(Body body) {
-run(SettingCatalog.of(), body);
-}
+    run(SettingCatalog.of(), body);
+  }
 
-/** The same, with the defaults of features' settings. */
-public static void run(SettingCatalog catalog, Body body) {
+  /** The same, with the defaults of features' settings. */
+  public static void run(SettingCatalog catalog, Body body) {
     SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
     assertThat(world.run(() -> with(world, catalog, body))).isEqualTo(RunEnd.FINISHED);
   }

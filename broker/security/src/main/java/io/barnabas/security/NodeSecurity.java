@@ -1,0 +1,114 @@
+package io.barnabas.security;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.StartupException;
+import io.barnabas.api.audit.AuditLog;
+import io.barnabas.api.audit.AuditTrail;
+import io.barnabas.control.Controller;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
+import io.barnabas.net.Admission;
+import io.barnabas.net.server.BoundListeners;
+import io.barnabas.security.acl.AclAdmission;
+import io.barnabas.security.controller.ControllerPort;
+import io.barnabas.security.credentials.InitialUsers;
+import io.barnabas.security.credentials.StoredCredentials;
+import io.barnabas.security.handlers.SecurityFeature;
+import io.barnabas.security.listeners.CertificateReloader;
+import io.barnabas.security.listeners.ListenerBinder;
+import io.barnabas.security.listeners.ListenerNetworks;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of a node that authenticate and authorize. They come before all features, because a
+ * node accepts connections long before it has the cluster metadata. Until then it admits only super
+ * users, and knows no SCRAM credentials.
+ */
+public final class NodeSecurity {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
+
+  private final World world;
+  private final NodeSettings settings;
+  private final AclAdmission admission;
+  private final StoredCredentials credentials = new StoredCredentials();
+  private final ListenerNetworks networks;
+  private final BoundListeners listeners;
+
+  /**
+   * Loads the keys and certificates, and binds the listeners.
+   *
+   * @param port empty if the node serves no controller listener and connects to none
+   * @throws StartupException if a file or a port cannot be used
+   */
+  public NodeSecurity(
+      World world,
+      NodeSettings settings,
+      Optional<ControllerPort> port,
+      AuditTrail audit,
+      Lifecycle lifecycle)
+      throws StartupException {
+    this.world = world;
+    this.settings = settings;
+    port.ifPresent(each -> lifecycle.add("The controller listener", each));
+    admission = new AclAdmission(settings, world, audit);
+    SecurityGaps.find(settings).forEach(LOG::warn);
+    networks = ListenerNetworks.of(world, settings, port);
+    lifecycle.add("The reload of certificates", new CertificateReloader(world, settings, networks));
+    listeners =
+        lifecycle.add("The listeners", ListenerBinder.bind(world, settings, networks, credentials));
+    lifecycle.add("The keys of token issuers", networks.issuers().start());
+  }
+
+  /** Decides on each request by the ACLs. */
+  public Admission admission() {
+    return admission;
+  }
+
+  /** The bound listeners, which accept no connections yet. */
+  public BoundListeners listeners() {
+    return listeners;
+  }
+
+  /** The endpoints to advertise, with their real ports. */
+  public List<Endpoint> endpoints() {
+    return ListenerBinder.endpoints(settings, networks, listeners.addresses());
+  }
+
+  /** The names of the listeners that take requests between nodes. */
+  public Set<String> listenersForNodes() {
+    return SecuritySettings.of(settings).listenersForNodes();
+  }
+
+  /** The world whose network connects to other nodes, and authenticates there. */
+  public World amongNodes() {
+    return networks.amongNodes();
+  }
+
+  /** The credentials of initial.scram.users, for the first active controller of a new cluster. */
+  public List<MetadataRecord> initialRecords(ClusterImage image) {
+    return InitialUsers.records(
+        image, SecuritySettings.of(settings).firstUsers(), world.randomness());
+  }
+
+  /** Takes ACLs and the controllers' addresses from the newest image from now on. */
+  public void follow(Supplier<ClusterImage> images) {
+    admission.follow(images);
+    networks.port().ifPresent(port -> port.follow(images));
+  }
+
+  /** The APIs of security. SCRAM credentials and delegation tokens count once it has started. */
+  public Feature feature(Controller controller, MetadataWriter writer, AuditLog audit) {
+    return new SecurityFeature(world, settings, controller, writer, audit, credentials);
+  }
+}

@@ -1,0 +1,211 @@
+package io.barnabas.security.acl;
+
+import io.barnabas.api.StartupException;
+import io.barnabas.api.audit.AuditRecord;
+import io.barnabas.api.audit.AuditTrail;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.SecurityImage;
+import io.barnabas.metadata.security.Authorizer;
+import io.barnabas.metadata.security.Authorizer.Subject;
+import io.barnabas.metadata.security.Authorizer.Verdict;
+import io.barnabas.net.Access;
+import io.barnabas.net.Admission;
+import io.barnabas.net.Client;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.Memo;
+import io.barnabas.world.World;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admits clients' requests by the ACLs in the newest cluster metadata, so that a change of the ACLs
+ * counts for the next request. A node without an authorizer admits everything, and logs what it
+ * would refuse with one, as soon as the cluster has ACLs. Thread-safe.
+ */
+public final class AclAdmission implements Admission {
+  /** Operators configure this logger by its name. */
+  private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.server.AclAdmission");
+
+  /** This client may look after the ACLs also where they are not enforced. */
+  private static final String OWN_TOOL = "barnabas-acls";
+
+  private static final Set<ApiKeys> OF_ACLS =
+      Set.of(ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS, ApiKeys.DESCRIBE_ACLS);
+
+  private final Authorizer authorizer;
+  private final NodePrincipals nodes;
+  private final boolean enforces;
+  private final RefusalLog refusals;
+  private final AuditTrail audit;
+
+  /** Producers and consumers ask the same for each partition of each request. */
+  private final Memo<SecurityImage, Check, Verdict> verdicts;
+
+  /** A node that has no metadata yet admits super users only. */
+  private volatile Supplier<ClusterImage> image = () -> ClusterImage.empty("");
+
+  /** Everything but the ACLs that a verdict depends on. */
+  private record Check(
+      KafkaPrincipal principal, String host, AclOperation operation, ResourceType type, String name)
+      implements Comparable<Check> {
+    /** Clients choose the names. A map stays quick with equal hash codes if it can sort them. */
+    @Override
+    public int compareTo(Check other) {
+      return name.compareTo(other.name);
+    }
+
+    int characters() {
+      return principal.toString().length() + host.length() + name.length();
+    }
+  }
+
+  public AclAdmission(NodeSettings settings, World world, AuditTrail audit)
+      throws StartupException {
+    nodes = NodePrincipals.of(settings);
+    SecuritySettings security = SecuritySettings.of(settings);
+    authorizer = security.authorizer();
+    verdicts = new Memo<>(this::decide, Check::characters);
+    enforces = security.enforcesAcls();
+    refusals = new RefusalLog(world.clock(), enforces);
+    this.audit = audit;
+  }
+
+  /** Takes the ACLs from the newest image from now on. */
+  public void follow(Supplier<ClusterImage> newest) {
+    image = newest;
+  }
+
+  @Override
+  public Errors admit(Client client, String clientId, ApiKeys api) {
+    if (!enforces && OF_ACLS.contains(api) && !clientId.equals(OWN_TOOL) && !hasAcls()) {
+      return Errors.SECURITY_DISABLED;
+    }
+    Optional<AclOperation> needed = ClusterOperations.neededFor(api);
+    return needed.isEmpty() || allows(access(client, api), needed.get())
+        ? Errors.NONE
+        : Errors.CLUSTER_AUTHORIZATION_FAILED;
+  }
+
+  /** Programs that manage the ACLs of a cluster go on working without an authorizer. */
+  private boolean hasAcls() {
+    return !image.get().security().acls().isEmpty();
+  }
+
+  private static boolean allows(Access access, AclOperation onCluster) {
+    return onCluster == AclOperation.CLUSTER_ACTION
+        ? access.allowsAsNode()
+        : access.allowsOnCluster(onCluster);
+  }
+
+  @Override
+  public Access access(Client client, ApiKeys api) {
+    SecurityImage security = image.get().security();
+    if (!enforces && security.acls().isEmpty()) {
+      return Access.UNLIMITED;
+    }
+    return new ClientAccess(security, client, api);
+  }
+
+  @Override
+  public void loginFailed(Client client, String reason) {
+    String listener = "listener " + client.listenerName();
+    audit.refused(
+        new AuditRecord(
+            client, ApiKeys.SASL_AUTHENTICATE, "LOGIN", listener, AuditRecord.DENIED, reason));
+  }
+
+  private Verdict decide(SecurityImage security, Check asked) {
+    Subject subject = new Subject(asked.principal().toString(), asked.host());
+    return authorizer.decide(security, subject, asked.operation(), asked.type(), asked.name());
+  }
+
+  private final class ClientAccess implements Access {
+    private final SecurityImage security;
+    private final Client client;
+    private final ApiKeys api;
+    private final String host;
+
+    ClientAccess(SecurityImage security, Client client, ApiKeys api) {
+      this.security = security;
+      this.client = client;
+      this.api = api;
+      host = client.host();
+    }
+
+    private Subject subject() {
+      return new Subject(client.principal().toString(), host);
+    }
+
+    private Verdict verdict(AclOperation operation, ResourceType type, String name) {
+      return verdicts.get(security, new Check(client.principal(), host, operation, type, name));
+    }
+
+    @Override
+    public boolean allows(AclOperation operation, ResourceType type, String name) {
+      Verdict verdict = verdict(operation, type, name);
+      if (!verdict.isAllowed()) {
+        refused(operation, type, name, verdict);
+      }
+      return verdict.isAllowed() || !enforces;
+    }
+
+    @Override
+    public boolean allowsAsNode() {
+      Verdict verdict = clusterAction();
+      boolean isNode = verdict.isAllowed() && nodes.includes(client);
+      if (!isNode) {
+        refused(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME, verdict);
+      }
+      return isNode || !enforces;
+    }
+
+    @Override
+    public boolean mayBeNode() {
+      return !enforces || (nodes.includes(client) && clusterAction().isAllowed());
+    }
+
+    private Verdict clusterAction() {
+      return verdict(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    }
+
+    private void refused(AclOperation operation, ResourceType type, String name, Verdict verdict) {
+      refusals.line(subject(), operation, type, name, verdict).ifPresent(LOG::info);
+      if (enforces && audit.isOn()) {
+        audit.refused(record(operation, type, name, verdict));
+      }
+    }
+
+    private AuditRecord record(
+        AclOperation operation, ResourceType type, String name, Verdict verdict) {
+      String kind = type.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+      return new AuditRecord(
+          client,
+          api,
+          operation.name(),
+          kind + " " + name,
+          AuditRecord.DENIED,
+          RefusalLog.reason(verdict));
+    }
+
+    @Override
+    public boolean shows(AclOperation operation, ResourceType type, String name) {
+      return !enforces || authorizer.decide(security, subject(), operation, type, name).isAllowed();
+    }
+
+    @Override
+    public boolean allowsSome(AclOperation operation, ResourceType type) {
+      return !enforces || authorizer.allowsSome(security, subject(), operation, type);
+    }
+  }
+}

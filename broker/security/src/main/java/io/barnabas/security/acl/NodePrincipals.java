@@ -1,0 +1,102 @@
+package io.barnabas.security.acl;
+
+import io.barnabas.api.StartupException;
+import io.barnabas.net.Client;
+import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.net.tls.TlsEngines;
+import io.barnabas.net.tls.TlsException;
+import io.barnabas.net.tls.TlsSettings;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.NodeSettings;
+import java.io.IOException;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The principals that may send the requests between nodes where ACLs are enforced. Such requests
+ * act in the name of any user and change the ISR, so they need a super user.
+ *
+ * @param listenerWithAcls the inter-broker listener, if this node's own principal is not a super
+ *     user. The nodes of such a cluster depend on the operation CLUSTER_ACTION, so it is enough at
+ *     this listener
+ */
+record NodePrincipals(Set<String> superUsers, Optional<String> listenerWithAcls) {
+  private static final Logger LOG = LoggerFactory.getLogger(NodePrincipals.class);
+
+  /**
+   * Without TLS, and with SASL, the settings already ensure that the nodes are super users, except
+   * on brokers with allow.everyone.if.no.acl.found.
+   *
+   * @throws StartupException if the keys of the inter-broker listener cannot be read
+   */
+  static NodePrincipals of(NodeSettings settings) throws StartupException {
+    SecuritySettings security = SecuritySettings.of(settings);
+    Set<String> superUsers = security.authorizer().superUsers();
+    String listener = settings.cluster().interBrokerListener();
+    Optional<TlsSettings> tls = security.tls(listener);
+    boolean isByCertificate = tls.isPresent() && security.sasl(listener).isEmpty();
+    if (!security.enforcesAcls()
+        || !settings.cluster().hasQuorum()
+        || !(isByCertificate || settings.cluster().isBroker())) {
+      return new NodePrincipals(superUsers, Optional.empty());
+    }
+    List<String> own =
+        isByCertificate
+            ? ownPrincipals(tls.orElseThrow())
+            : List.of("User:" + security.nodesUser().map(SaslUser::name).orElse("ANONYMOUS"));
+    if (own.stream().anyMatch(superUsers::contains)) {
+      return new NodePrincipals(superUsers, Optional.empty());
+    }
+    LOG.warn(
+        "super.users lacks this node's principal {}. So each principal that is allowed"
+            + " cluster-action can act as any user at the listener {}. Add the principals of all"
+            + " nodes to super.users. See docs/security.md.",
+        String.join(" or ", own),
+        listener);
+    return new NodePrincipals(superUsers, Optional.of(listener));
+  }
+
+  private static List<String> ownPrincipals(TlsSettings tls) throws StartupException {
+    if ("none".equals(tls.configs().get("ssl.client.auth"))) {
+      return List.of(KafkaPrincipal.ANONYMOUS.toString());
+    }
+    SslPrincipalMapper names = SslPrincipalMapper.fromRules(tls.nameRules());
+    List<String> principals = new ArrayList<>();
+    try {
+      KeyStore keys = TlsEngines.load(tls).keys();
+      for (String alias : Collections.list(keys.aliases())) {
+        if (keys.isKeyEntry(alias) && keys.getCertificate(alias) instanceof X509Certificate own) {
+          principals.add("User:" + name(names, own.getSubjectX500Principal().getName()));
+        }
+      }
+    } catch (TlsException | KeyStoreException e) {
+      throw new StartupException(StartupException.sentence(e), e);
+    }
+    return principals;
+  }
+
+  private static String name(SslPrincipalMapper names, String subject) {
+    try {
+      return names.getName(subject);
+    } catch (IOException e) {
+      // No mapping rule fits. The listener refuses such a certificate, and logs why.
+      return subject;
+    }
+  }
+
+  /** Whether a client that is allowed CLUSTER_ACTION counts as a node. */
+  boolean includes(Client client) {
+    return superUsers.contains(client.principal().toString())
+        || listenerWithAcls.filter(client.listenerName()::equals).isPresent();
+  }
+}

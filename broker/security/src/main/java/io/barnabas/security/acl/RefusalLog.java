@@ -1,0 +1,114 @@
+package io.barnabas.security.acl;
+
+import io.barnabas.metadata.security.Authorizer.Reason;
+import io.barnabas.metadata.security.Authorizer.Subject;
+import io.barnabas.metadata.security.Authorizer.Verdict;
+import io.barnabas.world.Clock;
+import io.barnabas.world.Printable;
+import io.barnabas.world.RareLog;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Log lines about operations that ACLs refuse, or would refuse with an authorizer. Each refusal
+ * gets one line in a period. A repeated one costs little, because clients of a cluster that only
+ * keeps its ACLs may cause one with each request. Thread-safe.
+ */
+final class RefusalLog {
+  /** Further lines within the period share one. */
+  private static final int MAX_LINES = 100;
+
+  /** With the longest names, these take less than 2 MiB. */
+  private static final int MAX_KNOWN = 2_000;
+
+  /** Only names of topics have a limit in the protocol, which is lower. */
+  private static final int MAX_NAME_LENGTH = 250;
+
+  private static final int MAX_LINE_LENGTH = 1_000;
+
+  private final Clock clock;
+  private final boolean enforces;
+  private final long periodNanos;
+  private final RareLog lines;
+
+  /** The times of the last refusals that were looked at. */
+  private final Map<Refusal, Long> known = new ConcurrentHashMap<>();
+
+  private record Refusal(Subject subject, AclOperation operation, ResourceType type, String name)
+      implements Comparable<Refusal> {
+    /** Clients choose the names. A map stays quick with equal hash codes if it can sort them. */
+    @Override
+    public int compareTo(Refusal other) {
+      return name.compareTo(other.name);
+    }
+  }
+
+  /**
+   * Has seen no refusals yet.
+   *
+   * @param enforces whether the operations are refused
+   */
+  RefusalLog(Clock clock, boolean enforces) {
+    this.clock = clock;
+    this.enforces = enforces;
+    periodNanos = enforces ? TimeUnit.MINUTES.toNanos(1) : TimeUnit.HOURS.toNanos(1);
+    lines = new RareLog(clock, periodNanos, MAX_LINES);
+  }
+
+  /** The line for a refusal; empty if it had one in this period. */
+  Optional<String> line(
+      Subject subject, AclOperation operation, ResourceType type, String name, Verdict verdict) {
+    String start = name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
+    if (isKnown(new Refusal(subject, operation, type, start))) {
+      return Optional.empty();
+    }
+    String line =
+        "%s at %s %s %s the %s %s: %s.%s"
+            .formatted(
+                subject.principal(),
+                subject.host(),
+                enforces ? "may not" : "could not, with an authorizer,",
+                operation,
+                type,
+                start,
+                reason(verdict),
+                advice(subject, operation));
+    String shown = Printable.line(line, MAX_LINE_LENGTH);
+    String source = Printable.shortened(subject.principal(), MAX_NAME_LENGTH);
+    return lines.take(source, shown).isPresent() ? Optional.of(shown) : Optional.empty();
+  }
+
+  private boolean isKnown(Refusal refusal) {
+    long now = clock.nanoTime();
+    Long last = known.get(refusal);
+    if (last != null && now - last < periodNanos) {
+      return true;
+    }
+    if (known.size() >= MAX_KNOWN) {
+      known.clear();
+    }
+    known.put(refusal, now);
+    return false;
+  }
+
+  /** Why an operation is refused. Only the requests between nodes are refused against a verdict. */
+  static String reason(Verdict verdict) {
+    if (verdict.isAllowed()) {
+      return "requests between nodes need a super user";
+    }
+    return verdict.reason() == Reason.RULE
+        ? "the rule %s denies it".formatted(verdict.rule().orElseThrow().entry())
+        : "no rule allows it";
+  }
+
+  /** A node without this operation cannot take part in the cluster. */
+  private static String advice(Subject subject, AclOperation operation) {
+    return operation == AclOperation.CLUSTER_ACTION
+        ? " If it is a node of this cluster, add %s to super.users.".formatted(subject.principal())
+        : "";
+  }
+}

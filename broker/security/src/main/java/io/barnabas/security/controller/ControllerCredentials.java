@@ -1,0 +1,40 @@
+package io.barnabas.security.controller;
+
+import io.barnabas.net.sasl.SaslServers;
+import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.net.sasl.ScramCredentials;
+import io.barnabas.security.credentials.InitialUsers;
+import io.barnabas.security.credentials.StoredCredentials;
+import io.barnabas.world.Randomness;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.security.scram.ScramCredential;
+
+/**
+ * The SCRAM users of the controller listener. The cluster metadata needs the quorum, so the node's
+ * own user comes from its settings. Others count once the node has the metadata. Delegation tokens
+ * do not count. Thread-safe.
+ */
+final class ControllerCredentials implements ScramCredentials {
+  private final SaslUser self;
+  private final Optional<ScramCredential> own;
+  private final ScramCredentials stored;
+
+  ControllerCredentials(SaslUser self, ScramCredentials stored, Randomness randomness) {
+    this.self = self;
+    this.stored = stored;
+    own =
+        Optional.of(self.mechanism())
+            .filter(mechanism -> !mechanism.equals(SaslServers.PLAIN))
+            .map(ScramMechanism::fromMechanismName)
+            .map(mechanism -> InitialUsers.credential(mechanism, self.password(), randomness))
+            .map(StoredCredentials::credential);
+  }
+
+  @Override
+  public Optional<ScramCredential> find(String mechanism, String user) {
+    return mechanism.equals(self.mechanism()) && user.equals(self.name())
+        ? own
+        : stored.find(mechanism, user);
+  }
+}

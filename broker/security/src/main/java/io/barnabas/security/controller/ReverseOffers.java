@@ -1,0 +1,135 @@
+package io.barnabas.security.controller;
+
+import io.barnabas.world.Clock;
+import io.barnabas.world.Connection;
+import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps an idle connection open to each controller that cannot connect to this broker. See {@link
+ * ReverseConnections} for the other side. Thread-safe.
+ */
+final class ReverseOffers implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ReverseOffers.class);
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The controller closes an idle connection sooner, unless its machine has vanished. */
+  private static final long IDLE_NANOS =
+      ReverseConnections.IDLE_NANOS + TimeUnit.SECONDS.toNanos(2);
+
+  private final World world;
+  private final Dial dial;
+  private final Consumer<ControllerDialer.Admitted> used;
+  private final Signal signal;
+
+  /** Opens a reverse connection. */
+  interface Dial {
+    ControllerDialer.Admitted open(InetSocketAddress controller) throws IOException;
+  }
+
+  /**
+   * Offers nothing yet.
+   *
+   * @param used gets each connection that a controller begins to use; must not wait
+   */
+  ReverseOffers(World world, Dial dial, Consumer<ControllerDialer.Admitted> used) {
+    this.world = world;
+    this.dial = dial;
+    this.used = used;
+    signal = new Signal(world);
+  }
+
+  /** Offers connections to these controllers from now on, which may change. */
+  void start(Supplier<Set<InetSocketAddress>> controllers) {
+    world.threads().startVirtual("reverse-offers", () -> follow(controllers));
+  }
+
+  private void follow(Supplier<Set<InetSocketAddress>> controllers) {
+    Map<InetSocketAddress, Line> lines = new HashMap<>();
+    do {
+      Set<InetSocketAddress> wanted = controllers.get();
+      lines.values().stream()
+          .filter(line -> !wanted.contains(line.controller))
+          .forEach(Line::close);
+      lines.keySet().retainAll(wanted);
+      wanted.forEach(address -> lines.computeIfAbsent(address, this::begin));
+    } while (signal.goesOnAfter(LOOK_NANOS));
+    lines.values().forEach(Line::close);
+  }
+
+  private Line begin(InetSocketAddress controller) {
+    Line line = new Line(controller);
+    world.threads().startVirtual("reverse-offer", line::run);
+    return line;
+  }
+
+  @Override
+  public void close() {
+    signal.close();
+  }
+
+  /** The connections to one controller, one after the other. */
+  private final class Line {
+    private final InetSocketAddress controller;
+    private final Signal end = new Signal(world);
+    private volatile @Nullable Connection idle;
+
+    Line(InetSocketAddress controller) {
+      this.controller = controller;
+    }
+
+    void run() {
+      long pauseNanos = 0;
+      while (end.goesOnAfter(pauseNanos)) {
+        try {
+          pauseNanos = offer(dial.open(controller)) ? 0 : MIN_PAUSE_NANOS;
+        } catch (IOException e) {
+          LOG.debug("No reverse connection to {}", controller, e);
+          pauseNanos = Math.clamp(2 * pauseNanos, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
+        }
+      }
+    }
+
+    /** Whether the controller has begun to use the connection. */
+    private boolean offer(ControllerDialer.Admitted admitted) {
+      Connection connection = admitted.connection();
+      idle = connection;
+      Clock.Timer timer =
+          world.clock().schedule(end.isClosed() ? 0 : IDLE_NANOS, connection::close);
+      try {
+        connection.write(SniffedConnection.fill(connection, ByteBuffer.allocate(1)));
+      } catch (IOException e) {
+        LOG.debug("An idle connection to {} has ended", controller, e);
+        connection.close();
+        return false;
+      } finally {
+        timer.cancel();
+        idle = null;
+      }
+      used.accept(admitted);
+      return true;
+    }
+
+    void close() {
+      end.close();
+      Connection current = idle;
+      if (current != null) {
+        current.close();
+      }
+    }
+  }
+}

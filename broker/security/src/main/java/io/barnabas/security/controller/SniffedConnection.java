@@ -1,0 +1,146 @@
+package io.barnabas.security.controller;
+
+import io.barnabas.world.Connection;
+import io.barnabas.world.DiskFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+
+/** A connection whose protocol is known from its first bytes. Its reader still gets all bytes. */
+final class SniffedConnection implements Connection {
+  /** "PRI ", the start of HTTP/2. */
+  private static final int HTTP2_PREFACE = 0x50524920;
+
+  private static final int TLS_HANDSHAKE = 0x1603;
+  private static final int TLS_HEADER_BYTES = 5;
+  private static final int MAX_RECORD_BYTES = 16 * 1024;
+
+  /** A ClientHello's type, length, version and random number. */
+  private static final int HELLO_START_BYTES = 38;
+
+  private static final short ALPN = 16;
+  private static final ByteBuffer H2 = ByteBuffer.wrap(new byte[] {'h', '2'}).asReadOnlyBuffer();
+
+  /** What a client begins with. */
+  enum Protocol {
+    HTTP2,
+    HTTP2_IN_TLS,
+    /** With Kafka's protocol inside, or one that the client does not name. */
+    TLS,
+    /** Also everything unknown. */
+    KAFKA
+  }
+
+  private final Connection stream;
+  private final Protocol protocol;
+  private final ByteBuffer first;
+
+  private SniffedConnection(Connection stream, Protocol protocol, ByteBuffer first) {
+    this.stream = stream;
+    this.protocol = protocol;
+    this.first = first;
+  }
+
+  /** Waits for the first bytes. */
+  static SniffedConnection of(Connection stream) throws IOException {
+    ByteBuffer head = fill(stream, ByteBuffer.allocate(TLS_HEADER_BYTES));
+    if (head.getShort(0) != TLS_HANDSHAKE) {
+      return new SniffedConnection(
+          stream, head.getInt(0) == HTTP2_PREFACE ? Protocol.HTTP2 : Protocol.KAFKA, head);
+    }
+    int bytes = Math.min(Short.toUnsignedInt(head.getShort(3)), MAX_RECORD_BYTES);
+    ByteBuffer record = fill(stream, ByteBuffer.allocate(TLS_HEADER_BYTES + bytes).put(head));
+    boolean isGrpc = offersHttp2(record.slice(TLS_HEADER_BYTES, bytes));
+    return new SniffedConnection(stream, isGrpc ? Protocol.HTTP2_IN_TLS : Protocol.TLS, record);
+  }
+
+  /** Reads until the buffer is full, and flips it. */
+  static ByteBuffer fill(Connection stream, ByteBuffer target) throws IOException {
+    while (target.hasRemaining()) {
+      if (stream.read(target) < 0) {
+        throw new EOFException("the peer has closed the connection");
+      }
+    }
+    return target.flip();
+  }
+
+  /** Whether a ClientHello names HTTP/2 among its application protocols (RFC 7301). */
+  private static boolean offersHttp2(ByteBuffer hello) {
+    try {
+      next(hello, HELLO_START_BYTES);
+      // The session id, the cipher suites and the compression methods.
+      next(hello, Byte.toUnsignedInt(hello.get()));
+      next(hello, Short.toUnsignedInt(hello.getShort()));
+      next(hello, Byte.toUnsignedInt(hello.get()));
+      ByteBuffer extensions = next(hello, Short.toUnsignedInt(hello.getShort()));
+      while (extensions.hasRemaining()) {
+        short type = extensions.getShort();
+        ByteBuffer extension = next(extensions, Short.toUnsignedInt(extensions.getShort()));
+        if (type == ALPN
+            && namesHttp2(next(extension, Short.toUnsignedInt(extension.getShort())))) {
+          return true;
+        }
+      }
+      return false;
+    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+      // Not as gRPC writes it. The TLS handshake judges it.
+      return false;
+    }
+  }
+
+  private static boolean namesHttp2(ByteBuffer names) {
+    while (names.hasRemaining()) {
+      if (next(names, Byte.toUnsignedInt(names.get())).equals(H2)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static ByteBuffer next(ByteBuffer source, int bytes) {
+    ByteBuffer part = source.slice(source.position(), bytes);
+    source.position(source.position() + bytes);
+    return part;
+  }
+
+  Protocol protocol() {
+    return protocol;
+  }
+
+  @Override
+  public int read(ByteBuffer target) throws IOException {
+    if (!first.hasRemaining()) {
+      return stream.read(target);
+    }
+    int bytes = Math.min(first.remaining(), target.remaining());
+    target.put(next(first, bytes));
+    return bytes;
+  }
+
+  @Override
+  public InetSocketAddress localAddress() {
+    return stream.localAddress();
+  }
+
+  @Override
+  public InetSocketAddress remoteAddress() {
+    return stream.remoteAddress();
+  }
+
+  @Override
+  public void write(ByteBuffer... sources) throws IOException {
+    stream.write(sources);
+  }
+
+  @Override
+  public void write(DiskFile file, long position, long count) throws IOException {
+    stream.write(file, position, count);
+  }
+
+  @Override
+  public void close() {
+    stream.close();
+  }
+}

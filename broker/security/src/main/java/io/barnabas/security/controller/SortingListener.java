@@ -1,0 +1,161 @@
+package io.barnabas.security.controller;
+
+import io.barnabas.world.Clock;
+import io.barnabas.world.Connection;
+import io.barnabas.world.Listener;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at each new connection on a thread of its own, and accepts only those that are for Kafka
+ * requests. Thread-safe.
+ */
+final class SortingListener implements Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(SortingListener.class);
+  private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long ACCEPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /**
+   * So many connections wait at most, before and after the look, each with up to 16 KiB. The oldest
+   * gives way, so that silent clients cannot keep nodes out.
+   */
+  private static final int MAX_WAITING = 256;
+
+  private final World world;
+  private final Optional<Listener> port;
+  private final Monitor monitor;
+
+  // Under the monitor.
+  private final SequencedSet<Connection> unsorted = new LinkedHashSet<>();
+  private final Deque<Connection> sorted = new ArrayDeque<>();
+  private Optional<IOException> failure = Optional.empty();
+  private boolean closed;
+
+  /** Decides where a connection goes. */
+  interface Sorter {
+    /** The connection for Kafka requests; empty if this method has passed it on or closed it. */
+    Optional<Connection> sort(SniffedConnection connection) throws IOException;
+  }
+
+  /** Gets its connections only from {@link #sort}. */
+  SortingListener(World world) {
+    this(world, Optional.empty());
+  }
+
+  private SortingListener(World world, Optional<Listener> port) {
+    this.world = world;
+    this.port = port;
+    monitor = world.threads().newMonitor();
+  }
+
+  /** Gets its connections from a port, which it closes at its end. */
+  static SortingListener at(World world, Listener port, Sorter sorter) {
+    SortingListener listener = new SortingListener(world, Optional.of(port));
+    world.threads().startVirtual("controller-accept", () -> listener.acceptAll(port, sorter));
+    return listener;
+  }
+
+  private void acceptAll(Listener from, Sorter sorter) {
+    while (true) {
+      try {
+        sort(from.accept(), sorter);
+      } catch (ClosedChannelException e) {
+        return;
+      } catch (IOException e) {
+        change(() -> failure = Optional.of(e));
+        world.threads().sleep(ACCEPT_PAUSE_NANOS);
+      }
+    }
+  }
+
+  /** Takes a connection. Never waits. */
+  void sort(Connection connection, Sorter sorter) {
+    change(
+        () -> {
+          unsorted.add(connection);
+          if (unsorted.size() > MAX_WAITING) {
+            unsorted.removeFirst().close();
+          }
+        });
+    world.threads().startVirtual("controller-sort", () -> look(connection, sorter));
+  }
+
+  private void look(Connection connection, Sorter sorter) {
+    Clock.Timer timer = world.clock().schedule(LIMIT_NANOS, connection::close);
+    try {
+      sorter.sort(SniffedConnection.of(connection)).ifPresent(this::add);
+    } catch (IOException e) {
+      LOG.debug("A connection ended before its first request", e);
+      connection.close();
+    } finally {
+      timer.cancel();
+      change(() -> unsorted.remove(connection));
+    }
+  }
+
+  private void add(Connection connection) {
+    change(
+        () -> {
+          sorted.add(connection);
+          if (closed || sorted.size() > MAX_WAITING) {
+            sorted.remove().close();
+          }
+        });
+  }
+
+  private void change(Runnable body) {
+    monitor.lock();
+    try {
+      body.run();
+      monitor.signalAll();
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  @Override
+  public InetSocketAddress localAddress() {
+    return port.map(Listener::localAddress).orElseGet(() -> new InetSocketAddress(0));
+  }
+
+  @Override
+  public Connection accept() throws IOException {
+    monitor.lock();
+    try {
+      while (sorted.isEmpty() && failure.isEmpty() && !closed) {
+        monitor.await();
+      }
+      if (!sorted.isEmpty()) {
+        return sorted.remove();
+      }
+      IOException why = closed ? new ClosedChannelException() : failure.orElseThrow();
+      failure = Optional.empty();
+      throw why;
+    } finally {
+      monitor.unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    port.ifPresent(Listener::close);
+    change(
+        () -> {
+          closed = true;
+          unsorted.forEach(Connection::close);
+          sorted.forEach(Connection::close);
+          sorted.clear();
+        });
+  }
+}

@@ -1,0 +1,48 @@
+package io.barnabas.security.credentials;
+
+import io.barnabas.net.sasl.SaslSettings;
+import io.barnabas.net.sasl.TokenKeys;
+import io.barnabas.net.sasl.TokenSettings;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.World;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The keys of all issuers whose tokens clients may authenticate with. Thread-safe. */
+public final class IssuerKeys implements AutoCloseable {
+  private final Map<TokenSettings.Keys, TokenKeys> all;
+
+  /** Those that the settings name. Listeners with the same ones share them. */
+  public IssuerKeys(World world, NodeSettings settings) {
+    Map<TokenSettings.Keys, TokenKeys> found = new HashMap<>();
+    SecuritySettings.of(settings)
+        .mechanisms()
+        .map(SaslSettings.Mechanism::tokens)
+        .flatMap(Optional::stream)
+        .forEach(
+            tokens -> found.computeIfAbsent(tokens.keys(), keys -> new TokenKeys(world, keys)));
+    all = Map.copyOf(found);
+  }
+
+  /** Begins to read them. */
+  public IssuerKeys start() {
+    all.values().forEach(TokenKeys::start);
+    return this;
+  }
+
+  /** Those at one address. */
+  public TokenKeys at(TokenSettings.Keys settings) {
+    TokenKeys keys = all.get(settings);
+    if (keys == null) {
+      throw new IllegalArgumentException("No listener has the " + settings);
+    }
+    return keys;
+  }
+
+  @Override
+  public void close() {
+    all.values().forEach(TokenKeys::close);
+  }
+}

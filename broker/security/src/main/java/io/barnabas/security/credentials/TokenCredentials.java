@@ -1,0 +1,77 @@
+package io.barnabas.security.credentials;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.DelegationTokenImage;
+import io.barnabas.metadata.MetadataRecord.ScramUser;
+import io.barnabas.metadata.security.CreateDelegationToken;
+import io.barnabas.net.sasl.Delegation;
+import io.barnabas.security.settings.DelegationTokenSettings;
+import io.barnabas.world.World;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.scram.ScramCredential;
+
+/** The delegation tokens in the cluster metadata, as SCRAM needs them. Thread-safe. */
+public final class TokenCredentials {
+  /** Each token has two mechanisms. More entries than this are mostly of tokens that are gone. */
+  private static final int MAX_KNOWN = 4 * CreateDelegationToken.MAX_TOKENS;
+
+  private final World world;
+  private final DelegationTokens tokens;
+  private final Supplier<ClusterImage> image;
+
+  /**
+   * A credential takes milliseconds to compute, and a client asks for it before it has proved
+   * anything. So each one is computed once.
+   */
+  private final Map<ScramUser, ScramCredential> known = new ConcurrentHashMap<>();
+
+  public TokenCredentials(
+      World world, DelegationTokenSettings settings, Supplier<ClusterImage> image) {
+    this.world = world;
+    this.image = image;
+    tokens = new DelegationTokens(settings);
+  }
+
+  /**
+   * The token that a client names; empty if it is unknown or has ended.
+   *
+   * @param login has the token's id as its name
+   */
+  Optional<Delegation> find(ScramUser login) {
+    String id = login.name();
+    return token(id)
+        .filter(token -> leftMs(token) > 0)
+        .map(
+            token ->
+                new Delegation(
+                    token.owner(),
+                    credential(login),
+                    () -> token(id).map(this::leftMs).orElse(0L)));
+  }
+
+  private Optional<DelegationTokenImage> token(String id) {
+    return Optional.ofNullable(image.get().security().delegationTokens().get(id));
+  }
+
+  private long leftMs(DelegationTokenImage token) {
+    return token.expiryMs() - world.clock().wallTimeMillis();
+  }
+
+  private ScramCredential credential(ScramUser login) {
+    if (known.size() > MAX_KNOWN) {
+      known.clear();
+    }
+    return known.computeIfAbsent(login, this::compute);
+  }
+
+  private ScramCredential compute(ScramUser login) {
+    Password password = new Password(Base64.getEncoder().encodeToString(tokens.hmac(login.name())));
+    return StoredCredentials.credential(
+        InitialUsers.credential(login.mechanism(), password, world.randomness()));
+  }
+}

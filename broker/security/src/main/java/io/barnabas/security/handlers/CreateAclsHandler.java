@@ -1,0 +1,108 @@
+package io.barnabas.security.handlers;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.Handler;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.control.identity.NewIds;
+import io.barnabas.metadata.security.CreateAcls;
+import io.barnabas.net.Call;
+import io.barnabas.world.Randomness;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Adds access rules. A node without an authorizer keeps the rules of {@code ./barnabas acls}, and
+ * refuses those of other clients before this handler.
+ *
+ * <p>A rule with an unknown or unspecific field is refused as invalid. Kafka answers
+ * UNKNOWN_SERVER_ERROR or closes the connection.
+ *
+ * <p>Versions 1 to 3. Version 2 has tagged fields; 3 has users as resources.
+ */
+final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
+  private final MetadataWriter writer;
+  private final Randomness randomness;
+
+  /** Changes through the controller. */
+  CreateAclsHandler(MetadataWriter writer, Randomness randomness) {
+    super(ApiKeys.CREATE_ACLS, 1, 3);
+    this.writer = writer;
+    this.randomness = randomness;
+  }
+
+  @Override
+  public void handle(CreateAclsRequestData request, Call call) {
+    List<AclBinding> bindings = new ArrayList<>();
+    List<Optional<CreateAcls.Result>> refused = new ArrayList<>();
+    for (AclCreation creation : request.creations()) {
+      try {
+        bindings.add(binding(creation));
+        refused.add(Optional.empty());
+      } catch (IllegalArgumentException e) {
+        String reason = Optional.ofNullable(e.getMessage()).orElse("The rule is invalid");
+        refused.add(
+            Optional.of(new CreateAcls.Result(Errors.INVALID_REQUEST, Optional.of(reason))));
+      }
+    }
+    Futures.answerWithReason(
+        call,
+        writer.submit(new CreateAcls(bindings, this::newId)),
+        results -> answer(refused, results),
+        (error, reason) ->
+            answer(
+                refused,
+                Collections.nCopies(
+                    bindings.size(), new CreateAcls.Result(error, Optional.of(reason)))));
+  }
+
+  private Uuid newId() {
+    return NewIds.draw(randomness);
+  }
+
+  private static AclBinding binding(AclCreation creation) {
+    return new AclBinding(
+        new ResourcePattern(
+            ResourceType.fromCode(creation.resourceType()),
+            creation.resourceName(),
+            PatternType.fromCode(creation.resourcePatternType())),
+        new AccessControlEntry(
+            creation.principal(),
+            creation.host(),
+            AclOperation.fromCode(creation.operation()),
+            AclPermissionType.fromCode(creation.permissionType())));
+  }
+
+  /** Merges the controller's results with this handler's refusals, in the order of the request. */
+  private static CreateAclsResponseData answer(
+      List<Optional<CreateAcls.Result>> refused, List<CreateAcls.Result> decided) {
+    Iterator<CreateAcls.Result> next = decided.iterator();
+    CreateAclsResponseData answer = new CreateAclsResponseData();
+    for (Optional<CreateAcls.Result> one : refused) {
+      CreateAcls.Result result = one.isPresent() ? one.get() : next.next();
+      answer
+          .results()
+          .add(
+              new AclCreationResult()
+                  .setErrorCode(result.error().code())
+                  .setErrorMessage(result.message().orElse("")));
+    }
+    return answer;
+  }
+}

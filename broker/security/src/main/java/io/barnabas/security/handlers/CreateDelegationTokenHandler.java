@@ -1,0 +1,134 @@
+package io.barnabas.security.handlers;
+
+import io.barnabas.api.Futures;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.audit.Change;
+import io.barnabas.control.identity.NewIds;
+import io.barnabas.metadata.security.CreateDelegationToken;
+import io.barnabas.net.Call;
+import io.barnabas.net.Client;
+import io.barnabas.security.credentials.DelegationTokens;
+import io.barnabas.world.Randomness;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData.CreatableRenewers;
+import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.CreateDelegationTokenResponse;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * Creates a delegation token. A token for another owner needs CREATE_TOKENS on that user.
+ *
+ * <p>Versions 1 to 3: 2 has compact encoding, 3 an owner other than the client.
+ */
+final class CreateDelegationTokenHandler
+    extends DelegationTokenHandler<CreateDelegationTokenRequestData> {
+  private final MetadataWriter writer;
+  private final Randomness randomness;
+
+  CreateDelegationTokenHandler(
+      MetadataWriter writer, Randomness randomness, Optional<DelegationTokens> tokens) {
+    super(ApiKeys.CREATE_DELEGATION_TOKEN, 3, tokens);
+    this.writer = writer;
+    this.randomness = randomness;
+  }
+
+  @Override
+  void carryOut(CreateDelegationTokenRequestData request, Call call) {
+    KafkaPrincipal owner = owner(request, call.client());
+    if (!owner.equals(call.client().principal())
+        && !call.access().allows(AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString())) {
+      call.answer(refusal(request, call, Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED));
+    } else if (!namesOnlyUsers(request, owner)) {
+      call.answer(refusal(request, call, Errors.INVALID_PRINCIPAL_TYPE));
+    } else {
+      create(request, call, owner);
+    }
+  }
+
+  private static KafkaPrincipal owner(CreateDelegationTokenRequestData request, Client client) {
+    String name = request.ownerPrincipalName();
+    return name == null || name.isEmpty()
+        ? client.principal()
+        : new KafkaPrincipal(Objects.requireNonNullElse(request.ownerPrincipalType(), ""), name);
+  }
+
+  /**
+   * Kafka also takes owners of other types. But their tokens log in as the user of the same name,
+   * on which the client may have no right.
+   */
+  private static boolean namesOnlyUsers(
+      CreateDelegationTokenRequestData request, KafkaPrincipal owner) {
+    return owner.getPrincipalType().equals(KafkaPrincipal.USER_TYPE)
+        && request.renewers().stream()
+            .allMatch(renewer -> renewer.principalType().equals(KafkaPrincipal.USER_TYPE));
+  }
+
+  private void create(CreateDelegationTokenRequestData request, Call call, KafkaPrincipal owner) {
+    String id = NewIds.draw(randomness).toString();
+    Futures.answer(
+        call,
+        writer.submit(
+            new CreateDelegationToken(
+                id,
+                owner.getName(),
+                call.client().principal().getName(),
+                request.renewers().stream().map(CreatableRenewers::principalName).toList(),
+                tokens().settings().maxPeriodMs(),
+                tokens().settings().lifetimeMs(request.maxLifetimeMs()))),
+        token ->
+            answer(request, call, Errors.NONE)
+                .setIssueTimestampMs(token.issuedMs())
+                .setExpiryTimestampMs(token.expiryMs())
+                .setMaxTimestampMs(token.maxMs())
+                .setTokenId(id)
+                .setHmac(tokens().hmac(id)),
+        error -> refusal(request, call, error));
+  }
+
+  @Override
+  ApiMessage refusal(CreateDelegationTokenRequestData request, Call call, Errors error) {
+    return answer(request, call, error);
+  }
+
+  /** An answer with the owner and the requester, and without a token. */
+  private static CreateDelegationTokenResponseData answer(
+      CreateDelegationTokenRequestData request, Call call, Errors error) {
+    long time = time(error);
+    return CreateDelegationTokenResponse.prepareResponse(
+            call.version(),
+            0,
+            error,
+            owner(request, call.client()),
+            call.client().principal(),
+            time,
+            time,
+            time,
+            "",
+            ByteBuffer.allocate(0))
+        .data();
+  }
+
+  @Override
+  Function<ApiMessage, List<Change>> changes(
+      CreateDelegationTokenRequestData request, Client client) {
+    return message -> {
+      CreateDelegationTokenResponseData answer = (CreateDelegationTokenResponseData) message;
+      return List.of(
+          new Change(
+              Change.Deed.CREATE,
+              ("delegation token " + answer.tokenId()).strip(),
+              " for " + owner(request, client),
+              Errors.forCode(answer.errorCode())));
+    };
+  }
+}

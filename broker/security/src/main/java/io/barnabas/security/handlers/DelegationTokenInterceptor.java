@@ -1,0 +1,96 @@
+package io.barnabas.security.handlers;
+
+import io.barnabas.api.Handler;
+import io.barnabas.api.InterceptedCall;
+import io.barnabas.api.audit.AuditLog;
+import io.barnabas.api.audit.Change;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.security.CreateDelegationToken;
+import io.barnabas.net.ApiHandler;
+import io.barnabas.net.Call;
+import io.barnabas.net.Client;
+import io.barnabas.settings.NodeSettings;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/**
+ * Takes the requests for delegation tokens on the node that has the client's connection. Refuses
+ * clients that have not proved their identity, and gives the audit these refusals and the changes
+ * of the others.
+ */
+final class DelegationTokenInterceptor<Q extends ApiMessage> extends Handler<Q> {
+  private final Supplier<ClusterImage> images;
+  private final NodeSettings settings;
+  private final DelegationTokenHandler<Q> handler;
+  private final ApiHandler<Q> next;
+  private final AuditLog audit;
+
+  /**
+   * Stands before a handler.
+   *
+   * @param next the same handler, or one that takes its requests to the active controller
+   */
+  DelegationTokenInterceptor(
+      Supplier<ClusterImage> images,
+      NodeSettings settings,
+      DelegationTokenHandler<Q> handler,
+      ApiHandler<Q> next,
+      AuditLog audit) {
+    super(handler);
+    this.images = images;
+    this.settings = settings;
+    this.handler = handler;
+    this.next = next;
+    this.audit = audit;
+  }
+
+  @Override
+  public void handle(Q request, Call call) {
+    Errors error = check(request, call.client());
+    if (error != Errors.NONE) {
+      // A cluster without tokens refuses each client, and 'users delete' asks all the same.
+      if (error != Errors.DELEGATION_TOKEN_AUTH_DISABLED && error != Errors.UNSUPPORTED_VERSION) {
+        audit.refusedTokenRequest(call.client(), api(), error);
+      }
+      call.answer(handler.refusal(request, call, error));
+      return;
+    }
+    Function<ApiMessage, List<Change>> changes = handler.changes(request, call.client());
+    next.handle(
+        request,
+        new InterceptedCall(
+            call,
+            answer -> {
+              audit.answered(call.client(), api(), changes.apply(answer));
+              call.answer(answer);
+            }));
+  }
+
+  private Errors check(Q request, Client client) {
+    if (!hasProvedIdentity(settings, client)) {
+      return Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+    }
+    Errors error = handler.check(client);
+    if (error != Errors.NONE) {
+      return error;
+    }
+    if (!CreateDelegationToken.isPossible(images.get())) {
+      // Below the level of tokens, the active controller may be of a release that knows none.
+      return Errors.UNSUPPORTED_VERSION;
+    }
+    return handler.namesNoToken(request) ? Errors.DELEGATION_TOKEN_NOT_FOUND : Errors.NONE;
+  }
+
+  /** Whether a client has logged in, or has shown a certificate. */
+  static boolean hasProvedIdentity(NodeSettings settings, Client client) {
+    return switch (settings.securityProtocol(client.listenerName())) {
+      case "PLAINTEXT" -> false;
+      case "SSL" -> !client.principal().equals(KafkaPrincipal.ANONYMOUS);
+      default -> true;
+    };
+  }
+}

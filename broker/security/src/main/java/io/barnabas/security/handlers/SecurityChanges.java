@@ -1,0 +1,114 @@
+package io.barnabas.security.handlers;
+
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.api.audit.Change;
+import io.barnabas.api.audit.Change.Deed;
+import io.barnabas.metadata.ClusterImage;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
+import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/** Lists changed passwords and ACLs for the audit. */
+final class SecurityChanges implements Auditor {
+  @Override
+  public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
+    return switch (answer) {
+      case AlterUserScramCredentialsResponseData it ->
+          passwords((AlterUserScramCredentialsRequestData) request, it);
+
+      case CreateAclsResponseData it -> {
+        List<AclCreation> asked = ((CreateAclsRequestData) request).creations();
+        yield IntStream.range(0, Math.min(it.results().size(), asked.size()))
+            .mapToObj(
+                i -> new Change(Deed.CREATE, rule(asked.get(i)), it.results().get(i).errorCode()));
+      }
+      case DeleteAclsResponseData it -> {
+        List<DeleteAclsFilter> asked = ((DeleteAclsRequestData) request).filters();
+        yield IntStream.range(0, Math.min(it.filterResults().size(), asked.size()))
+            .boxed()
+            .flatMap(i -> deleted(asked.get(i), it.filterResults().get(i)));
+      }
+      default -> Stream.empty();
+    };
+  }
+
+  /** One result stands for all changes of one user's passwords. */
+  private static Stream<Change> passwords(
+      AlterUserScramCredentialsRequestData request, AlterUserScramCredentialsResponseData answer) {
+    Set<String> given =
+        request.upsertions().stream().map(each -> each.name()).collect(Collectors.toSet());
+    return answer.results().stream()
+        .map(
+            each ->
+                new Change(
+                    given.contains(each.user()) ? Deed.SET_PASSWORD : Deed.DELETE_PASSWORD,
+                    "user " + each.user(),
+                    each.errorCode()));
+  }
+
+  private static Stream<Change> deleted(DeleteAclsFilter filter, DeleteAclsFilterResult result) {
+    return result.errorCode() == 0
+        ? result.matchingAcls().stream()
+            .map(each -> new Change(Deed.DELETE, rule(each), each.errorCode()))
+        : Stream.of(new Change(Deed.DELETE, rule(filter), result.errorCode()));
+  }
+
+  private static String rule(AclCreation rule) {
+    return rule(
+        new Acls.Pattern(rule.resourceType(), rule.resourceName(), rule.resourcePatternType()),
+        new Acls.Entry(rule.principal(), rule.host(), rule.operation(), rule.permissionType()));
+  }
+
+  private static String rule(DeleteAclsMatchingAcl rule) {
+    return rule(
+        new Acls.Pattern(rule.resourceType(), rule.resourceName(), rule.patternType()),
+        new Acls.Entry(rule.principal(), rule.host(), rule.operation(), rule.permissionType()));
+  }
+
+  private static String rule(DeleteAclsFilter filter) {
+    return rule(
+        new Acls.Pattern(
+            filter.resourceTypeFilter(), filter.resourceNameFilter(), filter.patternTypeFilter()),
+        new Acls.Entry(
+            filter.principalFilter(),
+            filter.hostFilter(),
+            filter.operation(),
+            filter.permissionType()));
+  }
+
+  /** A rule such as "rule ALLOW User:bob READ PREFIXED TOPIC orders from 10.0.0.7". */
+  private static String rule(Acls.Pattern pattern, Acls.Entry entry) {
+    PatternType kind = PatternType.fromCode(pattern.patternType());
+    return "rule %s %s %s %s%s %s%s"
+        .formatted(
+            AclPermissionType.fromCode(entry.permissionType()),
+            any(entry.principal()),
+            AclOperation.fromCode(entry.operation()),
+            kind == PatternType.LITERAL ? "" : kind + " ",
+            ResourceType.fromCode(pattern.resourceType()),
+            any(pattern.name()),
+            "*".equals(entry.host()) ? "" : " from " + any(entry.host()));
+  }
+
+  private static String any(@Nullable String text) {
+    return text == null ? "ANY" : text;
+  }
+}

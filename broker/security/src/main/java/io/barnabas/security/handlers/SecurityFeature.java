@@ -1,0 +1,81 @@
+package io.barnabas.security.handlers;
+
+import io.barnabas.api.Feature;
+import io.barnabas.api.Lifecycle;
+import io.barnabas.api.MetadataWriter;
+import io.barnabas.api.Route;
+import io.barnabas.api.audit.AuditLog;
+import io.barnabas.api.audit.Auditor;
+import io.barnabas.control.Controller;
+import io.barnabas.control.TokenExpiry;
+import io.barnabas.security.credentials.DelegationTokens;
+import io.barnabas.security.credentials.StoredCredentials;
+import io.barnabas.security.credentials.TokenCredentials;
+import io.barnabas.security.settings.DelegationTokenSettings;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.World;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** The APIs for authentication, ACLs, SCRAM credentials and delegation tokens. */
+public record SecurityFeature(
+    World world,
+    NodeSettings settings,
+    Controller controller,
+    MetadataWriter writer,
+    AuditLog audit,
+    StoredCredentials credentials)
+    implements Feature {
+  @Override
+  public List<Route<?>> routes() {
+    Auditor auditor = new SecurityChanges();
+    // A reference to the constructor would load its class also on a node without the key.
+    Optional<DelegationTokenSettings> key = SecuritySettings.of(settings).delegationTokens();
+    Optional<DelegationTokens> tokens =
+        key.isPresent() ? Optional.of(new DelegationTokens(key.get())) : Optional.empty();
+    return List.of(
+        Route.local(new SaslHandshakeHandler()),
+        Route.local(new SaslAuthenticateHandler()),
+        Route.local(new DescribeAclsHandler(controller::image)),
+        Route.forwarded(new CreateAclsHandler(writer, world.randomness())).audited(auditor),
+        Route.forwarded(new DeleteAclsHandler(writer)).audited(auditor),
+        Route.local(
+            new DescribeUserScramCredentialsHandler(
+                controller::image, SecuritySettings.of(settings))),
+        Route.forwarded(new AlterUserScramCredentialsHandler(writer)).audited(auditor),
+        gated(new DescribeDelegationTokenHandler(controller::image, tokens), Route.Scope.LOCAL),
+        gated(
+            new CreateDelegationTokenHandler(writer, world.randomness(), tokens),
+            Route.Scope.FORWARDED),
+        gated(new RenewDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED),
+        gated(new ExpireDelegationTokenHandler(controller, writer, tokens), Route.Scope.FORWARDED));
+  }
+
+  private <Q extends ApiMessage> Route<Q> gated(
+      DelegationTokenHandler<Q> handler, Route.Scope scope) {
+    return Route.of(handler, scope)
+        .onArrival(
+            next ->
+                new DelegationTokenInterceptor<>(
+                    controller::image, settings, handler, next, audit));
+  }
+
+  @Override
+  public void start(Lifecycle lifecycle) {
+    controller.onImage(new UnenforcedSecurity(settings)::accept);
+  }
+
+  @Override
+  public void startTasks(Lifecycle lifecycle) {
+    Optional<DelegationTokenSettings> tokens = SecuritySettings.of(settings).delegationTokens();
+    if (tokens.isPresent()) {
+      credentials.accept(new TokenCredentials(world, tokens.get(), controller::image));
+      lifecycle.add(
+          "The removal of expired tokens",
+          TokenExpiry.start(world, controller, tokens.get().checkInterval()));
+    }
+    credentials.follow(controller::image);
+  }
+}

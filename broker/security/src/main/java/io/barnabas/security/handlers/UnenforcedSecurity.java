@@ -1,0 +1,66 @@
+package io.barnabas.security.handlers;
+
+import io.barnabas.api.quotas.HostRates;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.SecurityImage;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.settings.NodeSettings;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns the operator that ACLs, quotas and credentials are stored but not enforced. Each kind is
+ * logged once, as soon as the cluster has any. For one thread at a time.
+ */
+final class UnenforcedSecurity {
+  private static final Logger LOG = LoggerFactory.getLogger(UnenforcedSecurity.class);
+
+  private final NodeSettings settings;
+  private final Set<String> known = new LinkedHashSet<>();
+
+  /** Has logged nothing yet. */
+  UnenforcedSecurity(NodeSettings settings) {
+    this.settings = settings;
+  }
+
+  /** Logs the kinds that are new in an image. */
+  void accept(ClusterImage image) {
+    Set<String> found = in(image.security(), settings);
+    found.removeAll(known);
+    known.addAll(found);
+    if (!found.isEmpty()) {
+      LOG.warn(
+          "The cluster metadata has these, but this node does not enforce them: {}",
+          String.join("; ", found));
+    }
+  }
+
+  /** The kinds that the cluster has and this node does not enforce. */
+  static Set<String> in(SecurityImage security, NodeSettings settings) {
+    Set<String> kinds = new LinkedHashSet<>();
+    if (!security.acls().isEmpty() && !SecuritySettings.of(settings).enforcesAcls()) {
+      kinds.add("ACLs, which authorizer.class.name would switch on");
+    }
+    if (!HostRates.unknown(security).isEmpty()) {
+      kinds.add(
+          "the connection_creation_rate of "
+              + String.join(" and ", HostRates.unknown(security))
+              + ", which should be given by address");
+    }
+    // A node that is only a controller stores them for the brokers.
+    if (settings.cluster().isBroker()
+        && !security.scramCredentials().isEmpty()
+        && !takesScram(settings)) {
+      kinds.add("SCRAM credentials");
+    }
+    return kinds;
+  }
+
+  private static boolean takesScram(NodeSettings settings) {
+    return SecuritySettings.of(settings)
+        .mechanisms()
+        .anyMatch(mechanism -> mechanism.name().startsWith("SCRAM"));
+  }
+}

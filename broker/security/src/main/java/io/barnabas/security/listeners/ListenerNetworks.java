@@ -1,0 +1,157 @@
+package io.barnabas.security.listeners;
+
+import io.barnabas.api.StartupException;
+import io.barnabas.net.peers.SaslNetwork;
+import io.barnabas.net.tls.TlsEngines;
+import io.barnabas.net.tls.TlsException;
+import io.barnabas.net.tls.TlsNetwork;
+import io.barnabas.net.tls.TlsSettings;
+import io.barnabas.security.controller.ControllerPort;
+import io.barnabas.security.credentials.IssuerKeys;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.security.settings.SecuritySettings.LoneControllerListener;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
+import io.barnabas.world.Clock;
+import io.barnabas.world.Counters;
+import io.barnabas.world.Disk;
+import io.barnabas.world.Network;
+import io.barnabas.world.Randomness;
+import io.barnabas.world.Threads;
+import io.barnabas.world.World;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The network of each listener: the world's own, or TLS over that; and what SASL needs. */
+public final class ListenerNetworks {
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerNetworks.class);
+
+  private final World world;
+  private final Map<String, Network> byListener;
+  private final Network amongNodes;
+  private final IssuerKeys issuers;
+  private final Optional<ControllerPort> port;
+  private final Optional<LoneControllerListener> lone;
+
+  private ListenerNetworks(
+      World world,
+      Map<String, Network> byListener,
+      NodeSettings settings,
+      Optional<ControllerPort> port,
+      Optional<LoneControllerListener> lone) {
+    this.world = world;
+    this.lone = lone;
+    this.port = port;
+    this.byListener = Map.copyOf(byListener);
+    issuers = new IssuerKeys(world, settings);
+    Network ofNodes = of(settings.cluster().interBrokerListener());
+    Network interBroker =
+        SecuritySettings.of(settings)
+            .nodesUser()
+            .<Network>map(user -> new SaslNetwork(world, ofNodes, user))
+            .orElse(ofNodes);
+    amongNodes = port.map(each -> each.routes(interBroker)).orElse(interBroker);
+  }
+
+  /**
+   * Loads the keys and certificates of the listeners with TLS.
+   *
+   * @param port empty if the node serves no controller listener and connects to none
+   * @throws StartupException if they cannot be used
+   */
+  public static ListenerNetworks of(
+      World world, NodeSettings settings, Optional<ControllerPort> port) throws StartupException {
+    Map<String, Network> byListener = new HashMap<>();
+    for (ListenerAddress listener : settings.listeners()) {
+      try {
+        byListener.put(
+            listener.name(), load(world, SecuritySettings.of(settings).tls(listener.name())));
+      } catch (TlsException e) {
+        throw new StartupException(StartupException.sentence(e), e);
+      }
+    }
+    Optional<LoneControllerListener> lone;
+    try {
+      lone = SecuritySettings.of(settings).loneControllerListener();
+      if (lone.isPresent()) {
+        byListener.put(lone.get().address().name(), load(world, lone.get().tls()));
+      }
+    } catch (SettingsException | TlsException e) {
+      LOG.warn(
+          "The controller listener stays closed, so use --bootstrap-server instead of"
+              + " --bootstrap-controller. {}",
+          e.getMessage());
+      lone = Optional.empty();
+    }
+    return new ListenerNetworks(world, byListener, settings, port, lone);
+  }
+
+  private static Network load(World world, Optional<TlsSettings> tls) throws TlsException {
+    return tls.isPresent() ? new TlsNetwork(world, TlsEngines.load(tls.get())) : world.network();
+  }
+
+  /** The controller listener of a lone node, if it has one that can be protected as it asks. */
+  Optional<LoneControllerListener> lone() {
+    return lone;
+  }
+
+  /** The network of a listener for Kafka requests. */
+  public Network of(String listener) {
+    return byListener.getOrDefault(listener, world.network());
+  }
+
+  /** The connections of controller listeners, if the node has any. */
+  public Optional<ControllerPort> port() {
+    return port;
+  }
+
+  /** The keys of the tokens that clients authenticate with; not started yet. */
+  public IssuerKeys issuers() {
+    return issuers;
+  }
+
+  /** The networks with TLS. */
+  List<TlsNetwork> withTls() {
+    return byListener.values().stream()
+        .filter(TlsNetwork.class::isInstance)
+        .map(TlsNetwork.class::cast)
+        .toList();
+  }
+
+  /** The world whose network connects to other nodes, and authenticates there. */
+  public World amongNodes() {
+    return new Connecting(world, amongNodes);
+  }
+
+  private record Connecting(World world, Network network) implements World {
+    @Override
+    public Clock clock() {
+      return world.clock();
+    }
+
+    @Override
+    public Threads threads() {
+      return world.threads();
+    }
+
+    @Override
+    public Disk disk() {
+      return world.disk();
+    }
+
+    @Override
+    public Counters counters() {
+      return world.counters();
+    }
+
+    @Override
+    public Randomness randomness() {
+      return world.randomness();
+    }
+  }
+}
