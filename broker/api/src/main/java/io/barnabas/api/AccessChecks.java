@@ -7,7 +7,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Checks of a client's rights that several handlers need. */
+/** Checks of a client's permissions that several handlers need. */
 public final class AccessChecks {
   private AccessChecks() {}
 

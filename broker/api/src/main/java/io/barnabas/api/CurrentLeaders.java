@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Finds the leader of a partition, for answers that send a client to the right broker (KIP-951).
+ * Finds the leader of a partition, for responses that send a client to the right broker (KIP-951).
  * Thread-safe.
  */
 public final class CurrentLeaders {

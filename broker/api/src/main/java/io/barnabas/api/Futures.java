@@ -94,8 +94,8 @@ public final class Futures {
               try {
                 call.answer(failure == null ? answer.apply(result) : refusal.apply(failure));
               } catch (RuntimeException | LinkageError | StackOverflowError e) {
-                LOG.error("A defect: an answer could not be made", e);
-                call.close("The answer could not be made");
+                LOG.error("A defect: a response could not be built", e);
+                call.close("The response could not be built");
               }
             });
   }
@@ -107,8 +107,8 @@ public final class Futures {
             .thenAccept(call::answer)
             .exceptionally(
                 failure -> {
-                  LOG.error("A defect: an answer could not be made", failure);
-                  call.close("The answer could not be made");
+                  LOG.error("A defect: a response could not be built", failure);
+                  call.close("The response could not be built");
                   return null;
                 });
   }

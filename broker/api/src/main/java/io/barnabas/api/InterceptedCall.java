@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Wraps a call. Its answer goes to {@code completing}, which may change the answer and must send
- * it.
+ * Wraps a call. Its response goes to {@code completing}, which may change the response and must
+ * send it.
  *
  * @param waiting hears of the handler's waits
  */

@@ -144,7 +144,7 @@ final class ConsumerGroupHeartbeatHandler extends Handler<ConsumerGroupHeartbeat
           .read(request.groupId(), state -> search.matches(request, version, state, image))
           .thenApply(found -> found.map(matches -> matches.visible(isVisible)));
     } catch (ApiException e) {
-      // This node does not coordinate the group now. The command's answer will say so.
+      // This node does not coordinate the group now. The command's response will say so.
       return CompletableFuture.completedFuture(Optional.empty());
     }
   }

@@ -35,7 +35,7 @@ import org.apache.kafka.common.internals.Topic;
  * and also with a replica down. It writes nothing, so it holds with full disks, too.
  */
 final class CoordinatorCheck {
-  /** For each of the two questions. A healthy cluster answers in a millisecond. */
+  /** For each of the two requests. A healthy cluster answers in a millisecond. */
   private static final int WAIT_MS = 500;
 
   /** A barrier outlasts its check while this node's metadata stands still. */
@@ -145,7 +145,9 @@ final class CoordinatorCheck {
             });
   }
 
-  /** The answer; empty if it fails or is late. The client asks again then, so no log tells why. */
+  /**
+   * The response; empty if it fails or is late. The client asks again then, so no log tells why.
+   */
   private <A> CompletableFuture<Optional<A>> inTime(CompletableFuture<A> answer) {
     return Futures.within(world, WAIT_MS, answer)
         .thenApply(Optional::of)

@@ -15,7 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
  * encoding.
  *
  * <p>While the coordinator loads its groups, it cannot know whether the member has to join again.
- * The answer has no error then, because some clients give up all their partitions after any error.
+ * The response has no error then, because some clients give up all their partitions after any
+ * error.
  */
 final class HeartbeatHandler extends Handler<HeartbeatRequestData> {
   private final Groups groups;

@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  *   <li>4: a newcomer gets an id first, with MEMBER_ID_REQUIRED, and comes back with it
  *   <li>5: static members
  *   <li>6: compact encoding
- *   <li>7: the answer has the group's protocol type, and may have no protocol's name
+ *   <li>7: the response has the group's protocol type, and may have no protocol's name
  *   <li>8: why the member joins
  *   <li>9: a leader may be told that it need not assign anew
  * </ul>

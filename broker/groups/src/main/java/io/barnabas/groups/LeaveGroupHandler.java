@@ -49,7 +49,7 @@ final class LeaveGroupHandler extends Handler<LeaveGroupRequestData> {
         error -> new LeaveGroupResponseData().setErrorCode(error.code()));
   }
 
-  /** Older versions have one member, so its error becomes the error of the answer. */
+  /** Older versions have one member, so its error becomes the error of the response. */
   private static ApiMessage ofOne(LeaveGroupResponseData answer) {
     short error =
         answer.members().isEmpty() ? answer.errorCode() : answer.members().getFirst().errorCode();

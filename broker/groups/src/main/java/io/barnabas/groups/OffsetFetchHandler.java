@@ -44,15 +44,15 @@ import org.apache.kafka.common.resource.ResourceType;
  *   <li>3: a throttle time
  *   <li>5: leader epochs
  *   <li>6: compact encoding
- *   <li>7: a client may ask for stable offsets. UNSTABLE_OFFSET_COMMIT is the answer for partitions
- *       that an open transaction may change
+ *   <li>7: a client may ask for stable offsets. UNSTABLE_OFFSET_COMMIT is the response for
+ *       partitions that an open transaction may change
  *   <li>8: many groups in one request
  *   <li>9: members of groups of the consumer protocol, with their epochs
  *   <li>10: topic ids instead of names
  * </ul>
  *
  * A request for stable offsets first waits for the {@link CoordinatorCheck}. It does so on the
- * connection's thread, so that the request and its answer count in the bounds of the heap. If the
+ * connection's thread, so that the request and its response count in the bounds of the heap. If the
  * check fails, the error is NOT_COORDINATOR, and the client looks for the coordinator again.
  */
 final class OffsetFetchHandler extends Handler<OffsetFetchRequestData> {

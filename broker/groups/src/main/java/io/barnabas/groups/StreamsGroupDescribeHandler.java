@@ -82,7 +82,7 @@ final class StreamsGroupDescribeHandler extends Handler<StreamsGroupDescribeRequ
     if (!StreamsReads.topics(state, group).stream()
         .allMatch(topic -> AccessChecks.showsTopic(access, topic))) {
       return refused(group, Errors.TOPIC_AUTHORIZATION_FAILED)
-          .setErrorMessage("The client lacks the right DESCRIBE on a topic of the group.");
+          .setErrorMessage("No ACL allows the client DESCRIBE on a topic of the group.");
     }
     Optional<DescribedGroup> found = StreamsReads.describe(state, group, images.get());
     return found.orElseGet(

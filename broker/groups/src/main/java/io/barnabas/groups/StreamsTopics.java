@@ -49,7 +49,7 @@ final class StreamsTopics {
     this.client = client;
   }
 
-  /** Begins to create the topics that a group waits for, and returns the member's answer. */
+  /** Begins to create the topics that a group waits for, and returns the member's response. */
   StreamsGroupHeartbeatResponseData create(String group, StreamsResult answer, Call call) {
     if (answer.toCreate().isEmpty()) {
       return answer.response();
@@ -59,7 +59,7 @@ final class StreamsTopics {
     Optional<String> failure =
         forbidden.isEmpty()
             ? begin(group, topics, call)
-            : Optional.of("The client lacks the right CREATE on " + TopicPlan.named(forbidden));
+            : Optional.of("No ACL allows the client CREATE on " + TopicPlan.named(forbidden));
     for (StreamsGroupHeartbeatResponseData.Status status : answer.response().status()) {
       if (status.statusCode() == Status.MISSING_INTERNAL_TOPICS.code()) {
         failure.ifPresent(why -> status.setStatusDetail(status.statusDetail() + ". " + why));
@@ -97,7 +97,7 @@ final class StreamsTopics {
           client
               .sendToControllerFor(call, request)
               .thenApply(StreamsTopics::failureIn)
-              .exceptionally(_ -> Optional.of("The controller has not answered"))
+              .exceptionally(_ -> Optional.of("The controller did not respond"))
               .thenAccept(failure -> ended(group, failure));
     }
     return last.failure();

@@ -36,7 +36,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>Kafka waits for all replicas on live brokers, including those that still copy the partition.
  * It does not wait for dead brokers, however few replicas are left. Here as many replicas must be
  * in sync as for acks=all. A replica deletes the records before it gets in sync, so no later leader
- * has them. With too few replicas in sync, the leader deletes and answers
+ * has them. With too few in-sync replicas, the leader deletes and answers
  * NOT_ENOUGH_REPLICAS_AFTER_APPEND. Clients then ask again.
  */
 final class DeleteRecordsHandler extends Handler<DeleteRecordsRequestData> {

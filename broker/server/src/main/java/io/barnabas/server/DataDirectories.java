@@ -213,7 +213,7 @@ final class DataDirectories {
   /** Refuses a cluster that only has the id of these directories' cluster. */
   void checkAgainst(ClusterImage image) throws IOException, StartupException {
     if (hasMetadataOnDisk && settings.cluster().hasQuorum()) {
-      UnknownBroker.refuse(image, settings.nodeId(), logs());
+      UnknownBrokerCheck.refuse(image, settings.nodeId(), logs());
     }
   }
 

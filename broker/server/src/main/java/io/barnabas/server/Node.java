@@ -43,6 +43,11 @@ import io.barnabas.replica.manager.Replicas;
 import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.StartProgress.Stage;
 import io.barnabas.server.audit.AuditFeature;
+import io.barnabas.server.membership.ClusterMembership;
+import io.barnabas.server.membership.DirectoryStatus;
+import io.barnabas.server.membership.DiskHealth;
+import io.barnabas.server.membership.LoneBroker;
+import io.barnabas.server.membership.MemberSessions;
 import io.barnabas.settings.LiveSettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
@@ -137,7 +142,7 @@ public final class Node implements AutoCloseable {
     controller = lifecycle.add("The controller", startController(opened.quorum()));
     controller.onLeadership(missingVoters::heard);
     security.follow(controller::image);
-    CatchUp.await(world, opened.quorum(), controller, ended);
+    MetadataCatchUp.await(world, opened.quorum(), controller, ended);
     data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());
@@ -150,7 +155,7 @@ public final class Node implements AutoCloseable {
     controller.onImage(reconciler::accept);
     quotas = new Quotas(world.clock(), controller::image);
     controller.onImage(new ChangedSettings(world, lifecycle, live, directories, server)::accept);
-    controller.onImage(new UnforcedByDefault(live::topicDefaults)::accept);
+    controller.onImage(new DeferredFsyncWarning(live::topicDefaults)::accept);
     sessions = watchMembers(self);
     audit = new AuditLog(world.clock(), trail);
     pipeline =
@@ -221,7 +226,7 @@ public final class Node implements AutoCloseable {
 
   /** Joins the cluster. Empty if this node is the whole cluster. */
   private Optional<ClusterMembership> join(NodeIdentity self) throws StartupException {
-    DirectoryNews news = DirectoryNews.of(controller, replicas, live, directories);
+    DirectoryStatus news = DirectoryStatus.of(controller, replicas, live, directories);
     if (sessions.isEmpty()) {
       new LoneBroker(self, controller, directories, news).join();
       return Optional.empty();

@@ -8,6 +8,7 @@ import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.server.membership.DiskHealth;
 
 /**
  * The parts of a running node that its console reads.

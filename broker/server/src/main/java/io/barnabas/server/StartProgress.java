@@ -102,7 +102,7 @@ final class StartProgress {
 
   private static void logEnd(Replicas replicas, long tookNanos) {
     LOG.info(
-        "Partitions served: {}{}, {} ms after the node began to answer clients",
+        "Partitions served: {}{}, {} ms after the node began to serve clients",
         replicas.all().size(),
         replicas.offline().isEmpty() ? "" : ", offline: %s".formatted(replicas.offline().size()),
         TimeUnit.NANOSECONDS.toMillis(tookNanos));

@@ -3,6 +3,7 @@ package io.barnabas.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.server.membership.DiskHealth;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.SimulatedDisk;
 import java.io.IOException;

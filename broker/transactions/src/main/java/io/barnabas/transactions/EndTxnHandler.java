@@ -21,7 +21,8 @@ import org.apache.kafka.common.resource.ResourceType;
  *   <li>2: PRODUCER_FENCED may be answered
  *   <li>3: compact encoding
  *   <li>4: TRANSACTION_ABORTABLE may be answered
- *   <li>5: the answer has the producer's next epoch, so that each transaction has its own (KIP-890)
+ *   <li>5: the response has the producer's next epoch, so that each transaction has its own
+ *       (KIP-890)
  * </ul>
  */
 final class EndTxnHandler extends Handler<EndTxnRequestData> {

@@ -19,7 +19,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * if it does not know all of them.
  *
  * <ul>
- *   <li>1: only transactions that have been open for long. Kafka's answer has producers without a
+ *   <li>1: only transactions that have been open for long. Kafka's response has producers without a
  *       transaction, too
  *   <li>2: only transactional ids that match a regular expression, in the syntax of RE2
  * </ul>

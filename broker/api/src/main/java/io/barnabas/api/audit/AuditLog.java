@@ -80,7 +80,7 @@ public final class AuditLog {
     } else if (change.isUnknown()) {
       trail.mayHaveChanged(record);
     } else if (!(change.error().exception() instanceof AuthorizationException)) {
-      // The access rules have recorded their own refusals.
+      // The ACLs have recorded their own refusals.
       trail.refused(record);
     }
   }
@@ -110,7 +110,7 @@ public final class AuditLog {
     return switch (shares.size() == 1 ? shares.getFirst() : AuditShare.OTHERS) {
       case TOKENS -> ofTokens;
       case STREAMS -> ofStreams;
-      // A client without any right can cause an unknown outcome, but no change.
+      // A client without any permission can cause an unknown outcome, but no change.
       case OTHERS ->
           changes.stream().anyMatch(each -> each.error() == Errors.NONE) ? ofOthers : ofUnknown;
     };

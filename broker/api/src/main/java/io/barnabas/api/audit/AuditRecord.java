@@ -19,13 +19,13 @@ public record AuditRecord(
   /** The outcome of a request that was carried out. */
   public static final String DONE = "DONE";
 
-  /** The outcome of a request that an access rule or a failed login has stopped. */
+  /** The outcome of a request that an ACL or a failed authentication has stopped. */
   public static final String DENIED = "DENIED";
 
   /** Names and reasons may be as long as a request. */
   private static final int MAX_LENGTH = 500;
 
-  /** The principal and its address, because all failed logins have the same principal. */
+  /** The principal and its address, because all failed authentications have the same principal. */
   String source() {
     return Printable.shortened(client.principal().toString(), MAX_LENGTH) + " " + client.host();
   }

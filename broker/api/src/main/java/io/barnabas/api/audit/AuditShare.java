@@ -5,7 +5,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Kinds of requests with limits of their own in the audit. No kind can crowd out another. */
 public enum AuditShare {
-  /** Requests about delegation tokens. Each user may send them without any right. */
+  /** Requests about delegation tokens. Each user may send them without any permission. */
   TOKENS,
   /** Deletions of records in the repartition topics of Kafka Streams, which never end. */
   STREAMS,

@@ -43,7 +43,7 @@ public final class FetchWait<R extends FetchSource.Result> {
    *
    * @param source has been read once
    * @param answer takes the result over; not called if the client has gone away
-   * @param close ends the client's connection with a reason, if a defect leaves no answer
+   * @param close ends the client's connection with a reason, if a defect leaves no response
    */
   public FetchWait(
       World world,
@@ -118,7 +118,7 @@ public final class FetchWait<R extends FetchSource.Result> {
     } catch (RuntimeException | LinkageError | StackOverflowError e) {
       LOG.error("A defect: a fetch that waited could not be answered", e);
       abandon();
-      close.accept("The answer could not be made");
+      close.accept("The response could not be built");
     }
   }
 

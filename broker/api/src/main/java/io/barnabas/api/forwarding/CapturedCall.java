@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * A call whose answer goes to the forwarding code instead of the client. It goes on even if the
+ * A call whose response goes to the forwarding code instead of the client. It goes on even if the
  * client's connection ends.
  */
 final class CapturedCall implements Call {
@@ -26,7 +26,7 @@ final class CapturedCall implements Call {
     this.access = access;
   }
 
-  /** The answer; fails with an {@link IOException} if there is none. */
+  /** The response; fails with an {@link IOException} if there is none. */
   CompletableFuture<ApiMessage> answer() {
     return answer;
   }
@@ -69,7 +69,7 @@ final class CapturedCall implements Call {
 
   @Override
   public void answerNothing() {
-    close("the request has no answer");
+    close("the request has no response");
   }
 
   @Override

@@ -42,7 +42,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
   /**
    * Serves the APIs of these handlers.
    *
-   * @param admission the rights of the clients whose requests are forwarded
+   * @param admission the permissions of the clients whose requests are forwarded
    */
   public EnvelopeHandler(
       Controller controller, Admission admission, Collection<? extends ApiHandler<?>> handlers) {
@@ -91,7 +91,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
       throws UnknownHostException {
     KafkaPrincipal principal = Principals.read(envelope.requestPrincipal());
     if (node.principal().tokenAuthenticated()) {
-      // No node logs in with a delegation token. An Envelope must not hide such a login.
+      // No node authenticates with a delegation token. An Envelope must not hide such a principal.
       principal.tokenAuthenticated(true);
     }
     return new Client(
@@ -148,7 +148,7 @@ public final class EnvelopeHandler extends Handler<EnvelopeRequestData> {
         refuse(call, Errors.NOT_CONTROLLER);
       }
     } catch (RuntimeException e) {
-      LOG.error("A defect: the answer to {} could not be enclosed", request.api(), e);
+      LOG.error("A defect: the response to {} could not be enclosed", request.api(), e);
       refuse(call, Errors.UNKNOWN_SERVER_ERROR);
     }
   }

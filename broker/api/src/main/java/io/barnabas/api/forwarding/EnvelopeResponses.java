@@ -19,12 +19,14 @@ import org.apache.kafka.common.requests.ResponseHeader;
 
 /** Translates answers to and from the bytes in an Envelope. */
 final class EnvelopeResponses {
-  /** A tag that only Barnabas uses, for the version of the image that the answer was made from. */
+  /**
+   * A tag that only Barnabas uses, for the version of the image that the response was made from.
+   */
   private static final int VERSION_TAG = 10_000;
 
   private EnvelopeResponses() {}
 
-  /** Puts an answer into an Envelope. */
+  /** Puts a response into an Envelope. */
   static EnvelopeResponseData enclose(
       EnclosedRequest request, ApiMessage answer, long imageVersion) {
     short version = request.version();
@@ -43,7 +45,7 @@ final class EnvelopeResponses {
   }
 
   /**
-   * Parses the answer in an Envelope.
+   * Parses the response in an Envelope.
    *
    * @throws RuntimeException if it cannot be parsed
    */
@@ -55,7 +57,7 @@ final class EnvelopeResponses {
     return answer;
   }
 
-  /** The version of the image that the answer was made from; empty if another program sent it. */
+  /** The version of the image that the response was made from; empty if another program sent it. */
   static OptionalLong imageVersion(EnvelopeResponseData envelope) {
     List<RawTaggedField> fields = envelope.unknownTaggedFields();
     return fields.stream()
@@ -64,7 +66,7 @@ final class EnvelopeResponses {
         .findFirst();
   }
 
-  /** Whether an answer contains NOT_CONTROLLER. The node that gave it has changed nothing then. */
+  /** Whether a response contains NOT_CONTROLLER. The node that gave it has changed nothing then. */
   static boolean saysNotController(ApiMessage answer, ApiKeys api, short version) {
     return errors(answer, api, version).contains(Errors.NOT_CONTROLLER);
   }
@@ -81,7 +83,7 @@ final class EnvelopeResponses {
         .keySet();
   }
 
-  /** An answer with this error for everything that the request asks for. */
+  /** A response with this error for everything that the request asks for. */
   static ApiMessage refusal(EnclosedRequest request, Errors error) {
     short version = request.version();
     return AbstractRequest.parseRequest(

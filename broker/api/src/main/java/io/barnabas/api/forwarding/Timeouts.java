@@ -15,7 +15,7 @@ final class Timeouts {
 
   /**
    * A request without time to wait still gets the controller's response, which has its refusals.
-   * Otherwise the outcome would be unknown even for a client without any right.
+   * Otherwise the outcome would be unknown even for a client without any permission.
    */
   private static final int LEAST_MS = 1_000;
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The field of an API's answers that tells clients for how long they should pause. Nearly all
+ * The field of an API's responses that tells clients for how long they should pause. Nearly all
  * answers have it, but their generated classes share no type with it.
  */
 record ThrottleTime(MethodHandle getter, MethodHandle setter) {
@@ -21,7 +21,7 @@ record ThrottleTime(MethodHandle getter, MethodHandle setter) {
         }
       };
 
-  /** The field in an answer; empty if it has none. */
+  /** The field in a response; empty if it has none. */
   static Optional<ThrottleTime> of(ApiMessage answer) {
     return FIELDS.get(answer.getClass());
   }
@@ -50,7 +50,7 @@ record ThrottleTime(MethodHandle getter, MethodHandle setter) {
     }
   }
 
-  /** Sets the time, unless the answer has a longer one. */
+  /** Sets the time, unless the response has a longer one. */
   void raise(ApiMessage answer, int milliseconds) {
     if (get(answer) >= milliseconds) {
       return;

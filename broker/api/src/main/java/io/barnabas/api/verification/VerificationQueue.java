@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The questions to one node. A coordinator keeps a question while the producer's last transaction
- * ends, so several requests may be under way. Further questions wait, and go together in the next
- * request. Each connection of a client has one question at most, so they are few.
+ * The verifications to one node. A coordinator keeps a verification while the producer's last
+ * transaction ends, so several requests may be under way. Further verifications wait, and go
+ * together in the next request. Each connection of a client has one verification at most, so they
+ * are few.
  */
 final class VerificationQueue {
   private static final Logger LOG = LoggerFactory.getLogger(VerificationQueue.class);
 
-  /** The most questions in one request. Each must have another transactional id. */
+  /** The most verifications in one request. Each must have another transactional id. */
   private static final int MOST_IN_REQUEST = 1_000;
 
   /** Half of the requests that a node reads from a connection before it has answered one. */
@@ -62,7 +63,7 @@ final class VerificationQueue {
   }
 
   /**
-   * Sends the questions that wait, unless too many requests are under way.
+   * Sends the verifications that wait, unless too many requests are under way.
    *
    * @param done whether a request has ended
    */
@@ -104,7 +105,7 @@ final class VerificationQueue {
                 });
   }
 
-  /** A defect costs these questions, and not those after them. */
+  /** A defect costs these verifications, and not those after them. */
   private CompletableFuture<AddPartitionsToTxnResponseData> ask(
       AddPartitionsToTxnRequestData request) {
     try {
@@ -120,7 +121,7 @@ final class VerificationQueue {
     VerificationRequest question = asked.question();
     Map<TopicPartition, Errors> errors = question.all(Errors.NETWORK_EXCEPTION);
     if (reply == null) {
-      LOG.debug("Node {} did not answer {}", node, question, failure);
+      LOG.debug("Node {} did not respond to {}", node, question, failure);
     } else if (reply.errorCode() != Errors.NONE.code()) {
       errors = question.all(Errors.forCode(reply.errorCode()));
     } else {

@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists settings with their values and sources, as of one image. For one answer and one thread,
+ * Lists settings with their values and sources, as of one image. For one response and one thread,
  * because it caches the defaults of topics.
  */
 public final class ConfigDescriber {

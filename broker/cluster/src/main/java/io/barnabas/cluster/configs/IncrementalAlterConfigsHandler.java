@@ -84,7 +84,7 @@ final class IncrementalAlterConfigsHandler extends Handler<IncrementalAlterConfi
     return answer(all);
   }
 
-  /** The answer with the outcome for each resource. */
+  /** The response with the outcome for each resource. */
   static IncrementalAlterConfigsResponseData answer(List<AlteredConfigs.Answer> answers) {
     IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
     for (AlteredConfigs.Answer one : answers) {

@@ -93,9 +93,9 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
   }
 
   /**
-   * The sources of the topics in an answer.
+   * The sources of the topics in a response.
    *
-   * @param operations whether the client asks for its rights on each topic
+   * @param operations whether the client asks for its permissions on each topic
    */
   private record Shown(ListenerView view, Access access, boolean operations) {
     int operationsOn(String topic) {

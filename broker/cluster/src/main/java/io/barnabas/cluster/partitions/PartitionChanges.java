@@ -99,7 +99,7 @@ final class PartitionChanges implements Auditor {
       String detail = " to the directory " + Change.shortened(directory.path());
       for (var topic : directory.topics()) {
         Map<Integer, String> details = asked.computeIfAbsent(topic.name(), _ -> new HashMap<>());
-        // The answer does not say which of several directories counts.
+        // The response does not say which of several directories counts.
         topic.partitions().forEach(number -> details.merge(number, detail, (_, _) -> ELSEWHERE));
       }
     }

@@ -80,7 +80,7 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
     return controller.leadership().leaderId().isEmpty();
   }
 
-  /** Checks the leader at intervals, until the request has an answer. */
+  /** Checks the leader at intervals, until the request has a response. */
   private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> answer) {
     Clock.Timer _ = world.clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, answer));
   }

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which controllers can be reached from this node. Questions that come at the same time
- * get the answer of one search, so that many questions make no more connections than one.
+ * Finds out which controllers can be reached from this node. Requests that come at the same time
+ * get the response of one search, so that many requests make no more connections than one.
  * Thread-safe; never waits.
  */
 final class ReachableVoters {

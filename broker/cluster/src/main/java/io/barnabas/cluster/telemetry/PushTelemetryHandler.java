@@ -123,7 +123,7 @@ final class PushTelemetryHandler extends Handler<PushTelemetryRequestData> {
     } catch (TelemetryTooLargeException e) {
       throw e;
     } catch (IOException | RuntimeException | LinkageError e) {
-      throw new InvalidRecordException("they do not unpack with " + type.name, e);
+      throw new InvalidRecordException("they cannot be decompressed with " + type.name, e);
     }
     return ByteBuffer.wrap(metrics);
   }

@@ -37,8 +37,8 @@ import org.apache.kafka.common.resource.ResourceType;
  * Creates topics. Answers when the partitions that this node leads can be written.
  *
  * <p>Versions 2 to 7. Versions 3 and 4 changed nothing on the wire; 4 allows counts of -1 for the
- * defaults; 5 has counts and settings in the answer; 6 refuses topics beyond the client's quota; 7
- * has topic ids.
+ * defaults; 5 has counts and settings in the response; 6 refuses topics beyond the client's quota;
+ * 7 has topic ids.
  */
 final class CreateTopicsHandler extends Handler<CreateTopicsRequestData> {
   private static final int STRICT_SINCE = 6;

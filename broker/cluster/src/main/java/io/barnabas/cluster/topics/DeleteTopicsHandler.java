@@ -36,13 +36,13 @@ final class DeleteTopicsHandler extends Handler<DeleteTopicsRequestData> {
   private static final int DISABLED_SINCE = 3;
   private static final int STRICT_SINCE = 5;
 
-  /** What the client's rights make of a topic that it has named. */
+  /** What the client's permissions make of a topic that it has named. */
   private enum Verdict {
     ALLOWED,
-    /** It is invalid or does not exist, and the client is not known to have the right. */
+    /** It is invalid or does not exist, and the client is not known to have the permission. */
     UNKNOWN,
     FORBIDDEN,
-    /** The answer reveals neither the name behind an id nor whether a name exists. */
+    /** The response reveals neither the name behind an id nor whether a name exists. */
     HIDDEN
   }
 

@@ -11,10 +11,10 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Checks the right to fetch. Consumers need it for each topic, followers once for the cluster.
- * Every read checks it again, so a revoked right also stops a waiting fetch.
+ * Checks the permission to fetch. Consumers need it for each topic, followers once for the cluster.
+ * Every read checks it again, so a revoked permission also stops a waiting fetch.
  *
- * @param access gives the client's present rights
+ * @param access gives the client's present permissions
  */
 record FetchAuthorization(
     Supplier<Access> access, Supplier<ClusterImage> images, boolean isFollower) {
@@ -30,7 +30,7 @@ record FetchAuthorization(
     void accept(FetchedPartition.Key partition);
   }
 
-  /** The check by the client's present rights. */
+  /** The check by the client's present permissions. */
   Check now() {
     Access rights = access.get();
     if (rights.equals(Access.UNLIMITED)) {
@@ -47,7 +47,7 @@ record FetchAuthorization(
     };
   }
 
-  /** The topic's name. Without it there is no right, though the node may have a replica. */
+  /** The topic's name. Without it there is no permission, though the node may have a replica. */
   private String topic(FetchedPartition.Key partition) {
     return partition.byId()
         ? images

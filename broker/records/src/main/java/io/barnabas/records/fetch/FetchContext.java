@@ -14,9 +14,9 @@ sealed interface FetchContext {
       implements FetchContext {}
 
   /**
-   * The request continues a session. The answer has only the partitions with news.
+   * The request continues a session. The response has only the partitions with news.
    *
-   * @param nextEpoch the answer is out of date if the session has another epoch by then
+   * @param nextEpoch the response is out of date if the session has another epoch by then
    */
   record Incremental(FetchSession session, int nextEpoch) implements FetchContext {}
 

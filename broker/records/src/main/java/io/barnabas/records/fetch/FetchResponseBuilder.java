@@ -26,7 +26,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the answer to a fetch. Each read that it gets ends up in the answer, or is closed. */
+/** Builds the response to a fetch. Each read that it gets ends up in the response, or is closed. */
 final class FetchResponseBuilder {
   private static final int FIRST_WITH_LEADERS = 16;
 
@@ -47,7 +47,7 @@ final class FetchResponseBuilder {
     this.committedOnly = committedOnly;
   }
 
-  /** An answer that says only that the request does not fit its session. */
+  /** A response that says only that the request does not fit its session. */
   static FetchResponseData refusal(Errors error, int sessionId) {
     return new FetchResponseData().setErrorCode(error.code()).setSessionId(sessionId);
   }
@@ -177,7 +177,7 @@ final class FetchResponseBuilder {
         .toList();
   }
 
-  /** The part of the answer for a topic: the last one, or a new one. */
+  /** The part of the response for a topic: the last one, or a new one. */
   private FetchableTopicResponse topic(FetchedPartition.Key key) {
     FetchableTopicResponse last = topic;
     if (last != null && last.topicId().equals(key.topicId()) && last.topic().equals(key.topic())) {

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * The partitions that may have news for a session's client, oldest first. Each change of a replica
  * adds its partition and wakes the waiting fetch. Thread-safe. The lock is held only briefly,
- * because the threads that append and force take it too.
+ * because the threads that append and fsync take it too.
  */
 final class ReadyPartitions {
   private final ReentrantLock lock = new ReentrantLock();

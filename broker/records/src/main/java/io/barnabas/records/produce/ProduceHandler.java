@@ -50,9 +50,9 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>3: record batches of version 2 only, exactly one per partition; transactional id
  *   <li>4: KAFKA_STORAGE_ERROR may be answered
- *   <li>5: the answer has the log start offset
+ *   <li>5: the response has the log start offset
  *   <li>7: zstd may be used; older versions get UNSUPPORTED_COMPRESSION_TYPE
- *   <li>8: the answer names the bad records of a batch
+ *   <li>8: the response names the bad records of a batch
  *   <li>9: compact encoding
  *   <li>10: NOT_LEADER_OR_FOLLOWER comes with the leader and its address (KIP-951)
  *   <li>12: a transactional producer may leave AddPartitionsToTxn to the broker
@@ -147,7 +147,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     }
     CompletableFuture<Void> appended = new CompletableFuture<>();
     call.holdUntil(appended);
-    // The thread that brings the coordinator's answer must not write to files.
+    // The thread that brings the coordinator's response must not write to files.
     CompletableFuture<Void> _ =
         verified.thenAccept(
             batches ->

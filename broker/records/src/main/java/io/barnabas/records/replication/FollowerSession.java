@@ -93,7 +93,7 @@ final class FollowerSession {
     return partition;
   }
 
-  /** The results for the requested partitions. The answer must have no error. */
+  /** The results for the requested partitions. The response must have no error. */
   List<Fetched> take(FetchResponseData response) {
     next =
         response.sessionId() == FetchMetadata.INVALID_SESSION_ID

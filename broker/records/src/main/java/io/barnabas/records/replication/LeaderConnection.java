@@ -94,7 +94,7 @@ final class LeaderConnection implements LeaderConnector.Line {
         session.forget();
         yield List.of();
       }
-      default -> throw new IOException("it answered " + error);
+      default -> throw new IOException("it responded with " + error);
     };
   }
 

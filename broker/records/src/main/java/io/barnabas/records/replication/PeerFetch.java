@@ -13,8 +13,8 @@ public final class PeerFetch implements LeaderConnector {
   /**
    * The limits of a fetch.
    *
-   * @param minBytes an answer with this many bytes is sent at once (replica.fetch.min.bytes)
-   * @param maxBytes the limit for all records in an answer (replica.fetch.response.max.bytes); the
+   * @param minBytes a response with this many bytes is sent at once (replica.fetch.min.bytes)
+   * @param maxBytes the limit for all records in a response (replica.fetch.response.max.bytes); the
    *     first batch may be longer
    * @param partitionMaxBytes the limit for the records of one partition (replica.fetch.max.bytes)
    */

@@ -16,7 +16,7 @@ import java.util.Optional;
 public final class PeerLinks implements AutoCloseable {
   private final Peers peers;
 
-  /** For questions that clients cause. They must not wait behind a controller's answers. */
+  /** For requests that clients cause. They must not wait behind a controller's responses. */
   private final Peers forClients;
 
   private final ReplicaLinks links;

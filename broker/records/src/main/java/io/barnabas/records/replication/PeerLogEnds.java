@@ -49,7 +49,7 @@ final class PeerLogEnds implements LogEnds {
   /**
    * Sends no request yet.
    *
-   * @param forClients carries the questions that a page of metrics or a client waits for
+   * @param forClients carries the requests that a page of metrics or a client waits for
    */
   PeerLogEnds(NodeIdentity self, Supplier<ClusterImage> images, Peers peers, Peers forClients) {
     this.self = self;
@@ -177,7 +177,7 @@ final class PeerLogEnds implements LogEnds {
     }
     return error == Errors.KAFKA_STORAGE_ERROR && its.offset() >= 0
         ? CompletableFuture.completedFuture(new Torn(new EpochEnd(its.leaderEpoch(), its.offset())))
-        : failed("it answered " + error);
+        : failed("it responded with " + error);
   }
 
   private static <T> CompletableFuture<T> failed(String why) {

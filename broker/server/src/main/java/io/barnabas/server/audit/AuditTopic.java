@@ -122,7 +122,7 @@ final class AuditTopic implements AutoCloseable {
 
   private void tell(Errors error) {
     if (reminders.isDue(error.name())) {
-      LOG.warn("The audit's topic {} takes no records from this node: {}", name, error.message());
+      LOG.warn("The audit topic {} accepts no records from this node: {}", name, error.message());
     }
   }
 
@@ -153,7 +153,7 @@ final class AuditTopic implements AutoCloseable {
       return Errors.forCode(
           answer.responses().iterator().next().partitionResponses().getFirst().errorCode());
     } catch (CompletionException e) {
-      LOG.debug("The audit's topic did not answer", e);
+      LOG.debug("The write to the audit topic timed out", e);
       return Errors.REQUEST_TIMED_OUT;
     }
   }

@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.membership;
 
 import io.barnabas.api.StartupException;
 import io.barnabas.control.Controller;
@@ -16,17 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This node's membership in a cluster that has no other node. */
-final class LoneBroker {
+public final class LoneBroker {
   private static final Logger LOG = LoggerFactory.getLogger(LoneBroker.class);
 
   private final NodeIdentity self;
   private final Controller controller;
   private final LogDirectories directories;
-  private final DirectoryNews news;
+  private final DirectoryStatus news;
 
   /** Not registered yet. */
-  LoneBroker(
-      NodeIdentity self, Controller controller, LogDirectories directories, DirectoryNews news) {
+  public LoneBroker(
+      NodeIdentity self, Controller controller, LogDirectories directories, DirectoryStatus news) {
     this.self = self;
     this.controller = controller;
     this.directories = directories;
@@ -39,7 +39,7 @@ final class LoneBroker {
    *
    * @throws StartupException if the broker cannot register
    */
-  void join() throws StartupException {
+  public void join() throws StartupException {
     RegisterBroker command =
         new RegisterBroker(
             self.id(), self.incarnation(), self.rack(), self.endpoints(), self.directories());

@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.membership;
 
 import io.barnabas.api.Lifecycle;
 import io.barnabas.api.StartupException;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * This node's membership in a cluster of several nodes: its registrations and heartbeats, and its
  * watch over other brokers while it is the active controller.
  */
-final class ClusterMembership implements AutoCloseable {
+public final class ClusterMembership implements AutoCloseable {
   private final Lifecycle lifecycle = new Lifecycle();
 
   private final DiskWatch disk;
@@ -38,14 +38,14 @@ final class ClusterMembership implements AutoCloseable {
    * @param amongNodes the world whose network connects to other nodes
    * @param sessions closed with the membership, so that a stopping node fences no broker
    */
-  ClusterMembership(
+  public ClusterMembership(
       World world,
       World amongNodes,
       NodeIdentity self,
       ClusterSettings settings,
       Controller controller,
       LogDirectories directories,
-      DirectoryNews news,
+      DirectoryStatus news,
       MemberSessions sessions) {
     MembershipRequests members = lifecycle.add("The sessions of brokers", sessions).requests();
     Peers connections =
@@ -94,7 +94,7 @@ final class ClusterMembership implements AutoCloseable {
         settings.heartbeatIntervalMs(), settings.sessionTimeoutMs(), settings.controlledShutdown());
   }
 
-  private static DiskHealth health(World world, LogDirectories directories, DirectoryNews news) {
+  private static DiskHealth health(World world, LogDirectories directories, DirectoryStatus news) {
     return new DiskHealth(
         world.clock(),
         news.failed(),
@@ -104,7 +104,7 @@ final class ClusterMembership implements AutoCloseable {
   }
 
   private static UsedDirectories files(
-      World world, LogDirectories directories, DirectoryNews news) {
+      World world, LogDirectories directories, DirectoryStatus news) {
     return new UsedDirectories(
         directories,
         new RestoredFiles(
@@ -119,7 +119,7 @@ final class ClusterMembership implements AutoCloseable {
    * @param ended completes when the node cannot go on
    * @throws StartupException if that happens first, or if the cluster refuses the broker
    */
-  void join(CompletableFuture<Optional<String>> ended) throws StartupException {
+  public void join(CompletableFuture<Optional<String>> ended) throws StartupException {
     if (broker.isEmpty()) {
       return;
     }
@@ -135,7 +135,7 @@ final class ClusterMembership implements AutoCloseable {
   }
 
   /** Adds a listener for the state of the disks, as {@link DiskWatch#onLook} does. */
-  void onDisk(Consumer<Health> listener) {
+  public void onDisk(Consumer<Health> listener) {
     disk.onLook(listener);
   }
 
@@ -143,7 +143,7 @@ final class ClusterMembership implements AutoCloseable {
    * Hands this broker's leaderships to other brokers. The node still serves clients meanwhile. Safe
    * to repeat.
    */
-  void leave() {
+  public void leave() {
     broker.ifPresent(BrokerLifecycle::close);
   }
 

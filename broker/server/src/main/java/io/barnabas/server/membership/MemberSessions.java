@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.membership;
 
 import io.barnabas.api.Lifecycle;
 import io.barnabas.control.Controller;
@@ -15,12 +15,12 @@ import io.barnabas.world.World;
  * Watches the other nodes and answers their registrations, while this node is the active
  * controller.
  */
-final class MemberSessions implements AutoCloseable {
+public final class MemberSessions implements AutoCloseable {
   private final Lifecycle lifecycle = new Lifecycle();
   private final BrokerSessions sessions;
   private final MembershipRequests requests;
 
-  MemberSessions(
+  public MemberSessions(
       World world,
       World amongNodes,
       NodeIdentity self,
@@ -43,12 +43,12 @@ final class MemberSessions implements AutoCloseable {
         new MembershipRequests(world, controller, sessions, new ReplicaEndOffsets(self, replicas));
   }
 
-  MembershipRequests requests() {
+  public MembershipRequests requests() {
     return requests;
   }
 
   /** Called when a connection to this node has ended. */
-  void connectionGone(long connectionId) {
+  public void connectionGone(long connectionId) {
     sessions.connectionGone(connectionId);
   }
 

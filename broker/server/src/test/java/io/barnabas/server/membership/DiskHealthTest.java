@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

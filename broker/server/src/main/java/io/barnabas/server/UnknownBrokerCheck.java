@@ -14,8 +14,8 @@ import java.util.List;
  * with {@code cluster.id} it has the old one's id. A broker of the old cluster would set all its
  * partitions aside there.
  */
-final class UnknownBroker {
-  private UnknownBroker() {}
+final class UnknownBrokerCheck {
+  private UnknownBrokerCheck() {}
 
   /**
    * Returns if the broker has no partitions, or if the cluster knows it or one of its topics.

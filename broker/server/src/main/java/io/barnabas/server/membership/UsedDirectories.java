@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.membership;
 
 import io.barnabas.control.membership.BrokerFiles;
 import io.barnabas.control.membership.DirectoryUse;

@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
 /** The operator is warned when a node begins to acknowledge records before they are on its disk. */
-class UnforcedByDefaultTest {
+class DeferredFsyncWarningTest {
   private static ClusterImage with(ClusterImage image, String value) {
     return image.apply(
         List.of(
@@ -28,7 +28,7 @@ class UnforcedByDefaultTest {
         new LiveSettings(
             NodeCatalog.SETTINGS.parse(
                 Map.of("log.dirs", "/data", "node.id", "1", "log.flush.interval.messages", "100")));
-    UnforcedByDefault warning = new UnforcedByDefault(live::topicDefaults);
+    DeferredFsyncWarning warning = new DeferredFsyncWarning(live::topicDefaults);
     ClusterImage image = ClusterImage.empty("c");
     assertThat(warning.accept(image)).isTrue();
     assertThat(warning.accept(image)).isFalse();

@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.membership;
 
 import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.world.Signal;

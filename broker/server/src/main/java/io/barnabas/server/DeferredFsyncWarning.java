@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
  * Warns the operator if this node by default acknowledges records before they are on its disk: at
  * the start, and when the setting changes. Gets images in order, from one thread at a time.
  */
-final class UnforcedByDefault {
-  private static final Logger LOG = LoggerFactory.getLogger(UnforcedByDefault.class);
+final class DeferredFsyncWarning {
+  private static final Logger LOG = LoggerFactory.getLogger(DeferredFsyncWarning.class);
   private static final String FLUSH_MESSAGES = "flush.messages";
   private static final String EACH = "1";
 
@@ -24,7 +24,7 @@ final class UnforcedByDefault {
    *
    * @param defaults the values on this node for topics without values of their own
    */
-  UnforcedByDefault(Function<ClusterImage, Map<String, String>> defaults) {
+  DeferredFsyncWarning(Function<ClusterImage, Map<String, String>> defaults) {
     this.defaults = defaults;
   }
 

@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.membership;
 
 import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.world.Clock;
@@ -12,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Judges the state of a broker's disks. For one thread. */
-final class DiskHealth implements Supplier<Health> {
+public final class DiskHealth implements Supplier<Health> {
   /**
    * A disk counts as healthy only this long after its last hang. It is likely to hang again soon,
    * and each hang moves all leaderships to other brokers and back. The time is a few times that of
    * the shortest hang, and not longer, because the partitions lack a replica meanwhile.
    */
-  static final long SOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
+  public static final long SOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskHealth.class);
 
@@ -26,7 +26,7 @@ final class DiskHealth implements Supplier<Health> {
    * A disk that has not answered for this long keeps the broker from leading partitions that other
    * brokers can lead.
    */
-  static final long HUNG_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+  public static final long HUNG_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
   private final Clock clock;
   private final Supplier<Set<Uuid>> failed;
@@ -58,7 +58,7 @@ final class DiskHealth implements Supplier<Health> {
   }
 
   /** Whether a disk that has not answered for this long counts as hung. */
-  static boolean isHung(long busyNanos) {
+  public static boolean isHung(long busyNanos) {
     return busyNanos > HUNG_NANOS;
   }
 
@@ -73,13 +73,13 @@ final class DiskHealth implements Supplier<Health> {
     if (isHung(busyNanos.getAsLong())) {
       if (!hung) {
         LOG.warn(
-            "The disk does not answer. Other brokers take over this broker's partitions where they"
+            "The disk does not respond. Other brokers take over this broker's partitions where they"
                 + " can");
       }
       hung = true;
       hungAt = now;
     } else if (hung && now - hungAt >= SOUND_AFTER_NANOS) {
-      LOG.info("The disk answers again, so this broker may lead partitions again");
+      LOG.info("The disk responds again, so this broker may lead partitions again");
       hung = false;
     }
     return new Health(hung, offline, withoutRoom);

@@ -1,4 +1,4 @@
-package io.barnabas.server;
+package io.barnabas.server.membership;
 
 import io.barnabas.control.Controller;
 import io.barnabas.log.LogDirectories;
@@ -17,11 +17,11 @@ import org.apache.kafka.common.Uuid;
  * @param failed the failed directories
  * @param cordoned the directories that take no new replicas, by the settings
  */
-record DirectoryNews(Supplier<Set<Uuid>> failed, Supplier<List<Uuid>> cordoned) {
+public record DirectoryStatus(Supplier<Set<Uuid>> failed, Supplier<List<Uuid>> cordoned) {
   /** Of this node, as of the newest image. */
-  static DirectoryNews of(
+  public static DirectoryStatus of(
       Controller controller, Replicas replicas, LiveSettings live, LogDirectories directories) {
-    return new DirectoryNews(
+    return new DirectoryStatus(
         () -> replicas.failedDirectories(controller.image()),
         () -> cordoned(live, directories, controller.image()));
   }

@@ -12,10 +12,10 @@ import java.util.concurrent.CompletionException;
  * Waits until a starting node has all cluster metadata that was committed so far. Its own copy may
  * be old, and partitions that are missing there would look like strays.
  */
-final class CatchUp {
+final class MetadataCatchUp {
   private static final long RETRY_NANOS = 50_000_000;
 
-  private CatchUp() {}
+  private MetadataCatchUp() {}
 
   /**
    * Returns when the node has caught up and its release fits the cluster.
