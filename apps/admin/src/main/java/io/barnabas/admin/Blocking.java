@@ -31,7 +31,6 @@ public final class Blocking {
     return await(Objects.requireNonNull(futures.get(resource)));
   }
 
-  /** Pauses between two polls. */
   public static void sleep(long millis) {
     try {
       Thread.sleep(millis);

@@ -4,7 +4,6 @@ package io.barnabas.admin;
 public final class InvalidArgumentException extends AdminException {
   private static final long serialVersionUID = 1L;
 
-  /** Refuses with a sentence. */
   public InvalidArgumentException(String sentence) {
     super(sentence);
   }

@@ -90,7 +90,6 @@ final class Commands implements Callable<Integer> {
     return Collections.unmodifiableSequencedMap(all);
   }
 
-  /** Runs a command and returns its exit code. */
   static int run(String... given) {
     String[] arguments = withHelpAsOption(given);
     CommandLine root = new CommandLine(new Commands());

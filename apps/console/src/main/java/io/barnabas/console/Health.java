@@ -44,7 +44,6 @@ final class Health {
         .map(_ -> "The active controller has fenced this broker.");
   }
 
-  /** The state for programs. */
   Map<String, Object> status() {
     NodeWatch.State state = watch.state();
     Optional<String> obstacle = obstacle();

@@ -19,12 +19,10 @@ public record InternalTopic(
     Map<String, String> configs,
     Predicate<ClusterImage> lacksCompaction) {
 
-  /** Copies the map. */
   public InternalTopic {
     configs = Map.copyOf(configs);
   }
 
-  /** For a topic that is never replaced. */
   public InternalTopic(
       String name,
       int partitions,

@@ -38,22 +38,18 @@ public record Route<Q extends ApiMessage>(
     return of(handler, Scope.LOCAL);
   }
 
-  /** A route of {@link Scope#FORWARDED}. */
   public static <Q extends ApiMessage> Route<Q> forwarded(ApiHandler<Q> handler) {
     return of(handler, Scope.FORWARDED);
   }
 
-  /** A route of {@link Scope#BETWEEN_NODES}. */
   public static <Q extends ApiMessage> Route<Q> betweenNodes(ApiHandler<Q> handler) {
     return of(handler, Scope.BETWEEN_NODES);
   }
 
-  /** A route of any scope. */
   public static <Q extends ApiMessage> Route<Q> of(ApiHandler<Q> handler, Scope scope) {
     return new Route<>(handler, scope, Optional.empty(), UnaryOperator.identity());
   }
 
-  /** The same route, with its changes in the audit log. */
   public Route<Q> audited(Auditor by) {
     return new Route<>(handler, scope, Optional.of(by), arrival);
   }

@@ -12,12 +12,10 @@ import org.apache.kafka.common.protocol.Errors;
  * @param byId whether the request gives ids
  */
 record CommittedTopics(ClusterImage image, boolean byId) {
-  /** The topic that is meant, if there is one. */
   Optional<TopicImage> find(String name, Uuid id) {
     return byId ? image.topicById(id) : image.topicByName(name);
   }
 
-  /** The error for a topic that does not exist. */
   Errors unknown() {
     return byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
   }

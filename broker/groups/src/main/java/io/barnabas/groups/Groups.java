@@ -35,7 +35,6 @@ record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
     }
   }
 
-  /** Answers with the outcome of a command. */
   <A extends ApiMessage> void answer(
       Call call,
       CompletableFuture<A> decided,
@@ -47,7 +46,6 @@ record Groups(Coordinator<GroupsState, GroupCommand> coordinator) {
     Futures.answer(call, decided, answer, refusal);
   }
 
-  /** The client of a call, as the coordinator records it. */
   static GroupCommand.Client client(Call call) {
     return new GroupCommand.Client(
         call.clientId(), "/" + call.client().remoteAddress().getAddress().getHostAddress());

@@ -36,7 +36,6 @@ final class OffsetCommits {
   /**
    * Commits offsets and answers the call when they are replicated.
    *
-   * @param version the version of OffsetCommit
    * @param transaction empty for a commit outside a transaction
    * @param answer makes the call's answer from that of OffsetCommit
    */
@@ -129,7 +128,6 @@ final class OffsetCommits {
     return answer;
   }
 
-  /** Identifies a topic in an answer. */
   private record TopicKey(String name, Uuid id) {
     static TopicKey of(OffsetCommitResponseTopic answer) {
       return new TopicKey(answer.name(), answer.topicId());

@@ -231,7 +231,6 @@ public final class HangingTransactions implements AutoCloseable {
     return partition.leader() == PartitionImage.NO_LEADER ? NO_EPOCH : partition.leaderEpoch();
   }
 
-  /** Ends the checks. */
   @Override
   public void close() {
     lock.lock();

@@ -43,7 +43,6 @@ final class InitProducerIdHandler extends Handler<InitProducerIdRequestData> {
   private static final short FIRST_EPOCH = 0;
   private static final int FIRST_WITH_FENCED = 4;
 
-  /** The coordinator of transactions. */
   @FunctionalInterface
   interface TransactionalProducers {
     CompletableFuture<ProducerAnswer> initialise(String id, int timeoutMs, Optional<Producer> has);

@@ -45,7 +45,6 @@ public final class TransactionCoordinators
   private final Supplier<ClusterImage> images;
   private final InternalClient.Brokers requests;
 
-  /** Opens no connection yet. */
   public TransactionCoordinators(Supplier<ClusterImage> images, InternalClient client) {
     this.images = images;
     requests = client.toBrokers(CLIENT_ID, PeerLimits.forClients());
@@ -104,7 +103,6 @@ public final class TransactionCoordinators
     return CompletableFuture.allOf(answers).thenApply(_ -> known);
   }
 
-  /** The nodes that coordinate transactions. */
   private Set<Integer> nodes() {
     Set<Integer> nodes = new HashSet<>();
     images

@@ -48,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  * without a producer is INVALID_REQUEST.
  */
 final class WriteTxnMarkersHandler extends Handler<WriteTxnMarkersRequestData> {
-  /** How long the replication of a marker may take. */
   static final int TIMEOUT_MS = 30_000;
 
   private final World world;

@@ -16,9 +16,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * Thread-safe; never waits.
  */
 public final class ActiveController {
-  /** The destination of a request to the active controller. */
   public sealed interface Destination {
-    /** This node's own controller. */
     record Here() implements Destination {}
 
     /** Another node, at its listener for nodes. */

@@ -53,7 +53,6 @@ public final class BrokerRequests {
         error -> new AssignReplicasToDirsResponseData().setErrorCode(error.code()));
   }
 
-  /** A broker asks for a block of producer ids. */
   public CompletableFuture<AllocateProducerIdsResponseData> allocateProducerIds(
       AllocateProducerIdsRequestData request) {
     return decide(

@@ -169,7 +169,6 @@ final class CommittedState implements CommitListener {
     wake();
   }
 
-  /** The present leader of the quorum. */
   Leadership leadership() {
     return leadership;
   }
@@ -183,11 +182,6 @@ final class CommittedState implements CommitListener {
   }
 
   private void wake() {
-    monitor.lock();
-    try {
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(monitor::signalAll);
   }
 }

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.ApiException;
@@ -80,7 +79,6 @@ final class ControlLoop {
   /** Requests that are not decided yet. Guarded by the monitor. */
   private final RequestQueues waiting = new RequestQueues();
 
-  /** The time of {@link #stop}. */
   private volatile OptionalLong closedNanos = OptionalLong.empty();
 
   /** The batch that is decided but not answered. Only the loop changes it. */
@@ -135,7 +133,7 @@ final class ControlLoop {
   /** Queues a request, or refuses it. */
   void add(ControllerRequest<?> request) {
     Optional<ApiException> refusal =
-        locked(
+        monitor.locked(
             () -> {
               Optional<ApiException> cause = refusal(request.kind());
               if (cause.isEmpty()) {
@@ -329,16 +327,12 @@ final class ControlLoop {
   }
 
   private void decide(ClusterImage base, int epoch) {
-    List<ControllerRequest<?>> requests = locked(waiting::next);
+    List<ControllerRequest<?>> requests = monitor.locked(waiting::next);
     DecisionBatch batch =
         DecisionBatch.decide(
             world, memory, base, requests, MAX_ENTRY_BYTES - MetadataEntry.HEAD_BYTES);
     List<ControllerRequest<?>> decided = requests.subList(0, batch.requests());
-    locked(
-        () -> {
-          waiting.remove(decided);
-          return decided;
-        });
+    monitor.runLocked(() -> waiting.remove(decided));
     if (batch.records().isEmpty()) {
       confirm(base.version(), epoch, decided, batch::answer);
     } else {
@@ -463,36 +457,18 @@ final class ControlLoop {
   }
 
   private void wake() {
-    monitor.lock();
-    try {
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(monitor::signalAll);
   }
 
   private void refuse(Predicate<ControllerRequest<?>> which, ApiException cause) {
-    locked(() -> waiting.take(which)).forEach(request -> request.fail(cause));
+    monitor.locked(() -> waiting.take(which)).forEach(request -> request.fail(cause));
   }
 
   /** Queues requests for another decision, before all others. Drops those that have timed out. */
   private void putBack(List<ControllerRequest<?>> requests) {
     List<ControllerRequest<?>> again =
         requests.stream().filter(each -> !each.isAnswered()).toList();
-    locked(
-        () -> {
-          waiting.putBack(again);
-          return again;
-        });
-  }
-
-  private <R> R locked(Supplier<R> what) {
-    monitor.lock();
-    try {
-      return what.get();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(() -> waiting.putBack(again));
   }
 
   private boolean isStopping() {

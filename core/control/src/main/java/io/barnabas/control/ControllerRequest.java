@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** A command with the future of its response. */
 final class ControllerRequest<A> {
-  /** The origin of a command. */
   enum Kind {
     /** A node of the cluster, including the controller itself. */
     MEMBER,

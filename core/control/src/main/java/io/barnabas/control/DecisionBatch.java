@@ -116,7 +116,6 @@ final class DecisionBatch {
     return records;
   }
 
-  /** The number of decided requests. */
   int requests() {
     return requests.size();
   }

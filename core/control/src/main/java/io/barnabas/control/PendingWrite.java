@@ -65,7 +65,6 @@ final class PendingWrite extends PendingBatch {
     return failure.isPresent() && refusal().isEmpty();
   }
 
-  /** Whether the quorum has responded. */
   boolean hasResponse() {
     return taken.isPresent() || failure.isPresent();
   }

@@ -39,7 +39,6 @@ final class RequestQueues {
     return lanes.values().stream().allMatch(Deque::isEmpty);
   }
 
-  /** The number of waiting requests of a kind. */
   int count(ControllerRequest.Kind kind) {
     return lane(kind).size();
   }
@@ -81,7 +80,6 @@ final class RequestQueues {
     return taken;
   }
 
-  /** All waiting requests. */
   Stream<ControllerRequest<?>> all() {
     return lanes.values().stream().flatMap(Deque::stream);
   }

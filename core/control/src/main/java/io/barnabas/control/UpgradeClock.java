@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class UpgradeClock {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeClock.class);
 
-  /** The interval of the checks. */
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final World world;

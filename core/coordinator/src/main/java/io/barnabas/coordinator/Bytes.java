@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Bytes as a value. Its array must never change. */
 public final class Bytes {
-  /** No bytes. */
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] array;
@@ -24,7 +23,6 @@ public final class Bytes {
     return array;
   }
 
-  /** How many there are. */
   public int size() {
     return array.length;
   }

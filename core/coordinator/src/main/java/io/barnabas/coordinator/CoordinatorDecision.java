@@ -11,7 +11,6 @@ import java.util.Optional;
  *     StateMachine#ended} says so
  * @param state after the step. Replaying the records gives the same lasting part
  * @param effects in order, once the records are appended
- * @param <S> the state
  * @param <T> names the timers
  */
 public record CoordinatorDecision<S, T>(
@@ -19,7 +18,6 @@ public record CoordinatorDecision<S, T>(
     Optional<OpenTransaction> transaction,
     S state,
     List<Effect<T>> effects) {
-  /** Copies the lists. */
   public CoordinatorDecision {
     records = List.copyOf(records);
     effects = List.copyOf(effects);
@@ -30,7 +28,6 @@ public record CoordinatorDecision<S, T>(
     this(records, Optional.empty(), state, effects);
   }
 
-  /** Nothing changes. */
   public static <S, T> CoordinatorDecision<S, T> nothing(S state) {
     return new CoordinatorDecision<>(List.of(), state, List.of());
   }

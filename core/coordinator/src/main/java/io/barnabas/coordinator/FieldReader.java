@@ -26,27 +26,22 @@ public final class FieldReader {
     compact = version >= compactFrom;
   }
 
-  /** A byte. */
   public int int8() {
     return in.readByte();
   }
 
-  /** A short. */
   public short int16() {
     return in.readShort();
   }
 
-  /** An int. */
   public int int32() {
     return in.readInt();
   }
 
-  /** A long. */
   public long int64() {
     return in.readLong();
   }
 
-  /** An id. */
   public Uuid uuid() {
     return new Uuid(in.readLong(), in.readLong());
   }
@@ -84,7 +79,6 @@ public final class FieldReader {
     return Math.max(0, count);
   }
 
-  /** How many elements follow. */
   public int count() {
     int count = compact ? length(0) : in.readInt();
     if (count < 0 || count > in.remaining()) {
@@ -123,15 +117,12 @@ public final class FieldReader {
     return found.stream().findFirst();
   }
 
-  /** Passes tagged fields by. */
   public void skipTagged() {
     tagged((tag, value) -> {});
   }
 
-  /** Reads one tagged field. */
   @FunctionalInterface
   public interface Tagged {
-    /** Takes the value of a field. */
     void field(int tag, ByteBuffer value);
   }
 }

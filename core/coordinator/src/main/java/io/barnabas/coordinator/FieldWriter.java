@@ -15,25 +15,21 @@ import org.apache.kafka.common.Uuid;
 public final class FieldWriter {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-  /** A byte. */
   public FieldWriter int8(int value) {
     out.write(value);
     return this;
   }
 
-  /** A short. */
   public FieldWriter int16(int value) {
     out.write(value >>> 8);
     out.write(value);
     return this;
   }
 
-  /** An int. */
   public FieldWriter int32(int value) {
     return int16(value >>> 16).int16(value);
   }
 
-  /** A long. */
   public FieldWriter int64(long value) {
     return int32((int) (value >>> 32)).int32((int) value);
   }
@@ -54,7 +50,6 @@ public final class FieldWriter {
     return value.map(this::string).orElseGet(() -> int16(-1));
   }
 
-  /** Bytes. */
   public FieldWriter bytes(Bytes value) {
     int32(value.size());
     out.writeBytes(value.array());
@@ -85,26 +80,22 @@ public final class FieldWriter {
     return value.map(this::compactString).orElseGet(() -> varint(0));
   }
 
-  /** Bytes, in the compact encoding. */
   public FieldWriter compactBytes(Bytes value) {
     varint(value.size() + 1);
     out.writeBytes(value.array());
     return this;
   }
 
-  /** How many elements follow. */
   public FieldWriter compactCount(int count) {
     return varint(count + 1);
   }
 
-  /** An array of ints, in the compact encoding. */
   public FieldWriter compactInts(List<Integer> values) {
     compactCount(values.size());
     values.forEach(this::int32);
     return this;
   }
 
-  /** An id. */
   public FieldWriter uuid(Uuid value) {
     return int64(value.getMostSignificantBits()).int64(value.getLeastSignificantBits());
   }
@@ -122,7 +113,6 @@ public final class FieldWriter {
     return Hash64.of(bytes, bytes.length);
   }
 
-  /** All that was written. */
   public Bytes written() {
     return Bytes.of(out.toByteArray());
   }

@@ -6,7 +6,6 @@ import java.util.Optional;
 /**
  * The transaction that records are written in.
  *
- * @param producer of the transaction
  * @param guard if the records may be the first of the transaction in this partition: its
  *     coordinator has confirmed that the partition is in it
  */

@@ -7,8 +7,6 @@ import java.util.Set;
  * state says which tasks are due. So a new leader goes on with them by itself, and a task ends when
  * the state no longer asks for it.
  *
- * @param <S> the state
- * @param <C> the commands
  * @param <T> a task, as a value: equal ones are the same work
  */
 public interface RemoteTasks<S, C, T> {

@@ -13,7 +13,6 @@ import java.util.Set;
  * @param <T> names the timers, each by a value of its own
  */
 public interface StateMachine<S, C, T> {
-  /** The state before the first record. */
   S initial();
 
   /** The state after a record. A record that this release does not know changes nothing. */

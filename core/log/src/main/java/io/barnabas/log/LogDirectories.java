@@ -77,12 +77,10 @@ public final class LogDirectories {
         .findFirst();
   }
 
-  /** The directory of an open log. */
   public LogDirectory of(PartitionLog log) {
     return all().stream().filter(each -> each == log.directory()).findFirst().orElseThrow();
   }
 
-  /** The id of a directory. */
   public Uuid idOf(LogDirectory directory) {
     return byId.entrySet().stream()
         .filter(each -> each.getValue() == directory)
@@ -211,12 +209,10 @@ public final class LogDirectories {
         : usable().stream().filter(each -> each.has(id)).findFirst();
   }
 
-  /** Notes that a partition has moved to a directory. */
   public void moved(TopicIdPartition id, LogDirectory directory) {
     moved.put(id, directory);
   }
 
-  /** The new directories of the partitions that have moved. */
   public Map<TopicIdPartition, LogDirectory> moved() {
     return Map.copyOf(moved);
   }

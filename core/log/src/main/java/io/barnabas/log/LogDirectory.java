@@ -433,7 +433,6 @@ public final class LogDirectory implements DataDirectory, Closeable {
     applyRetention(logs.all());
   }
 
-  /** Work on the files of a log. */
   private interface Work {
     void run(PartitionLog log) throws IOException;
   }

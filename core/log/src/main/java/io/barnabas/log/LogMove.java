@@ -65,22 +65,18 @@ public final class LogMove {
     return new LogMove(target, copy);
   }
 
-  /** The partition that moves. */
   public TopicIdPartition id() {
     return copy.id();
   }
 
-  /** The new directory. */
   public LogDirectory target() {
     return target;
   }
 
-  /** The size of the copy. */
   public long sizeBytes() {
     return copy.sizeBytes();
   }
 
-  /** The end of the copy. */
   public long endOffset() {
     return copy.view().logEndOffset();
   }
@@ -207,8 +203,6 @@ public final class LogMove {
   /**
    * Replaces the log by the copy. The caller must have stopped all use of the log. If this fails,
    * the log is unchanged.
-   *
-   * @param source the directory that the log leaves
    */
   public void finish(PartitionLog log, LogDirectory source) throws IOException {
     boolean isMoved = false;
@@ -237,7 +231,6 @@ public final class LogMove {
     }
   }
 
-  /** Ends the move and removes the copy. */
   public void cancel() throws IOException {
     target.dropFuture(id());
   }

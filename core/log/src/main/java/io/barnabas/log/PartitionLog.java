@@ -49,12 +49,10 @@ public final class PartitionLog {
     parts = LogParts.open(directory, id, folder, config, known);
   }
 
-  /** The partition's topic id, topic and number. */
   public TopicIdPartition id() {
     return parts.context().id;
   }
 
-  /** The data directory of the log. */
   public DataDirectory directory() {
     return parts.context().directory.directory();
   }
@@ -215,7 +213,6 @@ public final class PartitionLog {
     parts.flushes().onFlushed(listener);
   }
 
-  /** The bounds of the log now. */
   public LogView view() {
     long acknowledged = acknowledgedEnd();
     LogState now = parts.segments().state();
@@ -414,7 +411,6 @@ public final class PartitionLog {
     return parts.segments().highWatermark();
   }
 
-  /** The bytes of all segments' batches. */
   public long sizeBytes() {
     return parts.segments().state().sizeBytes();
   }
@@ -429,7 +425,6 @@ public final class PartitionLog {
     return parts.producers().knows(producerId);
   }
 
-  /** The producers that the log knows. */
   public List<ActiveProducer> producers() {
     return parts.producers().active();
   }

@@ -54,7 +54,6 @@ final class Scrubber {
     this.options = options;
   }
 
-  /** Adds a log that was opened. */
   void add(PartitionLog log) {
     if (options.scrubBytesPerSecond() > 0) {
       changes.add(new Change(log, true));

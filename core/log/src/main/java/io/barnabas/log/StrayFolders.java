@@ -32,7 +32,6 @@ public final class StrayFolders {
   private final Path directory;
   private final PartitionFolders folders;
 
-  /** The folders of a data directory. */
   public StrayFolders(Disk disk, Path directory) {
     this.disk = disk;
     this.directory = directory;
@@ -49,7 +48,6 @@ public final class StrayFolders {
     return folders.stored();
   }
 
-  /** The partitions whose folders were set aside. */
   public List<StoredPartition> setAside() throws IOException {
     OffsetCheckpoints checkpoints = new OffsetCheckpoints(disk, directory, folders);
     List<StoredPartition> all = new ArrayList<>();

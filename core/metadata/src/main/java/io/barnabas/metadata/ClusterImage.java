@@ -74,22 +74,18 @@ public record ClusterImage(
     return new ImageChange(this, digest).result(other);
   }
 
-  /** The topic of this name. */
   public Optional<TopicImage> topicByName(String name) {
     return Optional.ofNullable(topicIds.get(name)).flatMap(this::topicById);
   }
 
-  /** The topic of this id. */
   public Optional<TopicImage> topicById(Uuid id) {
     return Optional.ofNullable(topics.get(id));
   }
 
-  /** A partition of the topic of this id. */
   public Optional<PartitionImage> partition(Uuid topicId, int partition) {
     return topicById(topicId).map(topic -> topic.partitions().get(partition));
   }
 
-  /** The broker of this id, fenced or not. */
   public Optional<MetadataRecord.BrokerImage> broker(int id) {
     return Optional.ofNullable(brokers.get(id));
   }

@@ -7,7 +7,6 @@ import java.util.List;
  * committed.
  */
 public record Decision<A>(List<MetadataRecord> records, A answer) {
-  /** Copies the list. */
   public Decision {
     records = List.copyOf(records);
   }

@@ -21,7 +21,6 @@ public record DelegationTokenImage(
     long issuedMs,
     long expiryMs,
     long maxMs) {
-  /** Copies the list. */
   public DelegationTokenImage {
     renewers = List.copyOf(renewers);
   }

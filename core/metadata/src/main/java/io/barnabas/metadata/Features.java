@@ -72,7 +72,6 @@ public final class Features {
     return level(RELEASE, image, records);
   }
 
-  /** The level of a feature that a cluster has after some metadata records. */
   public static short level(String name, ClusterImage image, List<MetadataRecord> records) {
     short level = image.features().getOrDefault(name, (short) 0);
     for (MetadataRecord record : records) {
@@ -99,7 +98,6 @@ public final class Features {
     FeatureLevels.checkSupport("node", image.features(), SUPPORTED);
   }
 
-  /** The levels that this release supports of a feature. */
   public static Optional<FeatureRange> supported(String feature) {
     return find(SUPPORTED, feature);
   }

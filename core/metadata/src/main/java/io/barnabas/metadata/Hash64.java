@@ -18,7 +18,6 @@ public final class Hash64 {
 
   private Hash64() {}
 
-  /** The hash of the first {@code length} bytes. */
   public static long of(byte[] bytes, int length) {
     long hash = stir(SEED ^ length);
     int place = 0;

@@ -13,7 +13,6 @@ public sealed interface MetadataRecord {
   /** A topic exists from now on, without partitions yet. */
   record TopicCreated(String name, Uuid id) implements MetadataRecord {}
 
-  /** A partition of an existing topic exists from now on. */
   record PartitionAdded(Uuid topicId, int partition, PartitionImage state)
       implements MetadataRecord {}
 
@@ -27,7 +26,6 @@ public sealed interface MetadataRecord {
    * once.
    */
   record LeadersChanged(Uuid topicId, List<LeaderAndIsr> partitions) implements MetadataRecord {
-    /** Copies the list. */
     public LeadersChanged {
       partitions = List.copyOf(partitions);
     }
@@ -80,10 +78,8 @@ public sealed interface MetadataRecord {
   /** Producer ids below this one have been given out. */
   record ProducerIdsAllocated(long nextProducerId) implements MetadataRecord {}
 
-  /** An ACL holds from now on. */
   record AclAdded(Uuid id, AclBinding binding) implements MetadataRecord {}
 
-  /** An ACL is gone. */
   record AclRemoved(Uuid id) implements MetadataRecord {}
 
   /** A client quota has this value, or none if empty. */
@@ -133,7 +129,6 @@ public sealed interface MetadataRecord {
       boolean hangs,
       List<Uuid> cordoned,
       List<Uuid> full) {
-    /** Copies the lists. */
     public BrokerImage {
       endpoints = List.copyOf(endpoints);
       directories = List.copyOf(directories);
@@ -274,7 +269,6 @@ public sealed interface MetadataRecord {
    */
   record ControllerImage(
       int id, Uuid incarnation, List<Endpoint> endpoints, List<FeatureRange> features) {
-    /** Copies the lists. */
     public ControllerImage {
       endpoints = List.copyOf(endpoints);
       features = List.copyOf(features);
@@ -290,7 +284,6 @@ public sealed interface MetadataRecord {
       int leaderEpoch,
       int partitionEpoch,
       boolean doubted) {
-    /** Copies the lists. */
     public LeaderAndIsr {
       isr = List.copyOf(isr);
       elr = List.copyOf(elr);
@@ -304,12 +297,10 @@ public sealed interface MetadataRecord {
    */
   record FormerDirectory(Uuid id, long epoch) {}
 
-  /** Where a node can be reached. */
   record Endpoint(String listener, String securityProtocol, String host, int port) {}
 
   /** The levels of a feature that a node supports, both included. */
   record FeatureRange(String name, short minLevel, short maxLevel) {}
 
-  /** A user's credential is kept for each mechanism. */
   record ScramUser(String name, ScramMechanism mechanism) {}
 }

@@ -14,7 +14,6 @@ import org.apache.kafka.common.Uuid;
  * @param elr the eligible leader replicas (KIP-966): out of the ISR, yet known to hold all that was
  *     acknowledged; none is in the ISR
  * @param lastKnownElr the last leader, kept while ISR and ELR are both gone
- * @param addingReplicas the replicas that a reassignment adds
  * @param removingReplicas the replicas that a reassignment removes when it is complete
  * @param leader the leading broker, or {@link #NO_LEADER}
  * @param leaderEpoch grows with each change of the leader, and whenever the leader must begin anew

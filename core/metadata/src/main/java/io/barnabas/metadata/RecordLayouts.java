@@ -28,7 +28,6 @@ record RecordLayouts(List<Since> newer) {
   /** A layout of a kind of records may be written from a level on. */
   record Since(int kind, int layout, short level) {}
 
-  /** Copies the rows. */
   RecordLayouts {
     newer = List.copyOf(newer);
   }

@@ -18,7 +18,6 @@ final class RecordOutput {
     return Arrays.copyOf(bytes, length);
   }
 
-  /** Forgets the written bytes. */
   void clear() {
     length = 0;
   }

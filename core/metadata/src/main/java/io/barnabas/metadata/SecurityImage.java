@@ -163,7 +163,6 @@ public record SecurityImage(
       return serverKey.clone();
     }
 
-    /** How often the password was hashed. */
     public int iterations() {
       return iterations;
     }

@@ -10,7 +10,6 @@ import org.apache.kafka.common.internals.Topic;
  * that are open.
  */
 public final class TransactionTopic {
-  /** Its name. */
   public static final String NAME = Topic.TRANSACTION_STATE_TOPIC_NAME;
 
   private static final String CLEANUP_POLICY = "cleanup.policy";

@@ -7,12 +7,10 @@ package io.barnabas.metadata;
 public final class UnreadableMetadataException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** With a message for the operator. */
   public UnreadableMetadataException(String message) {
     super(message);
   }
 
-  /** With a message for the operator, and its cause. */
   public UnreadableMetadataException(String message, Throwable cause) {
     super(message, cause);
   }

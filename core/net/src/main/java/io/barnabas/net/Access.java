@@ -40,7 +40,6 @@ public interface Access {
     return shows(AclOperation.CLUSTER_ACTION, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }
 
-  /** Whether the client may do the operation on the cluster. */
   default boolean allowsOnCluster(AclOperation operation) {
     return allows(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
   }

@@ -22,11 +22,7 @@ public interface Admission {
         }
       };
 
-  /**
-   * The error that refuses the whole request; NONE admits it.
-   *
-   * @param clientId the client id in the request
-   */
+  /** The error that refuses the whole request; NONE admits it. */
   Errors admit(Client client, String clientId, ApiKeys api);
 
   /**

@@ -9,13 +9,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * @param <Q> the request's message, as generated for the API
  */
 public interface ApiHandler<Q extends ApiMessage> {
-  /** The API that this handler serves. */
   ApiKeys api();
 
-  /** The oldest version that this handler serves. */
   short oldestVersion();
 
-  /** The newest version that this handler serves. */
   short newestVersion();
 
   /**

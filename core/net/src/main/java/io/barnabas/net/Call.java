@@ -14,7 +14,6 @@ public interface Call {
   /** The client id in the request; empty if there is none. */
   String clientId();
 
-  /** The client that sent the request. */
   Client client();
 
   /** The client's rights on the resources that the request names. */

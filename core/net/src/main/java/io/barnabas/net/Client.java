@@ -47,12 +47,10 @@ public record Client(
         : remoteAddress.getAddress().getHostAddress();
   }
 
-  /** The same client with a proven identity. */
   public Client as(KafkaPrincipal proved) {
     return new Client(connectionId, listenerName, localAddress, remoteAddress, proved, software);
   }
 
-  /** The same client after it has named its library. */
   public Client with(ClientSoftware named) {
     return new Client(connectionId, listenerName, localAddress, remoteAddress, principal, named);
   }

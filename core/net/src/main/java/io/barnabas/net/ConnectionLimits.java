@@ -12,7 +12,6 @@ package io.barnabas.net;
  */
 public record ConnectionLimits(
     int maxConnections, int maxRequestBytes, long maxQueuedRequestBytes, long maxIdleMs) {
-  /** Checks the ranges. */
   public ConnectionLimits {
     if (maxConnections < 1
         || maxRequestBytes < 1

@@ -13,11 +13,9 @@ public record ConnectionRateLimits(
     int perSecond, Map<String, OfListener> ofListeners, OfHosts ofHosts) {
   private static final int ANY = Integer.MAX_VALUE;
 
-  /** No limits. */
   public static final ConnectionRateLimits NONE =
       new ConnectionRateLimits(ANY, Map.of(), new OfHosts(ANY, Map.of(), ANY, Map.of()));
 
-  /** Copies the map. */
   public ConnectionRateLimits {
     ofListeners = Map.copyOf(ofListeners);
   }
@@ -39,7 +37,6 @@ public record ConnectionRateLimits(
    */
   public record OfHosts(
       int most, Map<String, Integer> mostOf, int perSecond, Map<String, Integer> perSecondOf) {
-    /** Copies the maps. */
     public OfHosts {
       mostOf = Map.copyOf(mostOf);
       perSecondOf = Map.copyOf(perSecondOf);

@@ -14,7 +14,6 @@ public final class MalformedRequestException extends Exception {
     this.reason = reason;
   }
 
-  /** The message. */
   public String reason() {
     return reason;
   }

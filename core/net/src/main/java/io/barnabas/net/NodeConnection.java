@@ -2,9 +2,7 @@ package io.barnabas.net;
 
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.world.Connection;
-import io.barnabas.world.DiskFile;
-import java.io.IOException;
-import java.net.InetSocketAddress;
+import io.barnabas.world.ForwardingConnection;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -14,18 +12,16 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * authenticates its client as any other. Then a request with {@link #HAND_OVER} as its API key
  * takes the connection away from that server.
  */
-public final class NodeConnection implements Connection {
+public final class NodeConnection extends ForwardingConnection {
   /** Kafka's API keys are not negative. */
   public static final short HAND_OVER = (short) 0xBA5E;
 
-  private final Connection stream;
   private final KafkaPrincipal principal;
   private final Successor successor;
 
   /** Whether the stream is closed or handed over. */
   private final AtomicBoolean over = new AtomicBoolean();
 
-  /** The next owner of a connection. */
   public interface Successor {
     /**
      * Runs on the connection's reading thread. The server has sent all its responses.
@@ -43,7 +39,7 @@ public final class NodeConnection implements Connection {
    * @param principal counts if the listener has no SASL
    */
   public NodeConnection(Connection stream, KafkaPrincipal principal, Successor successor) {
-    this.stream = stream;
+    super(stream);
     this.principal = principal;
     this.successor = successor;
   }
@@ -52,7 +48,6 @@ public final class NodeConnection implements Connection {
     return principal;
   }
 
-  /** Whether a request asks for a hand-over. */
   public static boolean isHandOver(ByteBuffer frame) {
     return frame.getShort(frame.position()) == HAND_OVER;
   }
@@ -62,31 +57,6 @@ public final class NodeConnection implements Connection {
     if (over.compareAndSet(false, true)) {
       successor.take(client, frame.position(frame.position() + Short.BYTES), stream);
     }
-  }
-
-  @Override
-  public InetSocketAddress localAddress() {
-    return stream.localAddress();
-  }
-
-  @Override
-  public InetSocketAddress remoteAddress() {
-    return stream.remoteAddress();
-  }
-
-  @Override
-  public int read(ByteBuffer target) throws IOException {
-    return stream.read(target);
-  }
-
-  @Override
-  public void write(ByteBuffer... sources) throws IOException {
-    stream.write(sources);
-  }
-
-  @Override
-  public void write(DiskFile file, long position, long count) throws IOException {
-    stream.write(file, position, count);
   }
 
   @Override

@@ -21,7 +21,6 @@ record EntryFrame(long firstIndex, List<byte[]> entries) {
     return firstIndex + entries.size() - 1;
   }
 
-  /** How long the frame is, header included. */
   int sizeBytes() {
     return entries.stream()
         .mapToInt(entry -> Integer.BYTES + entry.length)

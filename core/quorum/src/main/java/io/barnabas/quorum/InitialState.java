@@ -42,7 +42,6 @@ public final class InitialState {
     return epoch;
   }
 
-  /** The state. */
   public byte[] state() {
     return state.clone();
   }

@@ -6,7 +6,6 @@ import java.io.IOException;
 public final class MembershipException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Why a change of members is refused. */
   public enum Reason {
     /** Such a voter is there already. */
     DUPLICATE_VOTER,
@@ -30,7 +29,6 @@ public final class MembershipException extends IOException {
     this.reason = reason;
   }
 
-  /** Why it was refused. */
   public Reason reason() {
     return reason;
   }

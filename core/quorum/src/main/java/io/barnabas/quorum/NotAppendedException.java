@@ -9,7 +9,6 @@ import java.io.IOException;
 public final class NotAppendedException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** With a message for the operator. */
   public NotAppendedException(String message) {
     super(message);
   }

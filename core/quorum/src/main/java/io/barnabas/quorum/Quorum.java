@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
  * thread. Futures are completed by the quorum's own threads, which must not be held up.
  */
 public interface Quorum extends Closeable {
-  /** The most voters that a quorum has. */
   int MAX_VOTERS = 5;
 
   /**

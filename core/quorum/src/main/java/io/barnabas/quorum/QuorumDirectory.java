@@ -115,7 +115,6 @@ final class QuorumDirectory implements Closeable {
     return log.lastIndex();
   }
 
-  /** How long the log is. */
   long logBytes() {
     return log.sizeBytes();
   }

@@ -23,7 +23,6 @@ final class QuorumFileNames {
 
   private QuorumFileNames() {}
 
-  /** The file of the entries from this index on. */
   static String entries(long firstIndex) {
     return ENTRIES + digits(firstIndex);
   }

@@ -6,7 +6,6 @@ import java.util.OptionalInt;
 /**
  * How far the members of the quorum have come, as the leader sees it.
  *
- * @param leadership the leader and its epoch
  * @param committedIndex the last entry known to be on a majority
  * @param voters those whose promises count, this node included
  * @param listeners those that only follow
@@ -18,7 +17,6 @@ public record QuorumStatus(
     List<Progress> voters,
     List<Progress> listeners,
     Own own) {
-  /** Copies the lists. */
   public QuorumStatus {
     voters = List.copyOf(voters);
     listeners = List.copyOf(listeners);

@@ -146,12 +146,7 @@ public final class SingleNodeQuorum implements Quorum {
 
   @Override
   public Leadership leadership() {
-    monitor.lock();
-    try {
-      return leadership;
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> leadership);
   }
 
   @Override

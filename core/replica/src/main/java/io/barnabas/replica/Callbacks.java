@@ -15,7 +15,6 @@ final class Callbacks {
   private final TopicIdPartition id;
   private final List<Runnable> collected = new ArrayList<>(1);
 
-  /** Has no callbacks yet. */
   Callbacks(TopicIdPartition id) {
     this.id = id;
   }

@@ -26,7 +26,6 @@ public final class HungDiskGuard {
     return asked;
   }
 
-  /** Whether any partition is affected. */
   public boolean isSeen() {
     return asked && replicas.stream().anyMatch(each -> each.replication().standsAside());
   }

@@ -84,23 +84,12 @@ public final class IsrProposer {
   }
 
   void unwatch(ReplicationState replica) {
-    monitor.lock();
-    try {
-      watched.remove(replica);
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(() -> watched.remove(replica));
   }
 
   /** Queues a proposal. The replica gets the outcome. */
   void submit(ReplicationState replica, IsrProposal proposal) {
-    monitor.lock();
-    try {
-      waiting.put(proposal, replica);
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> waiting.put(proposal, replica));
   }
 
   private void run() {
@@ -146,12 +135,7 @@ public final class IsrProposer {
   }
 
   private List<ReplicationState> watchedNow() {
-    monitor.lock();
-    try {
-      return List.copyOf(watched);
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> List.copyOf(watched));
   }
 
   /** The next proposals, or none when a check is due; null at the end. */

@@ -37,7 +37,6 @@ public final class RecordDeletions {
         .submit(new Deletion(replica, offset, new CompletableFuture<>()));
   }
 
-  /** The deletions in one data directory. */
   private static final class Waiting {
     private final Worker worker;
     private final ReentrantLock lock = new ReentrantLock();

@@ -72,7 +72,6 @@ public final class Replica {
     update(role, config);
   }
 
-  /** The partition of this replica. */
   public TopicIdPartition id() {
     return log.id();
   }
@@ -125,7 +124,6 @@ public final class Replica {
     return replication.role() instanceof Role.Leader leader && leader.leaderEpoch() == leaderEpoch;
   }
 
-  /** The newest leader epoch that this node knows. */
   public int leaderEpoch() {
     return replication.role().leaderEpoch();
   }
@@ -140,7 +138,6 @@ public final class Replica {
     return log.lastStableOffset(replication.highWatermark());
   }
 
-  /** The present bounds of the log. */
   public LogView view() {
     return log.view();
   }
@@ -452,7 +449,6 @@ public final class Replica {
     return role;
   }
 
-  /** How far the partition's replicas are compacted. */
   public CompactedEnds compactedEnds() {
     return compactedEnds;
   }
@@ -461,7 +457,6 @@ public final class Replica {
     return missedMarkerCheck;
   }
 
-  /** The state of this partition's replication. */
   public ReplicationState replication() {
     return replication;
   }

@@ -64,7 +64,6 @@ final class ReplicaListeners {
     }
   }
 
-  /** The listeners for appends. */
   List<Runnable> ofAppends() {
     int count = ofAppends.get();
     if (count == 0) {

@@ -27,7 +27,6 @@ public record ReplicationHealth(int replicas, int inSync, int needed, int prefer
             leader.replicas().getFirst()));
   }
 
-  /** Whether a replica is not in sync. */
   public boolean isUnderReplicated() {
     return inSync < replicas;
   }

@@ -13,7 +13,6 @@ import java.util.function.BiConsumer;
  * topics together. Also counts the bytes that followers get. Thread-safe.
  */
 public final class TrafficCounters {
-  /** A number that is counted. */
   public enum Kind {
     /** The records of clients that were appended. */
     RECORDS_IN,
@@ -76,7 +75,6 @@ public final class TrafficCounters {
     all[kind.index()].add(amount);
   }
 
-  /** Counts the bytes of batches that were sent to a follower. */
   public void sentToFollower(int bytes) {
     toFollowers.add(bytes);
   }

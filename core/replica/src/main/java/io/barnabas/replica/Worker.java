@@ -98,7 +98,6 @@ public final class Worker {
     return new KafkaStorageException("The node is stopping");
   }
 
-  /** Whether the worker must begin no more tasks. */
   public boolean isStopping() {
     return stopped;
   }

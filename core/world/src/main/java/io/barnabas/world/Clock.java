@@ -21,7 +21,6 @@ public interface Clock {
    */
   Timer schedule(long delayNanos, Runnable action);
 
-  /** A scheduled action. */
   interface Timer {
     /** Cancels the action unless it has begun. */
     void cancel();

@@ -10,10 +10,8 @@ import java.nio.ByteBuffer;
  * is for two threads at once. Any thread may close.
  */
 public interface Connection extends Closeable {
-  /** This side's address. */
   InetSocketAddress localAddress();
 
-  /** The other side's address. */
   InetSocketAddress remoteAddress();
 
   /**

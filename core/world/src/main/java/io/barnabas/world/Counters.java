@@ -22,7 +22,6 @@ public final class Counters {
    *     cannot extend
    */
   public record Name(String kind, List<String> labels) implements Comparable<Name> {
-    /** Copies the labels. */
     public Name {
       labels = List.copyOf(labels);
     }
@@ -72,7 +71,6 @@ public final class Counters {
     return now;
   }
 
-  /** The durations of one kind, sorted by name. */
   public Map<Name, Durations> durationsOf(String kind) {
     Map<Name, Durations> found = new TreeMap<>();
     for (Map.Entry<Name, Durations> each : durations.entrySet()) {

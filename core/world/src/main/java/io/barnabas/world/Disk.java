@@ -17,7 +17,6 @@ import java.util.Optional;
  * the only obstacle.
  */
 public interface Disk {
-  /** Opens an existing file for reading. */
   DiskFile openForRead(Path path) throws IOException;
 
   /** Opens a file for reading and appending. Creates an empty one if it does not exist. */
@@ -41,13 +40,10 @@ public interface Disk {
    */
   List<Path> list(Path directory) throws IOException;
 
-  /** Whether a file or directory exists. */
   boolean exists(Path path);
 
-  /** Whether the path is an existing directory. */
   boolean isDirectory(Path path);
 
-  /** The length of a file in bytes. */
   long size(Path path) throws IOException;
 
   /** When a file was last changed, in milliseconds since 1970-01-01 UTC. */
@@ -65,7 +61,6 @@ public interface Disk {
   /** The bytes that can still be written to the disk of this path. */
   long usableBytes(Path path) throws IOException;
 
-  /** The size of the disk of this path, in bytes. */
   long totalBytes(Path path) throws IOException;
 
   /**

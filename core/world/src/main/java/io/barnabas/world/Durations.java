@@ -48,7 +48,6 @@ public final class Durations {
     return (1L << bits) + (parts << (bits - PART_BITS));
   }
 
-  /** The number of durations. */
   public long count() {
     long count = 0;
     for (int i = 0; i < CLASSES; i++) {
@@ -57,7 +56,6 @@ public final class Durations {
     return count;
   }
 
-  /** The number of durations in some {@link #buckets}. */
   public static long count(long[] buckets) {
     long count = 0;
     for (long each : buckets) {
@@ -66,7 +64,6 @@ public final class Durations {
     return count;
   }
 
-  /** The sum of all durations. */
   public long totalNanos() {
     return totalNanos.sum();
   }
@@ -81,15 +78,11 @@ public final class Durations {
   }
 
   /**
-   * The duration that this share of all durations did not exceed; 0 if there are none.
+   * The duration that a share of the durations did not exceed; 0 if there are none.
    *
    * @param share from 0 to 1, such as 0.99
+   * @param buckets from {@link #buckets}, or the difference of two such results
    */
-  public long quantileNanos(double share) {
-    return quantileNanos(share, buckets());
-  }
-
-  /** The same for the durations in some {@link #buckets}, or in the difference of two. */
   public static long quantileNanos(double share, long[] buckets) {
     long wanted = (long) Math.ceil(share * count(buckets));
     long seen = 0;

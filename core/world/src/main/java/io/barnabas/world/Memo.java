@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * @param <S> the source, which is compared by identity
- * @param <K> the key
- * @param <V> the result
  */
 public final class Memo<S, K, V> {
   /** One more key makes the memo begin anew. */

@@ -1,11 +1,12 @@
 package io.barnabas.world;
 
+import java.util.function.Supplier;
+
 /**
  * A reentrant lock with one condition. It differs from a {@code ReentrantLock} with its {@code
  * Condition} in that its timed wait uses the world's clock.
  */
 public interface Monitor {
-  /** Takes the lock. Waits as long as necessary. */
   void lock();
 
   /** Releases the lock. Only the holder may call this. */
@@ -30,4 +31,35 @@ public interface Monitor {
 
   /** Wakes all waiting threads. Only the holder may call this. */
   void signalAll();
+
+  /** Computes a result while holding the lock. */
+  default <T> T locked(Supplier<T> query) {
+    lock();
+    try {
+      return query.get();
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Runs an action while holding the lock. */
+  default void runLocked(Runnable action) {
+    lock();
+    try {
+      action.run();
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Makes a change while holding the lock, and wakes all waiting threads to look at it. */
+  default void update(Runnable change) {
+    lock();
+    try {
+      change.run();
+      signalAll();
+    } finally {
+      unlock();
+    }
+  }
 }

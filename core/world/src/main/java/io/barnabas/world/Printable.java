@@ -12,7 +12,6 @@ public final class Printable {
 
   private Printable() {}
 
-  /** The text on one line. */
   public static String line(String text) {
     return escaped(text, false);
   }

@@ -8,6 +8,5 @@ public interface Randomness {
   /** An int from 0 to {@code bound - 1}, each equally likely. */
   int nextInt(int bound);
 
-  /** Fills an array with random bytes. */
   void nextBytes(byte[] target);
 }

@@ -14,12 +14,10 @@ public final class RecentValues {
   private final int[] counts = new int[WINDOWS];
   private long newest;
 
-  /** Begins without values. */
   public RecentValues(long nowNanos) {
     newest = Math.floorDiv(nowNanos, WINDOW_NANOS);
   }
 
-  /** Adds a value to the present second. */
   public void add(long nowNanos, double value) {
     forgetOld(nowNanos);
     int place = Math.floorMod(newest, WINDOWS);

@@ -15,7 +15,6 @@ public final class Signal implements AutoCloseable {
   private boolean abandoned;
   private boolean closed;
 
-  /** Not woken yet. */
   public Signal(World world) {
     this.world = world;
     monitor = world.threads().newMonitor();
@@ -23,7 +22,7 @@ public final class Signal implements AutoCloseable {
 
   /** Ends the present pause, or the next one if the thread does not pause. */
   public void wake() {
-    change(() -> woken = true);
+    monitor.update(() -> woken = true);
   }
 
   /**
@@ -31,7 +30,7 @@ public final class Signal implements AutoCloseable {
    * #begin}.
    */
   public void abandon() {
-    change(
+    monitor.update(
         () -> {
           woken = true;
           abandoned = true;
@@ -40,33 +39,17 @@ public final class Signal implements AutoCloseable {
 
   /** Must be called before a new {@link #await}: clears an earlier {@link #abandon}. */
   public void begin() {
-    change(() -> abandoned = false);
+    monitor.update(() -> abandoned = false);
   }
 
   /** Ends all present and later pauses. */
   @Override
   public void close() {
-    change(() -> closed = true);
+    monitor.update(() -> closed = true);
   }
 
-  private void change(Runnable body) {
-    monitor.lock();
-    try {
-      body.run();
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
-  }
-
-  /** Whether the thread must end. */
   public boolean isClosed() {
-    monitor.lock();
-    try {
-      return closed;
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> closed);
   }
 
   /**
@@ -126,7 +109,8 @@ public final class Signal implements AutoCloseable {
    */
   public <A> Optional<A> await(CompletableFuture<? extends A> future, long nanos) {
     long deadline = world.clock().nanoTime() + nanos;
-    CompletableFuture<?> _ = future.whenComplete((answer, failure) -> change(() -> {}));
+    CompletableFuture<?> _ =
+        future.whenComplete((answer, failure) -> monitor.runLocked(monitor::signalAll));
     monitor.lock();
     try {
       boolean waiting = true;

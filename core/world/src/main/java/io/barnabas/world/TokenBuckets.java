@@ -37,7 +37,6 @@ public final class TokenBuckets<K> {
     lastSweep = new AtomicLong(clock.nanoTime());
   }
 
-  /** The bucket of a user. */
   public TokenBucket of(K user) {
     TokenBucket known = buckets.get(user);
     if (known != null) {

@@ -5,9 +5,7 @@ package io.barnabas.world;
  * interrupt it.
  */
 public interface WorldThread {
-  /** Waits until the thread has ended. */
   void join();
 
-  /** Whether the thread still runs. */
   boolean isAlive();
 }

@@ -20,7 +20,8 @@ class DurationsTest {
       Arrays.sort(given);
       for (double share : new double[] {0.01, 0.5, 0.99, 1}) {
         long exact = given[(int) Math.ceil(share * given.length) - 1];
-        assertThat(durations.quantileNanos(share)).isBetween(exact, exact + exact / 4 + 1);
+        assertThat(Durations.quantileNanos(share, durations.buckets()))
+            .isBetween(exact, exact + exact / 4 + 1);
       }
       assertThat(durations.count()).isEqualTo(given.length);
       assertThat(durations.totalNanos()).isEqualTo(Arrays.stream(given).sum());
@@ -30,11 +31,11 @@ class DurationsTest {
   @Test
   void whatIsBeyondTheClassesIsCountedToo() {
     Durations durations = new Durations();
-    assertThat(durations.quantileNanos(1)).isZero();
+    assertThat(Durations.quantileNanos(1, durations.buckets())).isZero();
     durations.add(-1);
-    assertThat(durations.quantileNanos(1)).isEqualTo(1_024);
+    assertThat(Durations.quantileNanos(1, durations.buckets())).isEqualTo(1_024);
     durations.add(Long.MAX_VALUE);
     assertThat(durations.count()).isEqualTo(2);
-    assertThat(durations.quantileNanos(1)).isGreaterThan(3_600_000_000_000L);
+    assertThat(Durations.quantileNanos(1, durations.buckets())).isGreaterThan(3_600_000_000_000L);
   }
 }

@@ -26,7 +26,6 @@ record BalanceInput(
     List<BalancePlan.Broker> brokers,
     List<BalancePlan.Partition> partitions,
     Map<TopicPartition, PartitionReassignment> moving) {
-  /** Copies the collections. */
   BalanceInput {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);

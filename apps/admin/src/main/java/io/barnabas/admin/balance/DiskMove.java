@@ -22,7 +22,6 @@ import org.apache.kafka.common.TopicPartitionReplica;
  * @param choices only these partitions move, as {@link PartitionChoice} parses them; empty for all
  */
 public record DiskMove(int node, String target, Optional<String> source, List<String> choices) {
-  /** Begins the move, and returns the number of replicas. */
   public int start(Admin admin) {
     Map<TopicPartitionReplica, String> moves = new HashMap<>();
     for (TopicPartition id : chosen(admin)) {

@@ -31,7 +31,6 @@ import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 public final class LeaderElections {
   private LeaderElections() {}
 
-  /** The outcome of an election of preferred leaders. */
   public record Preferred(long elected, List<Refusal> refused) {}
 
   /** A partition whose preferred leader cannot lead now. */
@@ -41,7 +40,6 @@ public final class LeaderElections {
   /** The outcome of an unclean election. None is elected where a leader exists. */
   public record Unclean(@Json.Inline TopicPartition id, boolean isElected) {}
 
-  /** Elects the preferred leaders of all partitions. */
   public static Preferred preferred(Admin admin) {
     // Without a set of partitions, the request is for all.
     Map<TopicPartition, Optional<Throwable>> results =

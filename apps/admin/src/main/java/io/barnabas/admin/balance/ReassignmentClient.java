@@ -11,7 +11,6 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** The requests that are needed to move partitions. Each method waits for the response. */
 interface ReassignmentClient {
-  /** Begins to move partitions to these replicas. */
   void move(Map<TopicPartition, List<Integer>> targets);
 
   /** The moves of these partitions that are still under way. */
@@ -20,12 +19,10 @@ interface ReassignmentClient {
   /** Elects the preferred leaders. Returns the reason for each partition whose election failed. */
   Map<TopicPartition, Throwable> electPreferred(Set<TopicPartition> of);
 
-  /** Changes settings. */
   void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes);
 
   /** The bytes of each partition on each node. Leaves out nodes that do not respond. */
   Map<Integer, Map<TopicPartition, Long>> sizes(Set<Integer> nodes);
 
-  /** Pauses before the next poll. */
   void pause();
 }

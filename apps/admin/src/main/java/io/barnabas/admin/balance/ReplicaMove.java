@@ -14,7 +14,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** A move of a partition's replicas that is under way. */
 public sealed interface ReplicaMove {
-  /** The partition. */
   TopicPartition id();
 
   /** A reassignment to other brokers. */

@@ -41,7 +41,6 @@ final class Throttle {
    * @param receivers the brokers that get it
    */
   record Copying(TopicPartition id, List<Integer> senders, List<Integer> receivers) {
-    /** Copies the lists. */
     Copying {
       senders = List.copyOf(senders);
       receivers = List.copyOf(receivers);

@@ -19,7 +19,6 @@ public record BrokerDisks(long bytes, List<String> failed, List<String> full) {
 
   private static final long ENOUGH_PART = 32;
 
-  /** Copies the lists. */
   public BrokerDisks {
     failed = List.copyOf(failed);
     full = List.copyOf(full);

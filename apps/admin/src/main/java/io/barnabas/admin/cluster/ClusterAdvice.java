@@ -173,7 +173,6 @@ final class ClusterAdvice {
             + " is lost with its disk (%s%s).".formatted(named, more));
   }
 
-  /** The nodes for a sentence. */
   static String nodes(List<Member> members) {
     return named(members.stream().map(Member::id).toList());
   }
@@ -182,7 +181,6 @@ final class ClusterAdvice {
     return named(controllers.stream().map(Controller::id).toList());
   }
 
-  /** The nodes with these ids, for a sentence. */
   static String named(List<Integer> ids) {
     String last = String.valueOf(ids.getLast());
     return ids.size() == 1

@@ -59,10 +59,8 @@ public record ClusterHealth(
     }
   }
 
-  /** A voter, and whether the asked node reaches it. */
   record Voter(int node, Optional<String> address, boolean answers) {}
 
-  /** Asks a node. */
   public static ClusterHealth read(NodeProbe node) {
     QuorumView quorum = node.quorum();
     Optional<ClusterView> view =

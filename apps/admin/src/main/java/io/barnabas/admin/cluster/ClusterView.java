@@ -32,15 +32,12 @@ public record ClusterView(
     QuorumView quorum,
     OptionalInt activeController,
     List<Member> members) {
-  /** Copies the lists. */
   public ClusterView {
     topics = List.copyOf(topics);
     members = List.copyOf(members);
   }
 
-  /** A topic. */
   record Topic(String name, boolean isInternal, List<TopicPartitionInfo> partitions) {
-    /** Copies the list. */
     Topic {
       partitions = List.copyOf(partitions);
     }
@@ -66,7 +63,6 @@ public record ClusterView(
       long replicas,
       Optional<BrokerDisks> disks,
       OptionalLong lag) {
-    /** The names of its roles, as in process.roles. */
     public List<String> roles() {
       List<String> roles = new ArrayList<>();
       if (isBroker) {
@@ -78,7 +74,6 @@ public record ClusterView(
       return roles;
     }
 
-    /** The state of a node. */
     public enum State {
       /** The node takes part. */
       OK,
@@ -205,7 +200,6 @@ public record ClusterView(
     return topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
   }
 
-  /** The partitions of all topics. */
   public List<TopicPartitionInfo> partitions() {
     return partitions(topics);
   }
@@ -228,7 +222,6 @@ public record ClusterView(
         .sum();
   }
 
-  /** The members in this state. */
   List<Member> members(Member.State state) {
     return members.stream().filter(member -> member.state() == state).toList();
   }

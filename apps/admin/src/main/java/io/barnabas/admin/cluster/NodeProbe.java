@@ -73,7 +73,6 @@ public final class NodeProbe implements Closeable {
     client = new NodeClient(config, true);
   }
 
-  /** The node's address, as host:port. */
   public String address() {
     return node.host() + ":" + node.port();
   }
@@ -164,7 +163,6 @@ public final class NodeProbe implements Closeable {
     }
   }
 
-  /** All topics. */
   MetadataResponse topics() {
     try {
       return (MetadataResponse)

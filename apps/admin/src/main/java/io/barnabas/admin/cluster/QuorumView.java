@@ -37,7 +37,6 @@ public record QuorumView(
   /** A voter counts as silent if the active controller has not heard from it for this long. */
   private static final long SILENT_MS = 10_000;
 
-  /** The state of the quorum, as far as the node knows. */
   enum State {
     /** A controller is active. */
     LED,
@@ -75,7 +74,6 @@ public record QuorumView(
         IntendedVoters.UNKNOWN);
   }
 
-  /** Copies the lists. */
   public QuorumView {
     voters = List.copyOf(voters);
     observers = List.copyOf(observers);

@@ -21,7 +21,6 @@ public record UpgradeStatus(
         progress.map(UpgradeProgress::obstacle));
   }
 
-  /** The progress as a sentence. */
   public static String sentence(UpgradeProgress progress) {
     String now = "The cluster is at barnabas.version %s.".formatted(progress.level());
     if (progress.level() >= progress.newest()) {

@@ -79,7 +79,6 @@ public final class Voters {
     return voter.isPresent();
   }
 
-  /** Whether a node is a voter. */
   public static boolean has(Admin admin, int id) {
     return withId(Blocking.await(admin.describeMetadataQuorum().quorumInfo()).voters(), id)
         .isPresent();

@@ -28,7 +28,6 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
   /** The names of the quotas that were set or removed for an entity. */
   public record Change(Map<String, @Nullable String> entity, List<String> changed) {}
 
-  /** The quotas of all entities. */
   public static List<Quotas> list(Admin admin) {
     List<Quotas> all = new ArrayList<>();
     Blocking.await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
@@ -74,7 +73,6 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
     return parts;
   }
 
-  /** A quota's value as people write it. */
   private static double parse(String name, String value) {
     if (NUMBER.matcher(value).matches()) {
       return Double.parseDouble(value);

@@ -36,7 +36,6 @@ public record ResourceSettings(ConfigResource resource, String owner) {
         new ConfigResource(ConfigResource.Type.GROUP, name), "the group " + name);
   }
 
-  /** The values for all nodes. */
   public static ResourceSettings ofCluster() {
     return new ResourceSettings(new ConfigResource(ConfigResource.Type.BROKER, ""), "the cluster");
   }

@@ -60,7 +60,6 @@ public record GroupReset(String group, boolean isExecuted, List<Partition> parti
     }
   }
 
-  /** Commits the new offsets. */
   public GroupReset execute(Admin admin) {
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     partitions.forEach(each -> offsets.put(each.id(), new OffsetAndMetadata(each.then())));

@@ -39,7 +39,6 @@ public record GroupView(
     List<Member> members,
     long recordsWithoutCommit,
     List<Partition> partitions) {
-  /** A member, with the partitions that it owns. */
   public record Member(
       String member,
       Optional<String> instance,

@@ -63,7 +63,6 @@ public final class Acls {
             admin.describeAcls(filter(resources, principal, AclOperation.ANY)).values()));
   }
 
-  /** Creates ACLs, and returns them. */
   public static List<Acl> create(Admin admin, List<AclBinding> acls) {
     Blocking.await(admin.createAcls(acls).all());
     return sorted(acls);

@@ -45,7 +45,6 @@ public final class Tokens {
   /** A new token with its secret, in base 64. */
   public record Created(@Json.Inline Token token, String hmac) {}
 
-  /** The new expiry time of a token. */
   public record Expiry(String id, long expiryMs) {}
 
   /** Creates a token, by default for the caller and with the nodes' longest lifetime. */
@@ -68,7 +67,6 @@ public final class Tokens {
         .toList();
   }
 
-  /** Renews a token. */
   public static Expiry renew(Admin admin, String id) {
     return new Expiry(
         id, Blocking.await(admin.renewDelegationToken(hmac(admin, id)).expiryTimestamp()));

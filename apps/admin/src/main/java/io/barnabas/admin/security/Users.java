@@ -20,7 +20,6 @@ public final class Users {
 
   private Users() {}
 
-  /** A user, with the mechanisms for which it has credentials. */
   public record User(String user, List<String> mechanisms) {}
 
   /**

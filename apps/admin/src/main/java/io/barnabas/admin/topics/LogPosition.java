@@ -13,7 +13,6 @@ public sealed interface LogPosition {
   /** Behind the last record. */
   record End() implements LogPosition {}
 
-  /** An offset. */
   record Offset(long offset) implements LogPosition {}
 
   /** This many records before the end. */

@@ -15,7 +15,6 @@ public sealed interface OffsetReset {
   /**
    * The offsets of a partition.
    *
-   * @param committed the group's committed offset
    * @param start its first offset
    * @param end behind its last record
    * @param atTime the first offset at or after {@link #time}; -1 if all records are older

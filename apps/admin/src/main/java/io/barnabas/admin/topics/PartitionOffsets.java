@@ -24,7 +24,6 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /** Asks the leaders of partitions for offsets. */
 public final class PartitionOffsets {
 
-  /** By topic, then by partition. */
   public static final Comparator<TopicPartition> ORDER =
       Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 

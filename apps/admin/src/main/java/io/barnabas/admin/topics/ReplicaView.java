@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplicaView(
     int node, boolean isLeader, State state, @Json.Inline Progress progress, OptionalLong lag) {
-  /** The state of a replica in the cluster metadata. */
   enum State {
     /** The replica has all records that were acknowledged with acks=all. */
     IN_SYNC("in sync"),

@@ -14,7 +14,6 @@ import org.apache.kafka.common.Uuid;
  */
 public record TopicSummary(
     String topic, Uuid id, int partitions, int replicas, long withoutLeader, long underReplicated) {
-  /** The topics, by name. */
   public static List<TopicSummary> list(Admin admin, boolean withInternal) {
     return Topics.describeAll(admin, withInternal).stream()
         .map(TopicSummary::of)

@@ -90,7 +90,6 @@ public record TopicView(
     return new TopicView(topic.name(), topic.topicId(), topic.isInternal(), settings, partitions);
   }
 
-  /** The replicas of the partition with the most. */
   public int replicationFactor() {
     return partitions.stream().mapToInt(each -> each.replicas().size()).max().orElse(0);
   }

@@ -24,10 +24,8 @@ import org.apache.kafka.common.internals.Topic;
 public final class Topics {
   private Topics() {}
 
-  /** A new topic. */
   public record Created(String topic, Uuid id, int partitions, int replicas) {}
 
-  /** A topic with its new number of partitions. */
   record Grown(String topic, int partitions) {}
 
   /** Begins to create topics. Empty numbers stand for the cluster's defaults. */

@@ -19,7 +19,6 @@ record Addresses(List<String> all) {
   /** Long enough to send a lost first packet again. */
   private static final int CONNECT_LIMIT_MS = 1_200;
 
-  /** Copies the list. */
   Addresses {
     all = List.copyOf(all);
   }

@@ -23,7 +23,6 @@ public abstract class ClientCommand implements Callable<Integer> {
   @Mixin
   private HelpOption help = new HelpOption();
 
-  /** Carries out the command. */
   protected abstract void run(ClientFactory cluster, Output out);
 
   /** The exit code of the process after {@link #run} has returned. */
@@ -51,7 +50,6 @@ public abstract class ClientCommand implements Callable<Integer> {
     PerName.run(names, name -> show.accept(views.await(name)), () -> out.show(all, () -> {}));
   }
 
-  /** A command that needs an admin client only. */
   public abstract static class WithAdmin extends ClientCommand {
     protected abstract void run(Admin admin, Output out);
 

@@ -72,7 +72,6 @@ public final class ClientFactory {
     return addresses().awaitBroker(file().protocol().endsWith("SSL"));
   }
 
-  /** An admin client, to be closed by the caller. */
   public Admin admin() {
     return Admin.create(adminConfig());
   }

@@ -40,7 +40,6 @@ record ClientFile(Map<String, String> settings, List<String> warnings) {
 
   private static final int MAX_EDITS = 2;
 
-  /** Copies the collections. */
   ClientFile {
     settings = Map.copyOf(settings);
     warnings = List.copyOf(warnings);

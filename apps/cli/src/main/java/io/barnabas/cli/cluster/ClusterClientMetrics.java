@@ -24,7 +24,6 @@ import picocli.CommandLine.Parameters;
     })
 final class ClusterClientMetrics extends CommandGroup {
 
-  /** {@code barnabas cluster client-metrics list}. */
   @Command(name = "list", description = "List the subscriptions.")
   static final class Show extends ClientCommand.WithAdmin {
     @Override
@@ -42,7 +41,6 @@ final class ClusterClientMetrics extends CommandGroup {
     }
   }
 
-  /** {@code barnabas cluster client-metrics subscribe}. */
   @Command(name = "subscribe", description = "Create a subscription, or replace one.")
   static final class Subscribe extends ClientCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "NAME", description = "The subscription's name.")
@@ -74,7 +72,6 @@ final class ClusterClientMetrics extends CommandGroup {
     }
   }
 
-  /** {@code barnabas cluster client-metrics unsubscribe}. */
   @Command(name = "unsubscribe", description = "Delete a subscription.")
   static final class Unsubscribe extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "NAME", description = "The subscription's name.")

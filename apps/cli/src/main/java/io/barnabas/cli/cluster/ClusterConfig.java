@@ -37,7 +37,6 @@ final class ClusterConfig extends CommandGroup {
     }
   }
 
-  /** {@code barnabas cluster config get}. */
   @Command(
       name = "get",
       description = "Show the values for all nodes, or all settings of one node.")
@@ -57,7 +56,6 @@ final class ClusterConfig extends CommandGroup {
     }
   }
 
-  /** {@code barnabas cluster config set}. */
   @Command(name = "set", description = "Set values that override the nodes' files.")
   static final class Set extends OfNodes {
     @Parameters(
@@ -72,7 +70,6 @@ final class ClusterConfig extends CommandGroup {
     }
   }
 
-  /** {@code barnabas cluster config unset}. */
   @Command(name = "unset", description = "Remove values that were set with this command.")
   static final class Unset extends OfNodes {
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The settings.")

@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
       ClusterFeatures.Downgrade.class
     })
 final class ClusterFeatures extends CommandGroup {
-  /** {@code barnabas cluster features list}. */
   @Command(
       name = "list",
       description = "List the cluster's levels, and those that a node supports.")
@@ -59,7 +58,6 @@ final class ClusterFeatures extends CommandGroup {
     }
   }
 
-  /** {@code barnabas cluster features upgrade}. */
   @Command(name = "upgrade", description = "Raise levels. All nodes must support the new ones.")
   static final class Upgrade extends Change {
     Upgrade() {
@@ -67,7 +65,6 @@ final class ClusterFeatures extends CommandGroup {
     }
   }
 
-  /** {@code barnabas cluster features downgrade}. */
   @Command(name = "downgrade", description = "Lower levels, unless that would lose metadata.")
   static final class Downgrade extends Change {
     Downgrade() {

@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
 final class DiskCommands {
   private DiskCommands() {}
 
-  /** {@code barnabas cluster disks}. */
   @Command(name = "disks", description = "Show the data directories and how full they are.")
   static final class Show extends ClientCommand.WithAdmin {
     @Option(names = "--topics", description = "Show each topic in each directory, largest first.")
@@ -72,7 +71,6 @@ final class DiskCommands {
     }
   }
 
-  /** {@code barnabas cluster move-to-disk}. */
   @Command(
       name = "move-to-disk",
       description = {
@@ -116,7 +114,6 @@ final class DiskCommands {
     }
   }
 
-  /** {@code barnabas cluster moves}. */
   @Command(name = "moves", description = "Show the ongoing reassignments and moves between disks.")
   static final class Moves extends ClientCommand.WithAdmin {
 

@@ -15,7 +15,6 @@ import picocli.CommandLine.Parameters;
 final class ElectionCommands {
   private ElectionCommands() {}
 
-  /** {@code barnabas cluster elect-leaders}. */
   @Command(
       name = "elect-leaders",
       description = {
@@ -61,7 +60,6 @@ final class ElectionCommands {
     }
   }
 
-  /** {@code barnabas cluster elect-unclean}. */
   @Command(
       name = "elect-unclean",
       description = {

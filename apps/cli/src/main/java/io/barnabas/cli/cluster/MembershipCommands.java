@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 final class MembershipCommands {
   private MembershipCommands() {}
 
-  /** {@code barnabas cluster ready-to-stop}. */
   @Command(
       name = "ready-to-stop",
       description = {
@@ -57,7 +56,6 @@ final class MembershipCommands {
     }
   }
 
-  /** {@code barnabas cluster add-controller}. */
   @Command(
       name = "add-controller",
       description = "Make a running node with the controller role a voter.")
@@ -73,7 +71,6 @@ final class MembershipCommands {
     }
   }
 
-  /** {@code barnabas cluster remove-controller}. */
   @Command(
       name = "remove-controller",
       description = "Remove a controller from the voters. A broker stays a broker.")
@@ -94,7 +91,6 @@ final class MembershipCommands {
     }
   }
 
-  /** {@code barnabas cluster remove-broker}. */
   @Command(
       name = "remove-broker",
       description = {
@@ -117,7 +113,6 @@ final class MembershipCommands {
     }
   }
 
-  /** {@code barnabas cluster unregister}. */
   @Command(
       name = "unregister",
       description = {

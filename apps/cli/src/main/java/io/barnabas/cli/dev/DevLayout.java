@@ -105,7 +105,6 @@ final class DevLayout {
     return members(directory, nodes);
   }
 
-  /** Escapes a path for a properties file. */
   private static String escaped(Path path) {
     return path.toString().replace("\\", "\\\\");
   }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 /**
  * One node of the cluster, as its settings file says.
  *
- * @param settings its settings file
  * @param log where its log output goes
  * @param address where clients reach it, as host:port
  */

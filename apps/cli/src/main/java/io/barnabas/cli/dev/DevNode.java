@@ -74,7 +74,6 @@ final class DevNode {
     }
   }
 
-  /** Waits for its end, and returns its exit code. */
   int awaitEnd() {
     return process.onExit().join().exitValue();
   }

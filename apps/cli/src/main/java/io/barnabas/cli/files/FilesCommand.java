@@ -67,7 +67,6 @@ abstract class FilesCommand implements Callable<Integer> {
     return disk;
   }
 
-  /** The kind of a file that the user named. */
   private FileKind kind(Path file) throws NoSuchFileException {
     if (!disk.exists(file)) {
       throw new NoSuchFileException(file.toString());
@@ -143,7 +142,6 @@ abstract class FilesCommand implements Callable<Integer> {
       OptionalLong lastOffset,
       String what) {}
 
-  /** Prints a corrupt part of a file. */
   static void show(Corruption it, String line, Output out) {
     out.show(
         new DamageLine(

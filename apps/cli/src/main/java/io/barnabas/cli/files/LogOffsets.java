@@ -39,7 +39,6 @@ final class LogOffsets extends FilesCommand {
 
   @ArgGroup private @Nullable Wanted wanted;
 
-  /** The offset or the time to search for. */
   static final class Wanted {
     @Option(
         names = "--offset",

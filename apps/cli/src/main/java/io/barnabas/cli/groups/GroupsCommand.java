@@ -44,7 +44,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class GroupsCommand extends CommandGroup {
 
-  /** {@code barnabas groups list}. */
   @Command(name = "list", description = "List the groups.")
   static final class Show extends ClientCommand.WithAdmin {
     @Option(
@@ -106,7 +105,6 @@ public final class GroupsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas groups describe}. */
   @Command(
       name = "describe",
       description = "Show groups: the owner, the committed offset and the lag of each partition.")
@@ -175,7 +173,6 @@ public final class GroupsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas groups reset}. */
   @Command(
       name = "reset",
       description = {
@@ -244,7 +241,6 @@ public final class GroupsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas groups delete}. */
   @Command(
       name = "delete",
       description = "Delete groups without members, and their committed offsets.")

@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
     description = "Show and change the settings of a group.",
     subcommands = {GroupsConfig.Get.class, GroupsConfig.Set.class, GroupsConfig.Unset.class})
 final class GroupsConfig extends CommandGroup {
-  /** {@code barnabas groups config get}. */
   @Command(name = "get", description = "Show the settings of a group.")
   static final class Get extends ClientCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "GROUP", description = "The group.")
@@ -42,7 +41,6 @@ final class GroupsConfig extends CommandGroup {
     }
   }
 
-  /** {@code barnabas groups config set}. */
   @Command(name = "set", description = "Give a group settings of its own.")
   static final class Set extends ClientCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "GROUP", description = "The group.")
@@ -61,7 +59,6 @@ final class GroupsConfig extends CommandGroup {
     }
   }
 
-  /** {@code barnabas groups config unset}. */
   @Command(
       name = "unset",
       description = "Remove a group's own settings, so that the defaults apply.")

@@ -24,7 +24,6 @@ final class Acknowledgements {
    * @param partition -1 if none was chosen for it
    */
   record Failure(long line, int partition, Exception reason) {
-    /** The failure as a sentence. */
     String sentence() {
       return "Line %s was not %s: %s"
           .formatted(
@@ -113,7 +112,6 @@ final class Acknowledgements {
     }
   }
 
-  /** The partitions and offsets of the records. */
   List<Range> ranges() {
     return List.copyOf(ranges.values());
   }

@@ -29,7 +29,6 @@ final class LineRanges {
     return ranges.isEmpty();
   }
 
-  /** Whether there is exactly one line. */
   boolean isOne() {
     return ranges.size() == 1
         && ranges.firstEntry().getKey().equals(ranges.firstEntry().getValue());

@@ -15,7 +15,6 @@ final class ProducerShutdown {
   private final Acknowledgements done;
   private final Thread whenStopped = new Thread(this::stopped, "stop");
 
-  /** Registers the shutdown hook. */
   ProducerShutdown(Producer<byte[], byte[]> producer, Progress progress, Acknowledgements done) {
     this.producer = producer;
     this.progress = progress;

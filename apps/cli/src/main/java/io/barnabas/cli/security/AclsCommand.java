@@ -46,7 +46,6 @@ public final class AclsCommand extends CommandGroup {
     out.show(acls, table, ifNone);
   }
 
-  /** {@code barnabas acls list}. */
   @Command(name = "list", description = "List all ACLs, or those of one user or resource.")
   static final class Show extends ClientCommand {
     @Option(names = "--user", paramLabel = "NAME", description = "Only the ACLs of this user.")
@@ -64,7 +63,6 @@ public final class AclsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas acls create}. */
   @Command(
       name = "create",
       description = {
@@ -117,7 +115,6 @@ public final class AclsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas acls grant}. */
   @Command(
       name = "grant",
       description = {
@@ -163,7 +160,6 @@ public final class AclsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas acls delete}. */
   @Command(
       name = "delete",
       description = {
@@ -198,7 +194,6 @@ public final class AclsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas acls test}. */
   @Command(
       name = "test",
       description = {

@@ -27,7 +27,6 @@ public final class QuotasCommand extends CommandGroup {
         sentence.formatted(String.join(", ", change.changed()), Quotas.text(change.entity())));
   }
 
-  /** {@code barnabas quotas list}. */
   @Command(name = "list", description = "List all quotas.")
   static final class Show extends ClientCommand.WithAdmin {
     @Override
@@ -41,7 +40,6 @@ public final class QuotasCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas quotas set}. */
   @Command(name = "set", description = "Set quotas.")
   static final class Set extends ClientCommand.WithAdmin {
     @Mixin private QuotaEntity entity = new QuotaEntity();
@@ -62,7 +60,6 @@ public final class QuotasCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas quotas unset}. */
   @Command(name = "unset", description = "Remove quotas.")
   static final class Unset extends ClientCommand.WithAdmin {
     @Mixin private QuotaEntity entity = new QuotaEntity();

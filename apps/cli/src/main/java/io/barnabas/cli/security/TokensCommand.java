@@ -31,7 +31,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class TokensCommand extends CommandGroup {
 
-  /** {@code barnabas tokens create}. */
   @Command(name = "create", description = "Create a token, and print its id and its HMAC.")
   static final class Create extends ClientCommand.WithAdmin {
     @Option(
@@ -70,7 +69,6 @@ public final class TokensCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas tokens list}. */
   @Command(name = "list", description = "List the tokens that this user may see, without HMACs.")
   static final class Show extends ClientCommand.WithAdmin {
     @Override
@@ -94,7 +92,6 @@ public final class TokensCommand extends CommandGroup {
         "The token %s %s at %s.".formatted(token.id(), verb, Amounts.time(token.expiryMs())));
   }
 
-  /** {@code barnabas tokens renew}. */
   @Command(name = "renew", description = "Renew a token, up to its maximum lifetime.")
   static final class Renew extends ClientCommand {
     @Parameters(paramLabel = "ID", description = "The token's id.")
@@ -108,7 +105,6 @@ public final class TokensCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas tokens expire}. */
   @Command(
       name = "expire",
       description = "Expire a token now. An operator can expire the tokens of other users.")

@@ -34,7 +34,6 @@ import picocli.CommandLine.Parameters;
     subcommands = {UsersCommand.Show.class, UsersCommand.Create.class, UsersCommand.Delete.class})
 public final class UsersCommand extends CommandGroup {
 
-  /** {@code barnabas users list}. */
   @Command(name = "list", description = "List the SCRAM users.")
   static final class Show extends ClientCommand.WithAdmin {
     @Override
@@ -46,7 +45,6 @@ public final class UsersCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas users create}. */
   @Command(
       name = "create",
       description = {
@@ -103,7 +101,6 @@ public final class UsersCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas users delete}. */
   @Command(
       name = "delete",
       description = {

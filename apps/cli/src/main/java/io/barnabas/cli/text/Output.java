@@ -30,7 +30,6 @@ public final class Output {
     this.isJson = isJson;
   }
 
-  /** Whether a program reads the output. */
   public boolean isJson() {
     return isJson;
   }
@@ -42,7 +41,6 @@ public final class Output {
     out.print('\n');
   }
 
-  /** Prints a value as a line of JSON. */
   public void json(@Nullable Object value) {
     line(Json.of(value));
   }

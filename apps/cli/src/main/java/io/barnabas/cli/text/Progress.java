@@ -39,12 +39,10 @@ public final class Progress {
     return new Progress(System.err, Boolean.getBoolean(ERR_IS_TERMINAL) && !isOutTerminal());
   }
 
-  /** Whether standard output is a terminal. */
   static boolean isOutTerminal() {
     return Boolean.getBoolean(OUT_IS_TERMINAL);
   }
 
-  /** Counts one more record. */
   public void add(long recordBytes) {
     records++;
     bytes += recordBytes;
@@ -72,7 +70,6 @@ public final class Progress {
     }
   }
 
-  /** How many records are done. */
   public long records() {
     return records;
   }
@@ -82,7 +79,6 @@ public final class Progress {
     return bytes;
   }
 
-  /** The time that the work has taken so far. */
   public long elapsedNanos() {
     return System.nanoTime() - startNanos;
   }

@@ -17,10 +17,8 @@ public record RecordContent(
     @Json.Inline Map<String, Optional<String>> key,
     @Json.Inline Map<String, Optional<String>> value,
     List<HeaderContent> headers) {
-  /** A header. */
   public record HeaderContent(String name, @Json.Inline Map<String, Optional<String>> value) {}
 
-  /** The content of a record. */
   public static RecordContent of(byte @Nullable [] key, byte @Nullable [] value, Header[] headers) {
     List<HeaderContent> contents = new ArrayList<>(headers.length);
     for (Header header : headers) {

@@ -21,7 +21,6 @@ public final class Table {
   private final boolean[] isNumeric;
   private final List<List<String>> rows = new ArrayList<>();
 
-  /** A table without rows. */
   public Table(String... columns) {
     isNumeric = new boolean[columns.length];
     for (int i = 0; i < columns.length; i++) {
@@ -42,7 +41,6 @@ public final class Table {
     rows.add(Arrays.stream(cells).map(Table::text).map(Printable::line).toList());
   }
 
-  /** A value as a cell shows it. */
   public static String text(Object cell) {
     return switch (cell) {
       case Optional<?> value -> value.map(String::valueOf).orElse("-");

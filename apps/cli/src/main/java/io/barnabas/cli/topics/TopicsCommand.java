@@ -51,7 +51,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class TopicsCommand extends CommandGroup {
 
-  /** {@code barnabas topics list}. */
   @Command(name = "list", description = "List the topics.")
   static final class Show extends ClientCommand.WithAdmin {
     @Option(names = "--internal", description = "Also list the cluster's internal topics.")
@@ -74,7 +73,6 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas topics describe}. */
   @Command(
       name = "describe",
       description = "Show topics: partitions, leaders, replicas, offsets, settings.")
@@ -159,7 +157,6 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas topics create}. */
   @Command(name = "create", description = "Create topics.")
   static final class Create extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics.")
@@ -217,7 +214,6 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas topics add-partitions}. */
   @Command(
       name = "add-partitions",
       description = {
@@ -239,7 +235,6 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas topics replicas}. */
   @Command(
       name = "replicas",
       description =
@@ -267,7 +262,6 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas topics trim}. */
   @Command(
       name = "trim",
       aliases = "delete-records",
@@ -327,7 +321,6 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas topics delete}. */
   @Command(name = "delete", description = "Delete topics with all their records.")
   static final class Delete extends ClientCommand.WithAdmin {
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics.")

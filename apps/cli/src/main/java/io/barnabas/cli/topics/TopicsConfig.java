@@ -31,7 +31,6 @@ final class TopicsConfig extends CommandGroup {
     }
   }
 
-  /** {@code barnabas topics config get}. */
   @Command(name = "get", description = "Show the settings of a topic.")
   static final class Get extends ClientCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
@@ -53,7 +52,6 @@ final class TopicsConfig extends CommandGroup {
     }
   }
 
-  /** {@code barnabas topics config set}. */
   @Command(name = "set", description = "Give a topic settings of its own.")
   static final class Set extends ClientCommand.WithAdmin {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
@@ -74,7 +72,6 @@ final class TopicsConfig extends CommandGroup {
     }
   }
 
-  /** {@code barnabas topics config unset}. */
   @Command(
       name = "unset",
       description = "Remove a topic's own settings, so that the defaults apply.")

@@ -34,7 +34,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class TransactionsCommand extends CommandGroup {
 
-  /** {@code barnabas transactions list}. */
   @Command(
       name = "list",
       description = {
@@ -72,7 +71,6 @@ public final class TransactionsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas transactions describe}. */
   @Command(
       name = "describe",
       description = "Show transactions: their producers, their partitions and the held-up records.")
@@ -107,7 +105,6 @@ public final class TransactionsCommand extends CommandGroup {
     }
   }
 
-  /** {@code barnabas transactions abort}. */
   @Command(
       name = "abort",
       description = {"Abort transactions. Their producers are fenced, and must be restarted."})

@@ -50,7 +50,6 @@ public final class HttpServer implements AutoCloseable {
 
   private final WorldThread accepting;
 
-  /** Finds the response for the path of a request. */
   @FunctionalInterface
   public interface Pages {
     /** Gives the reply once. */

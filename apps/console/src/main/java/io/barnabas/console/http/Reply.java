@@ -53,14 +53,11 @@ public final class Reply {
     void write(ByteBuffer part) throws IOException;
   }
 
-  /** Writes a page. */
   @FunctionalInterface
   public interface Body {
-    /** Writes all parts. */
     void writeTo(Target target) throws IOException;
   }
 
-  /** Sends a short text. */
   public void text(String status, String text) throws IOException {
     whole(status, PLAIN, text);
   }

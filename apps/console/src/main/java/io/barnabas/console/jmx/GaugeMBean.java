@@ -4,9 +4,7 @@ import javax.management.ObjectName;
 
 /** The attributes of Kafka's MBeans for present values. JMX reads only public interfaces. */
 public interface GaugeMBean {
-  /** The present value. */
   Object getValue();
 
-  /** The name of this MBean. */
   ObjectName objectName();
 }

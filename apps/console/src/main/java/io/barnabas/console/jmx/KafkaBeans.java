@@ -46,7 +46,6 @@ public final class KafkaBeans implements AutoCloseable {
     }
   }
 
-  /** Registers the MBeans. */
   static KafkaBeans register(World world, NodeWatch watch) {
     List<NodeMetric> metrics = new ArrayList<>(EarlyMetrics.of(world, watch));
     watch.parts().ifPresent(parts -> metrics.addAll(NodeMetrics.of(parts, world.counters())));
@@ -82,7 +81,6 @@ public final class KafkaBeans implements AutoCloseable {
     }
   }
 
-  /** Stops to measure rates. */
   @Override
   public void close() {
     signal.close();

@@ -21,7 +21,6 @@ final class Meter implements MeterMBean {
   private final MovingRate fiveMinutes;
   private final MovingRate fifteenMinutes;
 
-  /** Begins with rates of 0. */
   Meter(ObjectName objectName, BeanKind.Meter kind, Clock clock) {
     this.objectName = objectName;
     this.kind = kind;

@@ -11,7 +11,6 @@ public sealed interface BeanKind {
     INTEGER,
     DOUBLE;
 
-    /** The value as this type. */
     public Number of(double value) {
       return switch (this) {
         case BYTE -> (byte) value;

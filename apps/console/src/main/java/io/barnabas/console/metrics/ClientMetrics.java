@@ -52,7 +52,6 @@ public final class ClientMetrics implements ClientMetricsReceiver {
   private long bytes;
   private long omitted;
 
-  /** Has no metrics yet. */
   public ClientMetrics(Clock clock) {
     this(clock, (int) Math.min(MAX_BYTES, HeapShare.CLIENT_METRICS.bytes()));
   }
@@ -106,7 +105,6 @@ public final class ClientMetrics implements ClientMetricsReceiver {
     gone.forEach(this::remove);
   }
 
-  /** Writes the newest metrics of each client. */
   void write(MetricText text) throws IOException {
     Map<String, List<Sample>> byMetric = new TreeMap<>();
     long omittedSoFar;

@@ -36,7 +36,6 @@ public record KafkaName(String domain, String type, String name) {
         .replace('-', '_');
   }
 
-  /** The name of the MBean. */
   public String ofBean() {
     return "kafka.%s:type=%s,name=%s".formatted(domain, type, name);
   }

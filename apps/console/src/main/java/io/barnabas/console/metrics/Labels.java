@@ -6,7 +6,6 @@ import java.util.Map;
 
 /** The labels of a sample, as they are written. Several samples may share them. */
 final class Labels {
-  /** No labels. */
   static final Labels NONE = new Labels(new byte[0]);
 
   private static final byte[] TOPIC = bytesOf("topic");
@@ -47,7 +46,6 @@ final class Labels {
     return new Labels(all);
   }
 
-  /** These labels and the number of a partition. */
   Labels andPartition(int partition) {
     int digits = Digits.count(partition);
     byte[] all = withRoom(PARTITION, digits);

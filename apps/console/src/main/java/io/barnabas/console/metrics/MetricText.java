@@ -51,7 +51,6 @@ final class MetricText {
     }
   }
 
-  /** A whole number. */
   void sample(Labels labels, long value) throws IOException {
     byte[] text = labels.bytes();
     int mostBytes = name.length + text.length + MAX_NUMBER_BYTES;
@@ -68,7 +67,6 @@ final class MetricText {
     length = at + 1;
   }
 
-  /** Any number. */
   void sample(Labels labels, double value) throws IOException {
     if (value == Math.rint(value) && Math.abs(value) < 1L << 53) {
       sample(labels, (long) value);

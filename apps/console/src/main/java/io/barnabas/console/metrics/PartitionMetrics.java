@@ -43,7 +43,6 @@ final class PartitionMetrics {
   private final List<Row> led;
   private final List<ReplicationHealth> redundancies = new ArrayList<>();
 
-  /** Reads all replicas. */
   PartitionMetrics(int nodeId, Collection<Replica> all) {
     this.nodeId = nodeId;
     replicas = new ArrayList<>(all.size());

@@ -24,7 +24,6 @@ final class RecentTimes {
   private final LongSupplier clock;
   private final Map<Durations, WindowBaseline<Period>> recent = new HashMap<>();
 
-  /** The durations of some period. */
   static final class Period {
     private final long[] buckets;
     private final long totalNanos;
@@ -66,7 +65,6 @@ final class RecentTimes {
     this.clock = clock;
   }
 
-  /** The recent durations of a counter. */
   Period of(String kind, String... labels) {
     return of(counters.durations(kind, labels));
   }

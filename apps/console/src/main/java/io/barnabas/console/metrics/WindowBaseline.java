@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The growth of a value within the last minutes, from the times at which it was read. For one
  * thread at a time.
- *
- * @param <V> the type of the value
  */
 final class WindowBaseline<V> {
   /** A value and the time at which it was read. */

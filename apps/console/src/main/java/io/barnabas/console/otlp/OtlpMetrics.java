@@ -23,7 +23,6 @@ public final class OtlpMetrics {
     this.target = target;
   }
 
-  /** Takes the values in their order. */
   @FunctionalInterface
   public interface Target {
     /**
@@ -163,7 +162,6 @@ public final class OtlpMetrics {
     }
   }
 
-  /** A value as text; empty for a list. */
   private static String text(ByteBuffer anyValue) {
     ProtobufFields fields = new ProtobufFields(anyValue);
     String text = "";

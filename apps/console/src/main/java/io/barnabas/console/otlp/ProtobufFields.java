@@ -20,7 +20,6 @@ final class ProtobufFields {
   private int contentAt;
   private int contentBytes;
 
-  /** Begins before the first field. */
   ProtobufFields(ByteBuffer message) {
     this.message = message.slice().order(ByteOrder.LITTLE_ENDIAN);
   }
@@ -76,7 +75,6 @@ final class ProtobufFields {
     throw new InvalidRecordException("a number is too long");
   }
 
-  /** The number of the field. */
   int number() {
     return number;
   }

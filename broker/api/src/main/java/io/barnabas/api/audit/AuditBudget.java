@@ -32,7 +32,6 @@ public final class AuditBudget {
   private int taken;
   private long omitted;
 
-  /** Nothing is taken yet. */
   public AuditBudget(Clock clock, int maxPerMinute) {
     this.clock = clock;
     this.maxPerMinute = maxPerMinute;

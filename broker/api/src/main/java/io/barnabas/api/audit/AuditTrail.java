@@ -51,10 +51,8 @@ public final class AuditTrail {
   private long countedNanos;
   private boolean closed;
 
-  /** A record as the topic gets it. */
   public record Line(long timeMs, String json) {}
 
-  /** The limits for one kind of requests. */
   private record Budget(RareLog refusals, AuditBudget records, int maxWaitingCharacters) {
     Budget(Clock clock, int maxPerMinute, int maxWaitingCharacters) {
       this(
@@ -81,12 +79,10 @@ public final class AuditTrail {
     countedNanos = world.clock().nanoTime();
   }
 
-  /** Whether records are kept. */
   public boolean isOn() {
     return isOn;
   }
 
-  /** Records a change that a client has made. */
   public void changed(AuditRecord record) {
     if (isOn) {
       add(budget(record), record, record.fields(), MAX_WAITING_CHARACTERS);
@@ -207,22 +203,11 @@ public final class AuditTrail {
 
   /** Takes no more records. */
   public void close() {
-    monitor.lock();
-    try {
-      closed = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> closed = true);
   }
 
   /** Whether the node stops. */
   public boolean isClosed() {
-    monitor.lock();
-    try {
-      return closed;
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> closed);
   }
 }

@@ -13,7 +13,6 @@ import org.apache.kafka.common.protocol.Errors;
 public record Change(Deed deed, String what, String detail, Errors error) {
   private static final int MAX_NAME_LENGTH = 249;
 
-  /** The kinds of changes. */
   public enum Deed {
     /** Creates a topic, an access rule or a delegation token. */
     CREATE("create the", "created the"),
@@ -65,7 +64,6 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     }
   }
 
-  /** A change without a detail. */
   public Change(Deed deed, String what, short errorCode) {
     this(deed, what, "", Errors.forCode(errorCode));
   }
@@ -89,7 +87,6 @@ public record Change(Deed deed, String what, String detail, Errors error) {
     };
   }
 
-  /** Names a partition. */
   public static String partition(String topic, int number) {
     return "partition " + shortened(topic) + "-" + number;
   }

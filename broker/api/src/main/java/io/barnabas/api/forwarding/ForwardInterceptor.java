@@ -19,7 +19,6 @@ public final class ForwardInterceptor<Q extends ApiMessage> extends Handler<Q> {
   private final Forwarder forwarder;
   private final ApiHandler<Q> handler;
 
-  /** Forwards the requests that this handler serves. */
   public ForwardInterceptor(Forwarder forwarder, ApiHandler<Q> handler) {
     super(handler);
     this.forwarder = forwarder;

@@ -64,7 +64,6 @@ final class ForwardedRequest {
             + TimeUnit.MILLISECONDS.toNanos(Timeouts.of(request.message()));
   }
 
-  /** The answer to the request. */
   CompletableFuture<ApiMessage> answer() {
     return answer;
   }

@@ -127,7 +127,6 @@ public final class Forwarder {
     return forwarding.answer().whenComplete((answer, failure) -> underWay.decrementAndGet());
   }
 
-  /** The destination of the next try. */
   ActiveController.Destination destination() {
     return ActiveController.destination(
         controller.leadership(), controller.image(), nodeId, peerListener);

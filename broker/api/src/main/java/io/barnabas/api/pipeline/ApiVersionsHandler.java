@@ -37,7 +37,6 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
   private final Supplier<Optional<ClusterImage>> image;
   private final int nodeId;
 
-  /** The versions in which an API is served. */
   public record Served(ApiKeys api, int oldest, int newest) {
     ApiVersion entry() {
       // Old librdkafka compresses only if it finds Produce version 0. So that version is advertised
@@ -66,7 +65,6 @@ public final class ApiVersionsHandler extends Handler<ApiVersionsRequestData> {
         .forEach(each -> table.add(each.entry()));
   }
 
-  /** For a node that serves these other handlers. */
   static ApiVersionsHandler of(
       Collection<? extends ApiHandler<?>> others, Supplier<ClusterImage> image, int nodeId) {
     return new ApiVersionsHandler(

@@ -44,7 +44,6 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
   private final Quotas quotas;
   private final ApiHandler<Q> handler;
 
-  /** The handler carries the requests out. */
   public QuotaInterceptor(Clock clock, Quotas quotas, ApiHandler<Q> handler) {
     super(handler);
     this.clock = clock;

@@ -71,7 +71,6 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
     }
   }
 
-  /** The same limits with these rates. */
   public ConnectionRateLimits addTo(ConnectionRateLimits limits) {
     return new ConnectionRateLimits(
         limits.perSecond(),

@@ -75,7 +75,6 @@ public final class Quotas {
   public record Usage(
       QuotaKind kind, String user, String clientId, double perSecond, double averagePauseMs) {}
 
-  /** Nothing is taken yet. */
   public Quotas(Clock clock, Supplier<ClusterImage> images) {
     this.clock = clock;
     this.images = images;

@@ -31,7 +31,6 @@ public final class TransactionVerifier {
   private final CoordinatorLink link;
   private final Map<Integer, VerificationQueue> nodes = new ConcurrentHashMap<>();
 
-  /** Asks nothing yet. */
   public TransactionVerifier(World world, CoordinatorLink link) {
     this.world = world;
     this.link = link;

@@ -8,7 +8,6 @@ import org.apache.kafka.common.protocol.Errors;
  * partition.
  *
  * @param adds whether the coordinator adds partitions for this client
- * @param knowsAbortable whether the client knows TRANSACTION_ABORTABLE
  * @param again the error after which this client repeats its request at the same node
  */
 public record VerificationErrors(boolean adds, boolean knowsAbortable, Errors again) {

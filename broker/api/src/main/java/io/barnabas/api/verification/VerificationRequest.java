@@ -20,7 +20,6 @@ public record VerificationRequest(
     short producerEpoch,
     Set<TopicPartition> partitions,
     boolean adds) {
-  /** Copies the set. */
   public VerificationRequest {
     partitions = Set.copyOf(partitions);
   }

@@ -30,7 +30,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 final class AlterClientQuotasHandler extends Handler<AlterClientQuotasRequestData> {
   private final MetadataWriter writer;
 
-  /** Changes through the controller. */
   AlterClientQuotasHandler(MetadataWriter writer) {
     super(ApiKeys.ALTER_CLIENT_QUOTAS, 0, 1);
     this.writer = writer;

@@ -19,7 +19,6 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param type as the client sent it, known or not
  */
 record AlteredConfigs(byte type, String name, List<Op> ops) {
-  /** The resource as the controller names it. */
   ConfigResource resource() {
     return new ConfigResource(ConfigResource.Type.forId(type), name);
   }
@@ -66,7 +65,6 @@ record AlteredConfigs(byte type, String name, List<Op> ops) {
     return allowed;
   }
 
-  /** The outcome for each resource. */
   static List<Answer> answers(List<AlteredConfigs> asked, List<ResourceResult> results) {
     Map<ConfigResource, AlteredConfigs> byResource = new HashMap<>();
     asked.forEach(one -> byResource.putIfAbsent(one.resource(), one));

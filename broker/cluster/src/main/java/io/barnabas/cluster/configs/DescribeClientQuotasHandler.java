@@ -35,7 +35,6 @@ final class DescribeClientQuotasHandler extends Handler<DescribeClientQuotasRequ
 
   private final Supplier<ClusterImage> images;
 
-  /** Answers from the controller's image. */
   DescribeClientQuotasHandler(Supplier<ClusterImage> images) {
     super(ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1);
     this.images = images;

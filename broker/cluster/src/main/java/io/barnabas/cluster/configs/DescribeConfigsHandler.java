@@ -53,7 +53,6 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
   private final Supplier<ClusterImage> images;
   private final LiveSettings settings;
 
-  /** Answers from the settings and the controller's image. */
   DescribeConfigsHandler(Supplier<ClusterImage> images, LiveSettings settings) {
     super(ApiKeys.DESCRIBE_CONFIGS, 1, 4);
     this.images = images;
@@ -97,7 +96,6 @@ final class DescribeConfigsHandler extends Handler<DescribeConfigsRequestData> {
         : Optional.of(of(resource).setErrorCode(error.code()).setErrorMessage(error.message()));
   }
 
-  /** Identifies a resource. */
   private record Key(byte type, String name) {}
 
   private static DescribeConfigsResult of(DescribeConfigsResource resource) {

@@ -34,7 +34,6 @@ final class ListConfigResourcesHandler extends Handler<ListConfigResourcesReques
 
   private final Supplier<ClusterImage> images;
 
-  /** Answers from the controller's image. */
   ListConfigResourcesHandler(Supplier<ClusterImage> images) {
     super(ApiKeys.LIST_CONFIG_RESOURCES, 0, 1);
     this.images = images;

@@ -22,7 +22,6 @@ public final class DescribeClusterHandler extends Handler<DescribeClusterRequest
   private final ListenerView.Source views;
   private final int nodeId;
 
-  /** Answers from the controller's image. */
   DescribeClusterHandler(ListenerView.Source views, int nodeId) {
     super(ApiKeys.DESCRIBE_CLUSTER, 0, 2);
     this.views = views;

@@ -33,7 +33,6 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
 
   private final ListenerView.Source views;
 
-  /** Answers from the controller's image. */
   DescribeTopicPartitionsHandler(ListenerView.Source views) {
     super(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, 0);
     this.views = views;

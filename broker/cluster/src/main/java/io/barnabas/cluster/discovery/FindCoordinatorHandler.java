@@ -56,7 +56,6 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     this.creator = creator;
   }
 
-  /** The answer for one key. */
   private record Found(Errors error, String message, int node, String host, int port) {
     static Found none(Errors error, String message) {
       return new Found(error, message, NONE, "", NONE);

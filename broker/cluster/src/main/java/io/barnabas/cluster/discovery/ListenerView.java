@@ -108,7 +108,6 @@ final class ListenerView {
     return new Shown(index, state, known ? state.leader() : NO_LEADER, error, offline);
   }
 
-  /** A broker with its address at the listener. */
   record Broker(MetadataRecord.Endpoint endpoint, Optional<String> rack, boolean fenced) {}
 
   /**

@@ -34,7 +34,6 @@ final class AlterPartitionReassignmentsHandler
   private final World world;
   private final Controller controller;
 
-  /** Changes through the controller. */
   AlterPartitionReassignmentsHandler(World world, Controller controller) {
     super(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, 0, 1);
     this.world = world;

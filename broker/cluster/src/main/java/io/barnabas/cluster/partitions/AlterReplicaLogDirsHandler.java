@@ -38,7 +38,6 @@ final class AlterReplicaLogDirsHandler extends Handler<AlterReplicaLogDirsReques
   private final Replicas replicas;
   private final LogDirectories directories;
 
-  /** Moves the replicas of this node. */
   AlterReplicaLogDirsHandler(
       Supplier<ClusterImage> images,
       LiveSettings settings,

@@ -50,7 +50,6 @@ final class DescribeLogDirsHandler extends Handler<DescribeLogDirsRequestData> {
   private final Replicas replicas;
   private final LogDirectories directories;
 
-  /** Answers from the open replicas. */
   DescribeLogDirsHandler(
       Disk disk,
       Supplier<ClusterImage> images,

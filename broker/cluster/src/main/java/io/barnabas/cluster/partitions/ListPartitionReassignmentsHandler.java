@@ -23,7 +23,6 @@ final class ListPartitionReassignmentsHandler
     extends Handler<ListPartitionReassignmentsRequestData> {
   private final Supplier<ClusterImage> images;
 
-  /** Answers from the controller's image. */
   ListPartitionReassignmentsHandler(Supplier<ClusterImage> images) {
     super(ApiKeys.LIST_PARTITION_REASSIGNMENTS, 0, 0);
     this.images = images;

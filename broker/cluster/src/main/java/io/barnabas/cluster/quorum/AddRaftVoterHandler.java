@@ -27,7 +27,6 @@ final class AddRaftVoterHandler extends Handler<AddRaftVoterRequestData> {
   private final World world;
   private final Controller controller;
 
-  /** Adds voters through the controller's quorum. */
   AddRaftVoterHandler(World world, Controller controller) {
     super(ApiKeys.ADD_RAFT_VOTER, 0, 1);
     this.world = world;

@@ -34,7 +34,6 @@ public final class LeaderlessQuorum {
    * @param epoch the epoch of the quorum's last leader; -1 if the node belongs to no cluster yet
    */
   public record Known(Errors error, String sentence, int epoch, List<Voter> voters) {
-    /** Copies the list. */
     public Known {
       voters = List.copyOf(voters);
     }

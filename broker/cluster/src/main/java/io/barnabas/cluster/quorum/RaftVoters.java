@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The common parts of adding and removing a voter. */
 final class RaftVoters {
-  /** Why a request is refused. */
   record Refusal(Errors error, String message) {}
 
   private RaftVoters() {}

@@ -26,7 +26,6 @@ final class RemoveRaftVoterHandler extends Handler<RemoveRaftVoterRequestData> {
   private final World world;
   private final Controller controller;
 
-  /** Removes voters through the controller's quorum. */
   RemoveRaftVoterHandler(World world, Controller controller) {
     super(ApiKeys.REMOVE_RAFT_VOTER, 0, 0);
     this.world = world;

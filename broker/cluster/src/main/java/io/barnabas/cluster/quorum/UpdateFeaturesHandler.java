@@ -31,7 +31,6 @@ final class UpdateFeaturesHandler extends Handler<UpdateFeaturesRequestData> {
   private final Controller controller;
   private final int nodeId;
 
-  /** Changes through the controller. */
   UpdateFeaturesHandler(World world, Controller controller, int nodeId) {
     super(ApiKeys.UPDATE_FEATURES, 0, 2);
     this.world = world;

@@ -31,7 +31,6 @@ final class ClientInstance {
 
   private boolean isTerminating;
 
-  /** For a client that has sent nothing yet. */
   ClientInstance(Wanted wanted, long nowNanos) {
     this.wanted = wanted;
     lastNanos = nowNanos - LONG_AGO_NANOS;
@@ -59,7 +58,6 @@ final class ClientInstance {
     return nowNanos - lastNanos < intervalNanos();
   }
 
-  /** The client asks which metrics to push. */
   Errors asks(long nowNanos) {
     if (isEarly(nowNanos) && !mustAsk) {
       return Errors.THROTTLING_QUOTA_EXCEEDED;

@@ -74,7 +74,6 @@ public final class ClientTelemetry {
    */
   public record Answer(Errors error, Wanted wanted) {}
 
-  /** A client asks which metrics to push. */
   public Answer subscribe(PushingClient client) {
     lock.lock();
     try {

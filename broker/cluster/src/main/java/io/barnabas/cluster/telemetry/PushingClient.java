@@ -16,7 +16,6 @@ import org.apache.kafka.common.Uuid;
  */
 public record PushingClient(
     Uuid instanceId, String clientId, ClientSoftware software, InetSocketAddress address) {
-  /** The client that sent a call. */
   public static PushingClient of(Uuid instanceId, Call call) {
     return new PushingClient(
         instanceId, call.clientId(), call.client().software(), call.client().remoteAddress());

@@ -25,7 +25,6 @@ final class Subscriptions {
     all = settings.values().stream().map(ClientMetricsSettings::read).toList();
   }
 
-  /** The subscriptions in an image. */
   static Subscriptions of(ClusterImage image) {
     return new Subscriptions(settings(image));
   }

@@ -32,7 +32,6 @@ final class CreatePartitionsHandler extends Handler<CreatePartitionsRequestData>
   private final MetadataWriter writer;
   private final Quotas quotas;
 
-  /** Creates through the controller. */
   CreatePartitionsHandler(MetadataWriter writer, Quotas quotas) {
     super(ApiKeys.CREATE_PARTITIONS, 0, 3);
     this.writer = writer;

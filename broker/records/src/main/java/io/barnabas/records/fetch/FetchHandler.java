@@ -69,7 +69,6 @@ public final class FetchHandler extends Handler<FetchRequestData> {
   private final Predicate<String> servesNodes;
   private final boolean readsByRack;
 
-  /** Serves fetches. */
   public FetchHandler(
       World world, Replicas replicas, Supplier<ClusterImage> images, FetchLimits limits) {
     super(ApiKeys.FETCH, 4, 18);

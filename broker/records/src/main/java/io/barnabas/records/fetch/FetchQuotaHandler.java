@@ -24,7 +24,6 @@ public final class FetchQuotaHandler extends Handler<FetchRequestData> {
   private final Quotas quotas;
   private final FetchHandler handler;
 
-  /** The handler carries the requests out. */
   public FetchQuotaHandler(Quotas quotas, FetchHandler handler) {
     super(handler);
     this.quotas = quotas;

@@ -134,7 +134,6 @@ final class FetchResult implements FetchSource.Result {
     return replicas[place];
   }
 
-  /** Whether the read at a place has records. */
   boolean hasRecords(int place) {
     ReplicaRead read = reads[place];
     return read != null && read.records().sizeBytes() > 0;

@@ -71,7 +71,6 @@ final class FetchSession {
     return usesTopicIds;
   }
 
-  /** Runs an action under the session's lock. */
   <T> T locked(Supplier<T> action) {
     lock.lock();
     try {

@@ -38,7 +38,6 @@ final class FetchSessions {
   /** The least recently used one first. */
   private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** The sessions of followers, by broker. */
   private final Map<Integer, FetchSession> ofBrokers = new HashMap<>();
 
   private final LongAdder openSessions;

@@ -189,7 +189,6 @@ final class FetchedPartition {
     }
   }
 
-  /** Stops listening. */
   void ignore() {
     registration.cancel();
     listenedTo = null;

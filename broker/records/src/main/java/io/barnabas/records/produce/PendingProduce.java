@@ -51,7 +51,6 @@ final class PendingProduce {
     return call;
   }
 
-  /** Begins the part of a topic. */
   TopicProduceResponse topic(TopicProduceData topic) {
     TopicProduceResponse answered =
         new TopicProduceResponse()

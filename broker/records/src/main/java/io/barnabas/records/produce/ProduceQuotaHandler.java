@@ -22,7 +22,6 @@ public final class ProduceQuotaHandler extends Handler<ProduceRequestData> {
   private final Quotas quotas;
   private final ApiHandler<ProduceRequestData> handler;
 
-  /** The handler carries the requests out. */
   public ProduceQuotaHandler(Quotas quotas, ApiHandler<ProduceRequestData> handler) {
     super(handler);
     this.quotas = quotas;

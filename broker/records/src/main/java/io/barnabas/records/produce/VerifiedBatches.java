@@ -28,7 +28,6 @@ final class VerifiedBatches {
   /** The first version in which the coordinator adds the partitions by itself. */
   private static final int FIRST_THAT_ADDS = 12;
 
-  /** The first version with TRANSACTION_ABORTABLE. */
   private static final int FIRST_WITH_ABORTABLE = 11;
 
   private final String transactionalId;

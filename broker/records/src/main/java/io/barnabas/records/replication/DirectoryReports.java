@@ -310,7 +310,6 @@ final class DirectoryReports implements DirectoryReporter, AutoCloseable {
         .setDirectories(directories);
   }
 
-  /** Ends the reports. */
   @Override
   public void close() {
     signal.close();

@@ -25,7 +25,6 @@ public final class PeerProposals implements IsrProposals {
   private final int nodeId;
   private final ActiveController activeController;
 
-  /** Proposes nothing yet. */
   public PeerProposals(int nodeId, ActiveController activeController) {
     this.nodeId = nodeId;
     this.activeController = activeController;

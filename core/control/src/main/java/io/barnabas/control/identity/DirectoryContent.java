@@ -30,7 +30,6 @@ public record DirectoryContent(List<String> folders, boolean hasMetadata, boolea
   private static final String CHECKSUM = "#crc32c#";
   private static final int TAIL_BYTES = 64;
 
-  /** Looks into an existing directory. */
   public static DirectoryContent of(Disk disk, Path directory) throws IOException {
     List<String> all =
         disk.list(directory).stream()

@@ -4,7 +4,6 @@ package io.barnabas.control.identity;
 public final class ForeignDirectoryException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** Takes a sentence that names the directory. */
   public ForeignDirectoryException(String message) {
     super(message);
   }

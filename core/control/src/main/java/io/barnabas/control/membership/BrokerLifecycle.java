@@ -63,14 +63,11 @@ public final class BrokerLifecycle implements AutoCloseable {
    * The state of a broker's disks.
    *
    * @param isHung whether a hung disk should keep the broker from leading partitions
-   * @param offlineDirectories the failed directories
    * @param fullDirectories the directories without free space for more records
    */
   public record Health(boolean isHung, List<Uuid> offlineDirectories, List<Uuid> fullDirectories) {
-    /** No problems. */
     public static final Health GOOD = new Health(false, List.of(), List.of());
 
-    /** Copies the lists. */
     public Health {
       offlineDirectories = List.copyOf(offlineDirectories);
       fullDirectories = List.copyOf(fullDirectories);
@@ -98,7 +95,6 @@ public final class BrokerLifecycle implements AutoCloseable {
 
   private volatile Optional<BrokerImage> known = Optional.empty();
 
-  /** The cordoned directories in the last heartbeat. */
   private volatile List<Uuid> cordoned = List.of();
 
   // Only the thread uses these.
@@ -146,11 +142,6 @@ public final class BrokerLifecycle implements AutoCloseable {
    */
   public CompletableFuture<Optional<String>> joined() {
     return joined;
-  }
-
-  /** The epoch of this broker's registration; -1 if it has none. */
-  public long epoch() {
-    return epoch;
   }
 
   /**

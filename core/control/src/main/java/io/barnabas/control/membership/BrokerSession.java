@@ -22,7 +22,6 @@ final class BrokerSession {
   /**
    * Begins a session.
    *
-   * @param epoch the epoch of the broker's registration
    * @param timeoutNanos the time without a heartbeat after which the session ends
    * @param silence the reason to log if no heartbeat comes
    */
@@ -52,12 +51,10 @@ final class BrokerSession {
     return deadlineNanos - nowNanos <= 0;
   }
 
-  /** The reason for the end. */
   String cause() {
     return cause;
   }
 
-  /** Whether the broker has sent a heartbeat in this session. */
   boolean isHeard() {
     return heard;
   }

@@ -38,7 +38,6 @@ public final class BrokerSessions implements AutoCloseable {
   /** Shorter pauses of the process are common while it starts, and clients hardly notice them. */
   private static final long LONG_PAUSE_NANOS = 1_000 * MILLISECOND_NANOS;
 
-  /** The pause before another try to fence a broker. */
   private static final long RETRY_NANOS = 100 * MILLISECOND_NANOS;
 
   private final World world;
@@ -62,7 +61,6 @@ public final class BrokerSessions implements AutoCloseable {
    * Begins to watch.
    *
    * @param sessionTimeoutMs the time without a heartbeat after which a broker is fenced
-   * @param heartbeatIntervalMs the interval of the brokers' heartbeats
    */
   public BrokerSessions(
       World world,

@@ -11,7 +11,6 @@ import org.apache.kafka.common.Uuid;
  *     noted
  */
 public record DirectoryUse(long epoch, Set<Uuid> begun) {
-  /** Copies the set. */
   public DirectoryUse {
     begun = Set.copyOf(begun);
   }

@@ -61,7 +61,6 @@ public final class MembershipRequests {
 
   private volatile Runnable onNews = () -> {};
 
-  /** Has the controller decide the requests, and the sessions watch the brokers. */
   public MembershipRequests(
       World world, Controller controller, BrokerSessions sessions, ReplicaEndOffsets replicas) {
     this.replicas = replicas;
@@ -387,7 +386,6 @@ public final class MembershipRequests {
     }
   }
 
-  /** A node registers as a controller. */
   public CompletableFuture<ControllerRegistrationResponseData> registerController(
       ControllerRegistrationRequestData request) {
     return submitController(request)

@@ -28,7 +28,6 @@ public record NodeIdentity(
     String peerListener,
     List<Uuid> directories,
     List<FeatureRange> features) {
-  /** Copies the lists. */
   public NodeIdentity {
     endpoints = List.copyOf(endpoints);
     directories = List.copyOf(directories);
@@ -46,7 +45,6 @@ public record NodeIdentity(
         features);
   }
 
-  /** The addresses in this node's registration as a broker. */
   List<Endpoint> brokerEndpoints() {
     return endpoints.stream().filter(each -> !isOfController(each)).toList();
   }
@@ -55,7 +53,6 @@ public record NodeIdentity(
     return endpoint.listener().equals(ControllerEndpoints.CONTROLLER_LISTENER);
   }
 
-  /** The address of a broker for this node's requests. */
   public Optional<InetSocketAddress> brokerAddress(ClusterImage image, int node) {
     return ControllerEndpoints.ofBroker(image, node, peerListener);
   }

@@ -37,13 +37,11 @@ public final class ReplicaEndOffsets {
   private final NodeIdentity self;
   private final Peers peers;
 
-  /** Uses these connections to other nodes. */
   public ReplicaEndOffsets(NodeIdentity self, Peers peers) {
     this.self = self;
     this.peers = peers;
   }
 
-  /** A partition of an image. */
   record Partition(TopicImage topic, int number, PartitionImage state) {
     TopicPartition name() {
       return new TopicPartition(topic.name(), number);
@@ -141,7 +139,6 @@ public final class ReplicaEndOffsets {
             });
   }
 
-  /** All partitions without a leader. */
   static List<Partition> leaderless(ClusterImage image) {
     List<Partition> found = new ArrayList<>();
     for (TopicImage topic : image.topics().values()) {

@@ -45,7 +45,6 @@ public final class RestoreElection implements AutoCloseable {
   private static final long MOST_PAUSE_NANOS = 5_000 * MILLISECOND_NANOS;
   private static final int TIMEOUT_MS = 5_000;
 
-  /** The most partitions that are compared at once. */
   private static final int MOST_AT_ONCE = 1_000;
 
   /** Missing brokers are not logged for this long: nodes that start together need a while. */
@@ -53,7 +52,6 @@ public final class RestoreElection implements AutoCloseable {
 
   private static final long REPEAT_LOG_NANOS = 60_000 * MILLISECOND_NANOS;
 
-  /** The partitions that wait for brokers. */
   private static final class Waiting {
     private final Set<Integer> brokers = new TreeSet<>();
     private int count;

@@ -21,7 +21,6 @@ public final class RestoredFiles {
   private final Disk disk;
   private volatile List<Path> marked;
 
-  /** Looks for the marks. */
   public RestoredFiles(Disk disk, Collection<Path> directories) {
     this.disk = disk;
     marked = directories.stream().filter(each -> RestoreMark.PARTITIONS.isIn(disk, each)).toList();

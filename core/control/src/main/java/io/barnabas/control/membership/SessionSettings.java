@@ -3,7 +3,6 @@ package io.barnabas.control.membership;
 /**
  * The settings of a broker's session with the active controller.
  *
- * @param heartbeatIntervalMs the interval of heartbeats
  * @param sessionTimeoutMs the controller fences a broker after this time without a heartbeat
  * @param controlledShutdown whether a broker hands its leaderships over before it stops
  */

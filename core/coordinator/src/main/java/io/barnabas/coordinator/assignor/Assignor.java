@@ -6,13 +6,11 @@ import java.util.Optional;
 
 /** Shares partitions out. */
 public sealed interface Assignor permits RangeAssignor, UniformAssignor {
-  /** The assignor's name in clients and settings. */
   String name();
 
   /** The partitions of each member. The result has an entry for every member. */
   Map<String, NavigableSet<PartitionId>> assign(AssignorInput input);
 
-  /** The assignor of this name. */
   static Optional<Assignor> named(String name) {
     return switch (name) {
       case UniformAssignor.NAME -> Optional.of(new UniformAssignor());

@@ -34,7 +34,6 @@ public record AssignorInput(
     return members.values().stream().map(Member::topics).distinct().count() <= 1;
   }
 
-  /** An empty share for each member. */
   Map<String, NavigableSet<PartitionId>> emptyShares() {
     Map<String, NavigableSet<PartitionId>> shares = new TreeMap<>();
     members.keySet().forEach(id -> shares.put(id, new TreeSet<>()));

@@ -130,7 +130,6 @@ public final class UniformAssignor implements Assignor {
    * only this object changes their shares.
    */
   private static final class Readers {
-    /** A reader and its number of partitions. */
     private record Load(int size, String id) {}
 
     private final Map<String, NavigableSet<PartitionId>> shares;

@@ -63,7 +63,6 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   /** One for each type of group with epochs. Each ignores the groups of other types. */
   private final List<Membership<?, ?, ?>> memberships;
 
-  /** With these limits. */
   public GroupMachine(
       GroupLimits limits, ConsumerLimits consumerLimits, StreamsLimits streamsLimits) {
     this.limits = limits;

@@ -66,10 +66,8 @@ public final class GroupReads {
     return found;
   }
 
-  /** Takes the committed offsets of a group one by one. */
   @FunctionalInterface
   public interface OffsetReader {
-    /** Takes the offset of one partition. */
     void read(TopicIdPartition partition, long offset) throws IOException;
   }
 
@@ -113,12 +111,10 @@ public final class GroupReads {
         : state.group(group).map(it -> it.checkFetch(memberId, memberEpoch)).orElse(Errors.NONE);
   }
 
-  /** Whether a group of any type has this name. */
   public static boolean exists(GroupsState state, String id) {
     return state.group(id).isPresent();
   }
 
-  /** The number of a group's members. */
   public static int memberCount(GroupsState state, String id) {
     return state.group(id).map(group -> group.members().size()).orElse(0);
   }

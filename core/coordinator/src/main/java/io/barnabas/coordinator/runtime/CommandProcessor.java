@@ -37,8 +37,6 @@ import org.slf4j.LoggerFactory;
  * cannot be appended, none of its decisions counts. A defect in the decision of a command fails
  * only this command. For one thread, but for {@link #replicated} and {@link #newest}.
  *
- * @param <S> the state
- * @param <C> the commands
  * @param <T> names the timers
  */
 final class CommandProcessor<S, C, T> {

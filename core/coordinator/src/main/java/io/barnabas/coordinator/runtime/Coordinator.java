@@ -34,7 +34,6 @@ import org.pcollections.PMap;
  * loaded when the leadership comes, and forgotten when it goes. Thread-safe.
  *
  * @param <S> the state of one partition
- * @param <C> the commands
  */
 public final class Coordinator<S, C> implements AutoCloseable {
   private final World world;

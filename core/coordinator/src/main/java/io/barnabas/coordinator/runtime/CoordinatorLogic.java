@@ -9,6 +9,5 @@ import io.barnabas.coordinator.StateMachine;
  * @param machine decides
  * @param tasks on other nodes
  * @param <S> the state of one partition
- * @param <C> the commands
  */
 public record CoordinatorLogic<S, C>(StateMachine<S, C, ?> machine, RemoteTasks<S, C, ?> tasks) {}

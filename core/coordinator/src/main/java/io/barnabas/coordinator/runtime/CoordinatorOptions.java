@@ -3,7 +3,6 @@ package io.barnabas.coordinator.runtime;
 /**
  * The settings of a coordinator.
  *
- * @param topic the internal topic
  * @param appendTimeoutMs how long a command waits until its records are replicated, 1 or more.
  *     After that its outcome is unknown
  * @param loadBufferBytes how much of a partition is read at once. A batch may be longer

@@ -20,7 +20,6 @@ final class LoadThreads {
   /** How many slow loads run beside them. Above that, the others wait. */
   private static final int MAX_SLOW = 14;
 
-  /** A load that takes longer is slow. */
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final World world;
@@ -51,7 +50,6 @@ final class LoadThreads {
     this.name = name;
   }
 
-  /** Runs a load when a thread is free. */
   void submit(Runnable load) {
     lock.lock();
     try {

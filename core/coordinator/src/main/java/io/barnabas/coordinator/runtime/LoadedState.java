@@ -14,7 +14,6 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  *
  * @param endOffset the offset after the last record
  * @param records how many were replayed
- * @param <S> the state
  */
 record LoadedState<S>(S state, long endOffset, long records) {
   /**

@@ -35,9 +35,6 @@ import org.slf4j.event.Level;
  * The state machine of one partition, as long as this node leads it in one epoch. Commands wait in
  * a bounded queue. One thread decides them, without a lock. It loads its state again if the log was
  * opened anew, or after a defect. Thread-safe.
- *
- * @param <S> the state
- * @param <C> the commands
  */
 final class PartitionCoordinator<S, C> {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionCoordinator.class);
@@ -470,12 +467,7 @@ final class PartitionCoordinator<S, C> {
   }
 
   private boolean isEnded() {
-    monitor.lock();
-    try {
-      return ended;
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> ended);
   }
 
   /** Serves nothing until it is loaded again. Requests that wait fail. */

@@ -89,7 +89,6 @@ final class PartitionReader {
     }
   }
 
-  /** Reads batches and checks them. */
   private List<RecordBatch> readBatches(FetchSpec spec) throws IOException {
     try (ReplicaRead read = replica.read(spec)) {
       List<RecordBatch> batches = new ArrayList<>();

@@ -3,11 +3,7 @@ package io.barnabas.coordinator.runtime;
 import io.barnabas.log.partition.TransactionEnd;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A request to a partition.
- *
- * @param <C> the commands
- */
+/** A request to a partition. */
 sealed interface QueuedRequest<C> {
   /** Completed once. */
   CompletableFuture<Object> answer();

@@ -16,10 +16,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries out the tasks that the replicated state of a partition asks for, a bounded number at
  * once. The task that has waited longest starts first. Thread-safe.
- *
- * @param <S> the state
- * @param <C> the commands
- * @param <T> the tasks
  */
 final class TaskRunner<S, C, T> {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);

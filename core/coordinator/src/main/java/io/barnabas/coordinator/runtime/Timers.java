@@ -57,7 +57,6 @@ final class Timers<T> {
     return Optional.of(key);
   }
 
-  /** When the next timer runs out. */
   OptionalLong nextDeadlineNanos() {
     return byDeadline.isEmpty()
         ? OptionalLong.empty()

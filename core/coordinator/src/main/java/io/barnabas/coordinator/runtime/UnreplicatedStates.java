@@ -12,8 +12,6 @@ import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 /**
  * States that were decided and are not replicated yet, with the responses that wait for that. For
  * one thread, but for {@link #replicated}.
- *
- * @param <S> the state
  */
 final class UnreplicatedStates<S> {
   /** A response, and the future in which its client waits. */

@@ -14,7 +14,6 @@ public record Task(Role role, String subtopology, int partition) implements Comp
           .thenComparing(Task::subtopology)
           .thenComparingInt(Task::partition);
 
-  /** The two ways to have a task. */
   public enum Role {
     /** The member processes the task's records. */
     ACTIVE,
@@ -27,7 +26,6 @@ public record Task(Role role, String subtopology, int partition) implements Comp
     }
   }
 
-  /** The partitions of the tasks in one role, in the order of the tasks. */
   public static SortedMap<String, List<Integer>> bySubtopology(Collection<Task> tasks, Role role) {
     SortedMap<String, List<Integer>> numbers = new TreeMap<>();
     for (Task task : tasks) {

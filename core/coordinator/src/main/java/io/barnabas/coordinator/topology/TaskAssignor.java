@@ -32,7 +32,6 @@ public final class TaskAssignor {
    */
   public record Member(String id, String process, Set<Task> before) {}
 
-  /** A member's share while it grows. */
   private static final class Share {
     final Member member;
 

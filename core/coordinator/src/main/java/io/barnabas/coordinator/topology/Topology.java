@@ -51,13 +51,11 @@ public record Topology(int epoch, List<Subtopology> subtopologies, Map<String, S
       SortedSet<String> sinks,
       List<InternalTopic> changelogs,
       Set<SortedSet<String>> copartitioned) {
-    /** All topics that it reads. */
     public List<String> inputs() {
       return Stream.concat(sources.stream(), repartitioned.stream().map(InternalTopic::name))
           .toList();
     }
 
-    /** The topics that the cluster creates for it. */
     public List<InternalTopic> internalTopics() {
       return Stream.concat(repartitioned.stream(), changelogs.stream()).toList();
     }
@@ -182,7 +180,6 @@ public record Topology(int epoch, List<Subtopology> subtopologies, Map<String, S
     return Collections.unmodifiableSortedSet(new TreeSet<>(names));
   }
 
-  /** The names of all its topics. */
   public SortedSet<String> topics() {
     SortedSet<String> names = new TreeSet<>(readers.keySet());
     for (Subtopology part : subtopologies) {

@@ -76,7 +76,6 @@ public final class MarkerQueues {
   /** By broker. Under the lock. */
   private final Map<Integer, Queue> queues = new HashMap<>();
 
-  /** Sends nothing yet. */
   public MarkerQueues(Brokers brokers) {
     this.brokers = brokers;
   }

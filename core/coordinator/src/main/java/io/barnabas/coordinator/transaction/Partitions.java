@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The partitions of a transaction, as a value. Its order is fixed and its hash is kept. */
 public final class Partitions {
-  /** No partitions. */
   public static final Partitions NONE = new Partitions(List.of());
 
   private static final Comparator<TopicPartition> ORDER =
@@ -37,12 +36,10 @@ public final class Partitions {
     return NONE.plus(partitions);
   }
 
-  /** All of them, by topic and number. */
   public List<TopicPartition> list() {
     return sorted;
   }
 
-  /** The numbers of the partitions of each topic. */
   public SequencedMap<String, List<Integer>> byTopic() {
     SequencedMap<String, List<Integer>> numbers = new TreeMap<>();
     sorted.forEach(
@@ -51,7 +48,6 @@ public final class Partitions {
     return numbers;
   }
 
-  /** Whether there are none. */
   public boolean isEmpty() {
     return sorted.isEmpty();
   }

@@ -5,8 +5,6 @@ import io.barnabas.coordinator.Producer;
 /**
  * A transaction that is decided, with the partitions that have no marker of that yet.
  *
- * @param id the transactional id
- * @param producer of the markers
  * @param version Kafka's {@code transaction.version} of the markers
  * @param decidedMs tells it from the end of another transaction with the same epoch
  */

@@ -11,7 +11,6 @@ import org.apache.kafka.common.protocol.Errors;
  *     decided then
  */
 public record ProducerAnswer(Errors error, Producer producer, boolean needsProducerId) {
-  /** The producer in a response with an error. */
   public static final Producer NO_PRODUCER = new Producer(-1, (short) -1);
 
   static final ProducerAnswer NEEDS_PRODUCER_ID =

@@ -17,7 +17,6 @@ import java.util.Optional;
  * so that each transaction has its own (KIP-890). Epoch 32767 is for markers only: a producer whose
  * epochs are used up gets another id.
  *
- * @param id the transactional id
  * @param producer the id and epoch of the open or last transaction, while it ends those of its
  *     markers
  * @param former the id and epoch that the client had before its present ones. A request with them
@@ -40,7 +39,6 @@ public record Transaction(
     long startedMs,
     long changedMs,
     short version) {
-  /** In place of a producer id. */
   static final long NO_ID = -1;
 
   /** The version whose markers have an epoch above that of the records. */
@@ -51,7 +49,6 @@ public record Transaction(
 
   private static final long NEVER = -1;
 
-  /** A producer that was just initialised. */
   static Transaction initialised(
       String id, Producer producer, Optional<Producer> former, int timeoutMs, long nowMs) {
     return new Transaction(

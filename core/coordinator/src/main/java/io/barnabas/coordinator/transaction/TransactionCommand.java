@@ -9,7 +9,6 @@ import java.util.OptionalLong;
  * for that for a moment. After that it is answered CONCURRENT_TRANSACTIONS.
  */
 public sealed interface TransactionCommand {
-  /** The transactional id. */
   String id();
 
   /**

@@ -24,7 +24,6 @@ public final class TransactionMachine
   private final TransactionLimits limits;
   private final InitProducer producers;
 
-  /** With these limits. */
   public TransactionMachine(TransactionLimits limits) {
     this.limits = limits;
     producers = new InitProducer(limits);

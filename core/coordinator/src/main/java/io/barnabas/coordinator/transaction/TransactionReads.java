@@ -28,7 +28,6 @@ public final class TransactionReads {
    */
   public record Filter(
       Set<String> statuses, Set<Long> producerIds, long minDurationMs, Optional<Pattern> ids) {
-    /** Copies the sets. */
     public Filter {
       statuses = Set.copyOf(statuses);
       producerIds = Set.copyOf(producerIds);

@@ -39,7 +39,6 @@ final class TransactionRecords {
     return new CoordinatorRecord(key(id), Optional.empty());
   }
 
-  /** The record of a transactional id. */
   static CoordinatorRecord of(Transaction transaction) {
     FieldWriter value =
         new FieldWriter()

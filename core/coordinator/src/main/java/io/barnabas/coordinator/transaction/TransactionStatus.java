@@ -52,7 +52,6 @@ public enum TransactionStatus {
         .orElseThrow(() -> new IllegalArgumentException("no transaction has status " + number));
   }
 
-  /** The status of this name. */
   public static Optional<TransactionStatus> named(String name) {
     return Arrays.stream(values()).filter(each -> each.text.equals(name)).findFirst();
   }

@@ -2,7 +2,6 @@ package io.barnabas.coordinator.transaction;
 
 /** The timers of transactions. */
 public sealed interface TransactionTimer {
-  /** How long a transaction may be open. */
   record Timeout(String id) implements TransactionTimer {}
 
   /** How long commands wait for the end of the transaction before them. */

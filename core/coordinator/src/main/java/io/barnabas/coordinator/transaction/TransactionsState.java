@@ -22,7 +22,6 @@ public record TransactionsState(
     PMap<String, Transaction> transactions,
     PSet<PendingMarkers> endings,
     PMap<String, PVector<Held>> held) {
-  /** No transactional ids. */
   static final TransactionsState EMPTY =
       new TransactionsState(HashTreePMap.empty(), HashTreePSet.empty(), HashTreePMap.empty());
 
@@ -33,7 +32,6 @@ public record TransactionsState(
    */
   record Held(TransactionCommand command, long waiter) {}
 
-  /** The state of a transactional id. */
   public Optional<Transaction> find(String id) {
     return Optional.ofNullable(transactions.get(id));
   }

@@ -18,7 +18,6 @@ abstract class RecordWalker {
 
   protected abstract void skipBytes(int count) throws IOException;
 
-  /** Whether all bytes were read. */
   abstract boolean atEnd() throws IOException;
 
   boolean hasKey() {
@@ -108,7 +107,6 @@ abstract class RecordWalker {
     return new InvalidRecordException("Found an invalid record: " + why);
   }
 
-  /** The records of an uncompressed batch. */
   static final class OfBuffer extends RecordWalker {
     private final ByteBuffer buffer;
     private final int end;

@@ -17,12 +17,10 @@ public final class RefusedRecordsException extends ApiException {
     this.records = List.copyOf(records);
   }
 
-  /** The code for the client. */
   public Errors error() {
     return error;
   }
 
-  /** The bad records. */
   public List<RecordError> records() {
     return records;
   }
@@ -31,7 +29,6 @@ public final class RefusedRecordsException extends ApiException {
    * One bad record.
    *
    * @param batchIndex the record's place in the batch, from 0
-   * @param message why
    */
   public record RecordError(int batchIndex, String message) {}
 }

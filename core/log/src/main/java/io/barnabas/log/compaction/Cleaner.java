@@ -32,7 +32,6 @@ public final class Cleaner {
   /** A longer pause means never, and adding it to the time would overflow. */
   private static final long LONGEST_PAUSE_MS = TimeUnit.DAYS.toMillis(365);
 
-  /** A log and its part that can be compacted. */
   private record Candidate(LogParts log, Cleanable cleanable) {}
 
   private final World world;

@@ -47,7 +47,6 @@ public final class CleanerThrottle {
     }
   }
 
-  /** Whether the cleaner may go on. */
   boolean isRunning() {
     return !stopped;
   }
@@ -66,7 +65,6 @@ public final class CleanerThrottle {
     }
   }
 
-  /** Changes the pace. */
   void change(double newBytesPerSecond) {
     monitor.lock();
     try {
@@ -79,12 +77,6 @@ public final class CleanerThrottle {
   }
 
   void stop() {
-    monitor.lock();
-    try {
-      stopped = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> stopped = true);
   }
 }

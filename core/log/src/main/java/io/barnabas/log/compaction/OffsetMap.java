@@ -11,7 +11,6 @@ import java.security.NoSuchAlgorithmException;
  * writing the other, so the digest must be one without known collisions. For one thread.
  */
 final class OffsetMap {
-  /** The size of a digest and an offset. */
   static final int ENTRY_BYTES = 24;
 
   private static final int DIGEST_BYTES = 32;

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the records that stay of some segments into a new one. */
 final class SegmentRewriter {
-  /** The bytes that are collected before a write. */
   private static final int WRITE_BYTES = 256 * 1024;
 
   /** A batch of a few records can grow a little, because its base timestamp changes. */

@@ -7,7 +7,6 @@ import org.apache.kafka.common.TopicPartition;
 public interface CheckpointedLog {
   TopicPartition partition();
 
-  /** Where the log starts. */
   long startOffset();
 
   /** The offset from which on recovery checks the log. */

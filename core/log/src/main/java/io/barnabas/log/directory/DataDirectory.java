@@ -6,7 +6,6 @@ import java.util.Optional;
 
 /** The data directory of a log, as the log and its users need it. */
 public interface DataDirectory {
-  /** The path of the directory. */
   Path path();
 
   /** The error that took the directory out of use; empty while it works. */

@@ -37,7 +37,6 @@ public final class DeferredFsyncTopics {
   private Set<Uuid> topics = new HashSet<>();
   private boolean all;
 
-  /** Reads a directory's file. */
   public DeferredFsyncTopics(Disk disk, Path directory) throws IOException {
     this.disk = disk;
     file = directory.resolve(FILE);

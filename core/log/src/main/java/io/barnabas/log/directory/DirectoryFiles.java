@@ -7,10 +7,7 @@ import java.nio.file.Path;
 /**
  * The files of a directory beside its logs.
  *
- * @param disk of the directory
- * @param folders the partitions' folders
  * @param bounds the starts and recovery points of the logs
- * @param watermarks the high watermarks of the logs
  * @param cleaned the offsets below which logs are compacted
  * @param unforced the topics that may have lost acknowledged records in a crash
  * @param failure whether the directory failed when it was last used
@@ -23,7 +20,6 @@ public record DirectoryFiles(
     CleanerCheckpoint cleaned,
     DeferredFsyncTopics unforced,
     FailureMarker failure) {
-  /** Reads the files. */
   public static DirectoryFiles read(Disk disk, Path path) throws IOException {
     PartitionFolders folders = new PartitionFolders(disk, path);
     return new DirectoryFiles(

@@ -77,7 +77,6 @@ public final class DirectoryServices {
     return world;
   }
 
-  /** The directory itself. */
   public DataDirectory directory() {
     return directory;
   }
@@ -155,7 +154,6 @@ public final class DirectoryServices {
     corruptionListener = Optional.of(listener);
   }
 
-  /** A log was found corrupt. */
   public void foundCorruption(TopicIdPartition id, CorruptLogException corruption) {
     corruptionListener.ifPresent(listener -> listener.corrupt(id, corruption));
   }

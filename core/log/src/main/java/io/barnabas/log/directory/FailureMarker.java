@@ -16,7 +16,6 @@ public final class FailureMarker {
   private final Path file;
   private final boolean found;
 
-  /** Looks for the file. */
   public FailureMarker(Disk disk, Path directory) {
     this.disk = disk;
     file = directory.resolve("failed");

@@ -32,7 +32,6 @@ public final class HighWatermarkCheckpoint extends PartitionOffsetsFile {
     }
   }
 
-  /** Writes the high watermarks if one has changed. */
   public void write(Iterable<? extends CheckpointedLog> logs) throws IOException {
     lock.lock();
     try {

@@ -44,7 +44,6 @@ public final class OffsetCheckpoints {
   /** Whether the files may differ from the maps. */
   private boolean outdated;
 
-  /** Reads a directory's files. */
   public OffsetCheckpoints(Disk disk, Path directory, PartitionFolders folders) throws IOException {
     this.disk = disk;
     this.directory = directory;

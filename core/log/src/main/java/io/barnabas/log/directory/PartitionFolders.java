@@ -49,7 +49,6 @@ public final class PartitionFolders {
     return stored(PARTITION);
   }
 
-  /** How many folders have the name of a partition. */
   public int count() throws IOException {
     return (int)
         disk.list(directory).stream()
@@ -100,7 +99,6 @@ public final class PartitionFolders {
     return stored;
   }
 
-  /** The folder of a partition. */
   public Path of(TopicIdPartition id) {
     return directory.resolve(id.topic() + "-" + id.partition());
   }
@@ -110,7 +108,6 @@ public final class PartitionFolders {
     return renamed(of(id), "." + id.topicId() + CORRUPT);
   }
 
-  /** The folder of the copy that is to take a partition's place. */
   public Path future(TopicIdPartition id) {
     return renamed(of(id), "." + id.topicId() + FUTURE);
   }
@@ -157,7 +154,6 @@ public final class PartitionFolders {
     return isOf(folder, topicId) || (!isMarked(folder) && hasSegments(folder));
   }
 
-  /** Whether there is a folder with files of records. */
   public boolean hasSegments(Path folder) throws IOException {
     return disk.isDirectory(folder)
         && disk.list(folder).stream().anyMatch(name -> name.toString().endsWith(".log"));
@@ -186,12 +182,10 @@ public final class PartitionFolders {
     }
   }
 
-  /** Whether a folder has the file that names its topic. */
   public boolean isMarked(Path folder) throws IOException {
     return disk.exists(mark(folder));
   }
 
-  /** The file that names a folder's topic. */
   public Path mark(Path folder) {
     return folder.resolve(METADATA);
   }
@@ -230,7 +224,6 @@ public final class PartitionFolders {
             == 1;
   }
 
-  /** The topic that a folder's file names. */
   public Uuid topicId(Path folder) throws IOException {
     for (String line : AtomicFiles.readLines(disk, mark(folder))) {
       if (line.startsWith("topic_id: ")) {

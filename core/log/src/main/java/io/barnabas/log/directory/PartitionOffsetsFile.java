@@ -55,7 +55,6 @@ abstract class PartitionOffsetsFile {
     }
   }
 
-  /** Forgets a log that is gone. */
   public void forget(TopicPartition partition) {
     lock.lock();
     try {

@@ -8,7 +8,6 @@ import org.apache.kafka.common.Uuid;
  * A partition found on disk.
  *
  * @param id from its folder's name and its partition.metadata
- * @param folder where it is
  */
 public record StoredPartition(TopicIdPartition id, Path folder) {
   /**

@@ -11,7 +11,6 @@ import java.util.zip.CRC32C;
 public final class ChecksummedFile {
   private ChecksummedFile() {}
 
-  /** A buffer for a content of this size. */
   public static ByteBuffer allocate(int contentBytes) {
     return ByteBuffer.allocate(contentBytes + Integer.BYTES);
   }

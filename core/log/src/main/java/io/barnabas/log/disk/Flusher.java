@@ -21,7 +21,6 @@ public final class Flusher {
   /** One background thread fsyncs up to this many waiting logs in turn. */
   private static final int FEW_LOGS = 8;
 
-  /** A log's state in the flusher. */
   public enum Turn {
     /** Nothing is to be done. */
     NONE,

@@ -22,7 +22,6 @@ public final class HeapBudget {
     this.maxBytes = maxBytes;
   }
 
-  /** Opens the account of a log. */
   public Account open() {
     accounts.incrementAndGet();
     return new Account();

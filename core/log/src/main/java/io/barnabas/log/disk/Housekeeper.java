@@ -21,7 +21,6 @@ public final class Housekeeper {
   /** The pause before a task is repeated that could not open a file. */
   private static final long RETRY_MS = 1_000;
 
-  /** Work on files. */
   public interface Task {
     void run() throws IOException;
   }
@@ -122,13 +121,7 @@ public final class Housekeeper {
   }
 
   public void stop() {
-    monitor.lock();
-    try {
-      stopped = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> stopped = true);
     thread.join();
   }
 }

@@ -186,7 +186,6 @@ public final class WatchedDisk implements Disk {
     }
   }
 
-  /** A file of this disk. */
   public static final class WatchedFile implements DiskFile {
     private final DiskFile file;
     private final OldestDiskCall calls;

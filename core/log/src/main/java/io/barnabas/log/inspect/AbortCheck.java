@@ -60,7 +60,6 @@ final class AbortCheck implements Closeable {
     entry = reader == null ? null : reader.next().orElse(null);
   }
 
-  /** Takes the next good batch. */
   void batch(BatchHeader batch, BatchReader batches) throws IOException {
     long offset = batch.lastOffset();
     boolean hasRecords = batch.isControl() && open.remove(batch.producerId());

@@ -91,7 +91,6 @@ public record BatchHeader(
         : DefaultRecordBatch.incrementSequence(baseSequence, (int) (lastOffset - baseOffset));
   }
 
-  /** The codec. */
   public CompressionType compression() {
     return CompressionType.forId(attributes & COMPRESSION);
   }
@@ -101,7 +100,6 @@ public record BatchHeader(
     return (attributes & LOG_APPEND_TIME) != 0;
   }
 
-  /** Whether it belongs to a transaction. */
   public boolean isTransactional() {
     return (attributes & TRANSACTIONAL) != 0;
   }

@@ -183,7 +183,6 @@ public final class BatchReader implements Closeable {
     return crc.getValue() == header.crc();
   }
 
-  /** Takes the records of a batch. */
   @FunctionalInterface
   public interface RecordTaker {
     /**

@@ -13,7 +13,6 @@ public final class CorruptFileException extends IOException {
     this.damage = damage;
   }
 
-  /** The corruption and its place. */
   public Corruption damage() {
     return damage;
   }

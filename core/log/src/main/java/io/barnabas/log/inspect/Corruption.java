@@ -15,7 +15,6 @@ public record Corruption(
     Path file, long position, long bytes, long firstOffset, long lastOffset, String what)
     implements SegmentRegion {
 
-  /** Corruption that has no offsets. */
   static Corruption of(Path file, long position, String what) {
     return new Corruption(file, position, -1, -1, -1, what);
   }

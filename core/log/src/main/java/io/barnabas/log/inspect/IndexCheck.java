@@ -29,7 +29,6 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
   /** The error of an entry that follows another; null if it is right. */
   protected abstract @Nullable String disorder(E before, E next);
 
-  /** Takes the next good batch. */
   abstract void batch(BatchHeader batch) throws IOException;
 
   /** Takes corruption in place of a batch. */
@@ -65,7 +64,6 @@ abstract class IndexCheck<E extends IndexEntry> implements Closeable {
     entry = null;
   }
 
-  /** Ends the segment. */
   final void end() {
     E left = entry;
     String wrong = left == null ? null : surplus(left);

@@ -47,7 +47,6 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
     end = file.size();
   }
 
-  /** Opens an {@code .index}. */
   public static IndexReader<IndexEntry.OfOffset> offsets(Disk disk, Path path) throws IOException {
     return new IndexReader<>(
         disk,
@@ -56,7 +55,6 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
         (in, at, base) -> new IndexEntry.OfOffset(at, base + in.getInt(), in.getInt()));
   }
 
-  /** Opens a {@code .timeindex}. */
   public static IndexReader<IndexEntry.OfTime> times(Disk disk, Path path) throws IOException {
     return new IndexReader<>(
         disk,
@@ -65,7 +63,6 @@ public final class IndexReader<E extends IndexEntry> implements Closeable {
         (in, at, base) -> new IndexEntry.OfTime(at, in.getLong(), base + in.getInt()));
   }
 
-  /** Opens a {@code .txnindex}. */
   public static IndexReader<IndexEntry.OfAborted> aborted(Disk disk, Path path) throws IOException {
     IndexReader<IndexEntry.OfAborted> reader =
         new IndexReader<>(disk, path, ABORTED_BYTES, (in, at, base) -> aborted(in, at));

@@ -44,7 +44,6 @@ public final class Inspection {
    */
   public record Totals(long files, long batches, long records, long bytes, long damaged) {}
 
-  /** The sums so far. */
   public Totals totals() {
     return new Totals(files, batches, records, bytes, damaged);
   }

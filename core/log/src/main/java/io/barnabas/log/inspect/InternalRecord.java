@@ -81,7 +81,6 @@ public record InternalRecord(
     }
   }
 
-  /** Reads fields in turn. */
   private record Reader(ByteBufferAccessor in, boolean compact) {
     Reader(ByteBuffer bytes, boolean compact) {
       this(new ByteBufferAccessor(bytes), compact);

@@ -77,9 +77,7 @@ final class RecordFormats {
 
   private static final Map<String, Kind> KINDS = parse();
 
-  /** The type of a field. */
   sealed interface Type {
-    /** A single value, whose format the name tells. */
     record Simple(String name) implements Type {}
 
     /** Any number of elements. */
@@ -103,10 +101,8 @@ final class RecordFormats {
     }
   }
 
-  /** A version of a value. */
   record Version(boolean compact, Fields fields) {}
 
-  /** A kind of record. */
   record Kind(String name, Fields key, Map<Integer, Version> versions) {}
 
   private RecordFormats() {}

@@ -64,7 +64,6 @@ final class SegmentChecks implements Closeable {
     }
   }
 
-  /** The epoch of an offset in the checkpoint. */
   private int leastEpochAt(long offset) {
     int least = -1;
     for (SmallFiles.EpochStart start : epochs) {

@@ -47,13 +47,10 @@ public final class SmallFiles {
       int coordinatorEpoch,
       long transactionStart) {}
 
-  /** The offset at which a leader epoch begins. */
   public record EpochStart(int epoch, long startOffset) {}
 
-  /** The offset of a partition in a checkpoint. */
   public record PartitionOffset(TopicPartition partition, long offset) {}
 
-  /** Reads the producers in a {@code .snapshot}. */
   public static List<Producer> producers(Disk disk, Path path) throws IOException {
     ByteBuffer file = read(disk, path);
     if (file.remaining() < PRODUCERS_HEADER_BYTES) {

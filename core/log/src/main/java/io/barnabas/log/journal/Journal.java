@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class Journal {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-  /** A log's identity within the directory. */
   private record Key(Uuid topicId, String folder) {}
 
   private final World world;
@@ -404,13 +403,7 @@ public final class Journal {
 
   /** Takes and writes nothing more: no log is fsynced any more, so there would be no space. */
   public void end() {
-    monitor.lock();
-    try {
-      ended = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> ended = true);
     keeper.end();
   }
 

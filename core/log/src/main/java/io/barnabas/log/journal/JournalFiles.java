@@ -36,7 +36,6 @@ final class JournalFiles {
   private int made;
   private Optional<JournalCheckpoint> checkpointed = Optional.empty();
 
-  /** The files of a new journal. */
   JournalFiles(WatchedDisk disk, Path directory, JournalOptions options, long journalId) {
     this.disk = disk;
     this.directory = directory;
@@ -72,7 +71,6 @@ final class JournalFiles {
     }
   }
 
-  /** Whether the removal of a directory's journal has begun. */
   static boolean isSpent(Disk disk, Path directory) {
     return disk.exists(directory.resolve(SPENT));
   }

@@ -69,7 +69,6 @@ final class JournalRing {
     }
   }
 
-  /** Adds an empty file. */
   void add(RingFile file) {
     locked(() -> free.add(file));
   }
@@ -155,7 +154,6 @@ final class JournalRing {
     return locked(() -> newestRound);
   }
 
-  /** How many files there are. */
   int size() {
     return locked(() -> used.size() + unannounced.size() + announced.size() + free.size());
   }
@@ -199,7 +197,6 @@ final class JournalRing {
     return locked(() -> (long) used.size() * options.fileBytes());
   }
 
-  /** Closes the files. */
   void close() {
     lock.lock();
     try {

@@ -43,7 +43,6 @@ final class JournalRound {
       end = newEnd;
     }
 
-    /** Notes where the round was written. */
     void writtenTo(RingFile file, long sequence) {
       log.written(entry, sequence);
       file.needs(log, entry);
@@ -63,7 +62,6 @@ final class JournalRound {
   private int entries;
   private long number;
 
-  /** Empty. */
   JournalRound(int mostBytes) {
     this.mostBytes = mostBytes;
     buffer = WriteThroughFile.newBuffer(Math.min(FIRST_BYTES, mostBytes));
@@ -91,12 +89,10 @@ final class JournalRound {
     return parts;
   }
 
-  /** The bytes to write, whole blocks. */
   int blockBytes() {
     return toBlocks(buffer.position());
   }
 
-  /** Rounds up to whole blocks. */
   static int toBlocks(int bytes) {
     return (bytes + WriteThroughFile.BLOCK_BYTES - 1) & -WriteThroughFile.BLOCK_BYTES;
   }

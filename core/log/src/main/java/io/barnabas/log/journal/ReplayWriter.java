@@ -29,7 +29,6 @@ final class ReplayWriter {
   /** What the segment has in place of the buffer's bytes. */
   private final ByteBuffer present;
 
-  /** The segment that is being written. */
   private Path path = Path.of("");
 
   /** Where the buffer's bytes belong in the segment. */

@@ -22,7 +22,6 @@ final class RingFile {
   private int position;
   private long firstRound;
 
-  /** An empty file. */
   RingFile(WriteThroughFile file, int bytes) {
     this.file = file;
     this.bytes = bytes;

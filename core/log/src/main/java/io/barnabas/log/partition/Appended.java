@@ -3,8 +3,6 @@ package io.barnabas.log.partition;
 /**
  * The outcome of an append.
  *
- * @param firstOffset of the first record
- * @param lastOffset of the last record
  * @param logAppendTimeMs the time given to the records, or -1 when they kept their own
  * @param logStartOffset the log's first offset at that moment
  * @param duplicate whether the log had the batch already; the offsets are those of the first append

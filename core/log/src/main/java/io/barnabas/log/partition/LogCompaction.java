@@ -87,7 +87,6 @@ public final class LogCompaction {
     return Cleanable.of(now, firstDirty, decidedEnd(), config, log.nowMs(), earliestMs);
   }
 
-  /** The offset below which the log is compacted. */
   public long compactedEnd() {
     return firstDirty(segments.state());
   }
@@ -146,7 +145,6 @@ public final class LogCompaction {
     return durable;
   }
 
-  /** How often the log was truncated. */
   public long truncations() {
     return log.locked(flushes::truncations);
   }
@@ -298,7 +296,6 @@ public final class LogCompaction {
         });
   }
 
-  /** Notes that the log is compacted below an offset. */
   public void compacted(long offset, long truncationsBefore)
       throws IOException, CleaningAbortedException {
     log.maintenance.lock();

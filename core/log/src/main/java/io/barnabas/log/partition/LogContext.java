@@ -40,7 +40,6 @@ public final class LogContext {
     disk = directory.disk();
   }
 
-  /** The topic's settings as they are now. */
   public LogConfig config() {
     return config;
   }

@@ -134,7 +134,6 @@ public final class LogEpochs {
     return starts.epochOf(offset - 1);
   }
 
-  /** Notes a batch that was written to the log. */
   void note(ByteBuffer batches, int at) {
     starts.assign(
         batches.getInt(at + BatchFormat.LEADER_EPOCH), BatchFormat.baseOffset(batches, at));

@@ -549,7 +549,6 @@ public final class LogFlushes implements Flusher.Flushable, CheckpointedLog {
     return truncations;
   }
 
-  /** The log's part of the journal. */
   LogJournal journal() {
     return journal;
   }

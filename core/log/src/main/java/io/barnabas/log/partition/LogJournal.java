@@ -203,7 +203,6 @@ final class LogJournal {
     journal.forget(entries, ALL, 0);
   }
 
-  /** The log is closed. */
   void close() {
     journal.close(entries);
   }

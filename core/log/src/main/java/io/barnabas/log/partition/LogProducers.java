@@ -201,7 +201,6 @@ public final class LogProducers {
     states.expire(nowMs, log.directory.options().producerIdExpirationMs());
   }
 
-  /** The content of a snapshot's file. */
   ByteBuffer snapshot() {
     return states.snapshot();
   }

@@ -56,7 +56,6 @@ public final class LogSegments {
     limitHeap();
   }
 
-  /** The state that readers see now. */
   public LogState state() {
     return state;
   }

@@ -30,7 +30,6 @@ public final class OffsetWaiters<C> {
     this.hasGivenUp = hasGivenUp;
   }
 
-  /** Whether no callback waits. */
   public boolean isEmpty() {
     return waiters.isEmpty();
   }

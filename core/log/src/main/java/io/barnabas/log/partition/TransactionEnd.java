@@ -6,7 +6,6 @@ import java.util.Optional;
 /**
  * The end of a transaction, as its coordinator has decided.
  *
- * @param producerId of the transaction's producer
  * @param producerEpoch of the marker: from transaction.version 2 on one more than its records have
  * @param coordinatorEpoch in which the coordinator decided
  * @param commits whether the transaction is committed, not aborted

@@ -3,7 +3,6 @@ package io.barnabas.log.producer;
 /**
  * The state of a producer in one partition.
  *
- * @param producerId its id
  * @param producerEpoch its latest epoch
  * @param lastSequence of its last record, or -1
  * @param lastTimestampMs of its last batch

@@ -4,7 +4,6 @@ package io.barnabas.log.producer;
  * An open transaction whose producer has written nothing for a while.
  *
  * @param coordinatorEpoch the last one known of its coordinator; 0 if there is none
- * @param firstOffset of its first record
  * @param guard keeps the marker out if the producer goes on
  */
 public record IdleTransaction(

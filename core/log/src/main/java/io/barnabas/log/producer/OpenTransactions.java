@@ -38,7 +38,6 @@ final class OpenTransactions {
     newest = producer;
   }
 
-  /** Ends a producer's open transaction. */
   void end(Producer producer, long markerOffset) {
     Producer older = producer.older();
     Producer newer = producer.newer();

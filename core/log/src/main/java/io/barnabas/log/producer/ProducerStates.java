@@ -41,7 +41,6 @@ public final class ProducerStates {
     memory = new ProducerMemory(producers, heap, name);
   }
 
-  /** A batch that a producer wrote. */
   public record Written(int firstSequence, int lastSequence, long firstOffset, long lastOffset) {}
 
   /**
@@ -373,7 +372,6 @@ public final class ProducerStates {
     return open.firstOffset();
   }
 
-  /** The content of a snapshot's file. */
   public ByteBuffer snapshot() {
     return ProducerSnapshot.write(producers.all());
   }

@@ -17,7 +17,6 @@ import java.util.OptionalLong;
  * Snapshots and batches have only the clients' timestamps, which may be old. Immutable.
  */
 public final class ProducerTimes {
-  /** The name of the file in the partition's folder. */
   public static final String FILE = "producer-times";
 
   private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;

@@ -29,7 +29,6 @@ final class ProducersById {
     return isAt(place, id) ? sorted.get(place) : late.get(id);
   }
 
-  /** Adds a producer with a new id. */
   Producer add(Producer added) {
     long id = added.id;
     int place = placeOf(id);

@@ -3,8 +3,6 @@ package io.barnabas.log.segment;
 /**
  * The part of an aborted transaction that is in one partition.
  *
- * @param producerId of its producer
- * @param firstOffset of its first record
  * @param lastOffset of the marker that ended it
  * @param lastStableOffset of the partition when the marker was written
  */

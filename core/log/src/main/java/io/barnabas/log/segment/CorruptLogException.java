@@ -58,7 +58,6 @@ public final class CorruptLogException extends IOException {
     return tornEnd;
   }
 
-  /** Which file. */
   public Path file() {
     return file;
   }
@@ -68,12 +67,10 @@ public final class CorruptLogException extends IOException {
     return position;
   }
 
-  /** The first offset that is not readable. */
   public long firstOffset() {
     return firstOffset;
   }
 
-  /** The last offset that is known to be unreadable. */
   public long lastOffset() {
     return lastOffset;
   }

@@ -15,7 +15,6 @@ import java.util.TreeMap;
 
 /** The offsets at which leader epochs begin. Used under the log's lock. */
 public final class EpochCache {
-  /** The name of the file in the partition's folder. */
   public static final String FILE = "leader-epoch-checkpoint";
 
   private final TreeMap<Integer, Long> starts = new TreeMap<>();
@@ -123,7 +122,6 @@ public final class EpochCache {
     newestEmpty = false;
   }
 
-  /** The epoch that an offset belongs to, or -1. */
   public int epochOf(long offset) {
     int epoch = -1;
     for (Map.Entry<Integer, Long> entry : starts.entrySet()) {

@@ -6,6 +6,5 @@ package io.barnabas.log.segment;
  * @param value 0 or more; -1 when there is none
  */
 public record LeaderEpoch(int value) {
-  /** No leadership. */
   public static final LeaderEpoch NONE = new LeaderEpoch(-1);
 }

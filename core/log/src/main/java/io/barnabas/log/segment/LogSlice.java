@@ -10,7 +10,6 @@ public final class LogSlice implements AutoCloseable {
   /** An aborted transaction counts as so many bytes of a fetch. Unlike batches, it takes heap. */
   public static final int BYTES_PER_ABORTED = 1_024;
 
-  /** No batches. */
   public static final LogSlice EMPTY = new LogSlice(List.of(), List.of(), false).with(List.of());
 
   private final List<FileRegion> regions;

@@ -36,7 +36,6 @@ public final class OffsetIndex {
     return count;
   }
 
-  /** How many entries its file has. */
   public int fileEntries() {
     return Math.max(count, fileEntries);
   }
@@ -56,7 +55,6 @@ public final class OffsetIndex {
     return entries + entries / 4 + AT_FIRST;
   }
 
-  /** The position of a batch that begins at or before the one with this offset. */
   public int positionAtOrBefore(long relativeOffset) {
     return floor(relativeOffset, 0);
   }

@@ -22,7 +22,6 @@ public final class OpenFiles {
 
   private final AtomicInteger count = new AtomicInteger();
 
-  /** A file was opened. */
   void add(SegmentFile file) {
     open.add(file);
     if (count.incrementAndGet() > MOST) {

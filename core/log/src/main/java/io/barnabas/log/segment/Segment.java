@@ -126,7 +126,6 @@ public final class Segment {
     return transactions;
   }
 
-  /** Retires the transaction index, and takes a rebuilt one. */
   public void replaceTransactions(TransactionIndex rebuilt) {
     transactions.retire();
     transactions = rebuilt;

@@ -29,7 +29,6 @@ public final class TimeIndex {
     return count;
   }
 
-  /** How many entries its file has. */
   public int fileEntries() {
     return Math.max(count, fileEntries);
   }

@@ -18,7 +18,6 @@ import java.util.Optional;
  * @param checksums by the base offsets of the segments that have entries
  */
 public record TransactionCheckpoint(long belowOffset, Map<Long, Checksum> checksums) {
-  /** The name of the file in the partition's folder. */
   public static final String FILE = "transaction-index-checkpoint";
 
   private static final TransactionCheckpoint NONE = new TransactionCheckpoint(0, Map.of());
@@ -43,7 +42,6 @@ public record TransactionCheckpoint(long belowOffset, Map<Long, Checksum> checks
     return checksums.getOrDefault(segment.baseOffset, Checksum.NONE);
   }
 
-  /** The content of the file. */
   public ByteBuffer toFile() {
     ByteBuffer file = ChecksummedFile.allocate(Long.BYTES + ENTRY_BYTES * checksums.size());
     file.putLong(belowOffset);

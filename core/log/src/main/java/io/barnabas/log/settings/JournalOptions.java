@@ -43,7 +43,6 @@ public record JournalOptions(int fileBytes, int mostFiles, int mostRoundBytes, i
     return fileBytes <= Math.max(most, LEAST_FILE_BYTES) ? this : ofFiles(most);
   }
 
-  /** Whether there is no journal. */
   public boolean isNone() {
     return mostFiles == 0;
   }

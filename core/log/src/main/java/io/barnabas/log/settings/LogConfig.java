@@ -35,7 +35,6 @@ public record LogConfig(
     long minCompactionLagMs,
     long maxCompactionLagMs) {
 
-  /** Copies the collections. */
   public LogConfig {
     cleanupPolicy = Set.copyOf(cleanupPolicy);
   }

@@ -68,7 +68,6 @@ public record LogDirectoryOptions(
         JournalOptions.ofBytes(JournalOptions.DEFAULT_BYTES));
   }
 
-  /** The same with a journal of this size. */
   public LogDirectoryOptions with(JournalOptions size) {
     return new LogDirectoryOptions(
         producerIdExpirationMs,

@@ -17,7 +17,6 @@ import org.apache.kafka.common.TopicPartition;
  *     was reached
  */
 public record BalancePlan(List<Move> moves, List<Load> before, List<Load> after, boolean isWhole) {
-  /** Copies the lists. */
   public BalancePlan {
     moves = List.copyOf(moves);
     before = List.copyOf(before);
@@ -49,7 +48,6 @@ public record BalancePlan(List<Move> moves, List<Load> before, List<Load> after,
    * @param replicas the preferred leader first
    */
   public record Partition(TopicPartition id, List<Integer> replicas, boolean isMoving) {
-    /** Copies the list. */
     public Partition {
       replicas = List.copyOf(replicas);
     }
@@ -62,21 +60,14 @@ public record BalancePlan(List<Move> moves, List<Load> before, List<Load> after,
    */
   public record Move(
       TopicPartition id, List<Integer> from, List<Integer> to, List<String> reasons) {
-    /** Copies the lists. */
     public Move {
       from = List.copyOf(from);
       to = List.copyOf(to);
       reasons = List.copyOf(reasons);
     }
 
-    /** The brokers that get the partition's data. */
     public List<Integer> added() {
       return to.stream().filter(broker -> !from.contains(broker)).toList();
-    }
-
-    /** The brokers that need it no longer. */
-    public List<Integer> removed() {
-      return from.stream().filter(broker -> !to.contains(broker)).toList();
     }
   }
 

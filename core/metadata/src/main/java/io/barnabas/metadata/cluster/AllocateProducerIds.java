@@ -11,7 +11,6 @@ import org.apache.kafka.common.protocol.Errors;
 /** Gives a broker a block of producer ids that no other broker gets. */
 public record AllocateProducerIds(int brokerId, long brokerEpoch)
     implements Command<AllocateProducerIds.Block> {
-  /** How many ids one block has. */
   public static final int BLOCK_LENGTH = 1000;
 
   @Override

@@ -36,7 +36,6 @@ public record BrokerHeartbeat(
     Optional<List<Uuid>> cordonedDirectories,
     List<Uuid> fullDirectories)
     implements Command<BrokerHeartbeat.Heard> {
-  /** Copies the lists. */
   public BrokerHeartbeat {
     offlineDirectories = List.copyOf(offlineDirectories);
     cordonedDirectories = cordonedDirectories.map(List::copyOf);

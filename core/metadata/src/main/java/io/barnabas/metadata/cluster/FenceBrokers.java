@@ -15,7 +15,6 @@ import java.util.Set;
  * not the newest, or are fenced already.
  */
 public record FenceBrokers(List<Incarnation> brokers) implements Command<List<Integer>> {
-  /** Copies the list. */
   public FenceBrokers {
     brokers = List.copyOf(brokers);
   }

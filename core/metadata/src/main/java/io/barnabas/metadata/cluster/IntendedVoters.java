@@ -67,7 +67,6 @@ public record IntendedVoters(List<Integer> controllers, List<Integer> named, int
     return new RawTaggedField(tag, bytes.array());
   }
 
-  /** The fields of a response. */
   public static IntendedVoters in(ApiMessage response) {
     return new IntendedVoters(
         numbers(response, CONTROLLERS_TAG),

@@ -40,7 +40,6 @@ public record RecoveredTopic(String name, Uuid id, Map<Integer, Integer> lastLea
               "segment.bytes",
               "104857600"));
 
-  /** Copies the map. */
   public RecoveredTopic {
     lastLeaderEpochs = Map.copyOf(lastLeaderEpochs);
   }

@@ -59,7 +59,6 @@ public record RegisterBroker(
   /** The newest are remembered of a broker that has another disk again and again. */
   private static final int MOST_FORMER = 16;
 
-  /** The state of the files of a broker that starts. */
   public enum Files {
     /** As its last incarnation left them when it stopped by itself. */
     AS_LEFT,

@@ -31,6 +31,5 @@ public record RegisterController(MetadataRecord.ControllerImage controller)
         new Registered());
   }
 
-  /** The controller is known. */
   public record Registered() {}
 }

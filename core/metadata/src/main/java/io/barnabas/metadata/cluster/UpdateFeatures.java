@@ -23,7 +23,6 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateOnly)
     implements Command<UpdateFeatures.Result> {
-  /** Copies the list. */
   public UpdateFeatures {
     updates = List.copyOf(updates);
   }

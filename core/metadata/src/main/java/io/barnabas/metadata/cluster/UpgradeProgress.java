@@ -22,7 +22,6 @@ public record UpgradeProgress(short level, short newest, OptionalLong leftMs, St
   private static final int BYTES = 2 * Short.BYTES + Long.BYTES;
   private static final long NONE = -1;
 
-  /** Adds the progress to a response. */
   public void addTo(ApiMessage answer) {
     byte[] sentence = obstacle.getBytes(StandardCharsets.UTF_8);
     byte[] bytes =

@@ -18,7 +18,6 @@ import java.util.Map;
  * @param validateOnly whether to answer only, and change nothing
  * @param topicDefaults values of topics' settings where a topic has none
  * @param brokerSettings the settings that can be changed while brokers run
- * @param groupBounds of the settings of groups
  */
 public record AlterConfigs(
     List<Change> changes,
@@ -27,7 +26,6 @@ public record AlterConfigs(
     BrokerSettings brokerSettings,
     GroupBounds groupBounds)
     implements Command<List<ResourceResult>> {
-  /** Copies the collections. */
   public AlterConfigs {
     changes = List.copyOf(changes);
     topicDefaults = Map.copyOf(topicDefaults);

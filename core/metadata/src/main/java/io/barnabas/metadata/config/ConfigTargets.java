@@ -27,7 +27,6 @@ import org.apache.kafka.common.internals.Topic;
  *
  * @param topicDefaults values of topics' settings where a topic has none
  * @param brokerSettings the settings that can be changed while brokers run
- * @param groupBounds of the settings of groups
  */
 record ConfigTargets(
     ClusterImage image,

@@ -19,7 +19,6 @@ import org.apache.kafka.common.protocol.Errors;
  * @param validateOnly whether to answer only, and change nothing
  * @param topicDefaults values of topics' settings where a topic has none, for appending to them
  * @param brokerSettings the settings that can be changed while brokers run
- * @param groupBounds of the settings of groups
  */
 public record IncrementalAlterConfigs(
     List<Change> changes,
@@ -28,7 +27,6 @@ public record IncrementalAlterConfigs(
     BrokerSettings brokerSettings,
     GroupBounds groupBounds)
     implements Command<List<IncrementalAlterConfigs.ResourceResult>> {
-  /** Copies the collections. */
   public IncrementalAlterConfigs {
     changes = List.copyOf(changes);
     topicDefaults = Map.copyOf(topicDefaults);
@@ -42,7 +40,6 @@ public record IncrementalAlterConfigs(
 
   /** The changes of one resource; a broker's name is its id, or "" for all brokers. */
   public record Change(ConfigResource resource, List<Op> ops) {
-    /** Copies the list. */
     public Change {
       ops = List.copyOf(ops);
     }
@@ -55,7 +52,6 @@ public record IncrementalAlterConfigs(
    * @param value empty stands for the protocol's null
    */
   public record Op(String name, byte type, Optional<String> value) {
-    /** A change of a known type. */
     public Op(String name, OpType type, Optional<String> value) {
       this(name, type.id(), value);
     }

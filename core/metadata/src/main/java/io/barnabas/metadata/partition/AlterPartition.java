@@ -30,7 +30,6 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
   /** In place of a broker epoch that the leader does not know. */
   public static final long UNKNOWN_EPOCH = -1;
 
-  /** Copies the list. */
   public AlterPartition {
     changes = List.copyOf(changes);
   }
@@ -154,7 +153,6 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
       int partitionEpoch,
       List<Member> isr,
       boolean recovering) {
-    /** Copies the list. */
     public Change {
       isr = List.copyOf(isr);
     }

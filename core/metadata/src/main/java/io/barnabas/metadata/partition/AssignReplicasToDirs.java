@@ -23,7 +23,6 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignment> assignments)
     implements Command<List<AssignReplicasToDirs.Result>> {
-  /** Copies the list. */
   public AssignReplicasToDirs {
     assignments = List.copyOf(assignments);
   }
@@ -114,9 +113,7 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
         .anyMatch(former -> former.id().equals(each.directory()));
   }
 
-  /** A replica is in this directory. */
   public record Assignment(Uuid topicId, int partition, Uuid directory) {}
 
-  /** The result for one assignment. */
   public record Result(Assignment assignment, Errors error) {}
 }

@@ -27,7 +27,6 @@ import org.apache.kafka.common.protocol.Errors;
 public record ElectLeaders(
     ElectionType type, Optional<List<TopicPartition>> partitions, Optional<Comparison> comparison)
     implements Command<List<ElectLeaders.Result>> {
-  /** Copies the list. */
   public ElectLeaders {
     partitions = partitions.map(List::copyOf);
   }
@@ -39,7 +38,6 @@ public record ElectLeaders(
    * @param newest the replicas that lose the fewest records, as far as these are known
    */
   public record Comparison(ClusterImage image, Map<TopicPartition, Newest> newest) {
-    /** Copies the map. */
     public Comparison {
       newest = Map.copyOf(newest);
     }

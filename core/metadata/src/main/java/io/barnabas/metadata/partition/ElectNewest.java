@@ -20,7 +20,6 @@ import org.apache.kafka.common.Uuid;
  */
 public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
     implements Command<Integer> {
-  /** Copies the collections. */
   public ElectNewest {
     restored = Set.copyOf(restored);
     partitions = List.copyOf(partitions);

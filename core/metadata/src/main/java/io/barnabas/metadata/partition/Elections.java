@@ -38,7 +38,6 @@ public final class Elections {
     placer = new DirectoryPlacer(image);
   }
 
-  /** A topic's settings for elections. */
   public record Rules(int minInsyncReplicas, boolean unclean) {}
 
   /** The topic's own setting, or the cluster's, or the default. */
@@ -273,7 +272,6 @@ public final class Elections {
         && after.removingReplicas().equals(before.removingReplicas());
   }
 
-  /** Whether a broker leads any partition. */
   public static boolean leadsAny(ClusterImage image, int broker) {
     return image.topics().values().stream()
         .anyMatch(
@@ -314,7 +312,6 @@ public final class Elections {
         : List.copyOf(directories);
   }
 
-  /** The directory for a new replica on this broker. */
   Uuid newDirectory(int broker) {
     return placer.place(broker);
   }

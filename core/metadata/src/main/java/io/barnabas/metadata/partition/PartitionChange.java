@@ -47,7 +47,6 @@ import org.apache.kafka.common.Uuid;
  * <p>For one use by one thread.
  */
 public final class PartitionChange {
-  /** How a leader is sought. */
   public enum Election {
     /** The present leader stays if it can. */
     ANY,

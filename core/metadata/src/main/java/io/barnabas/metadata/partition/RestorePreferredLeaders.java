@@ -17,7 +17,6 @@ import java.util.TreeMap;
  */
 public record RestorePreferredLeaders(int most)
     implements Command<RestorePreferredLeaders.Restored> {
-  /** Checks the bound. */
   public RestorePreferredLeaders {
     if (most < 1) {
       throw new IllegalArgumentException("At most " + most);

@@ -21,12 +21,9 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
  *
  * <p>Where Kafka carries out the first of two alterations of one entity and answers that it was
  * refused, none is carried out here. Names of hosts are not looked up.
- *
- * @param validateOnly whether to answer only, and change nothing
  */
 public record AlterClientQuotas(List<Alteration> alterations, boolean validateOnly)
     implements Command<List<AlterClientQuotas.EntityResult>> {
-  /** Copies the list. */
   public AlterClientQuotas {
     alterations = List.copyOf(alterations);
   }
@@ -76,9 +73,7 @@ public record AlterClientQuotas(List<Alteration> alterations, boolean validateOn
     return records;
   }
 
-  /** The change of one entity. */
   public record Alteration(ClientQuotaEntity entity, List<Op> ops) {
-    /** Copies the list. */
     public Alteration {
       ops = List.copyOf(ops);
     }

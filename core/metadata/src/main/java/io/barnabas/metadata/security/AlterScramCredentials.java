@@ -28,13 +28,11 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
  */
 public record AlterScramCredentials(List<Upsertion> upsertions, List<ScramUser> deletions)
     implements Command<List<AlterScramCredentials.UserResult>> {
-  /** Copies the lists. */
   public AlterScramCredentials {
     upsertions = List.copyOf(upsertions);
     deletions = List.copyOf(deletions);
   }
 
-  /** One result for each user. */
   @Override
   public Decision<List<UserResult>> decide(ClusterImage image, long nowMs) {
     Map<String, ApiException> refused = new LinkedHashMap<>();
@@ -147,7 +145,6 @@ public record AlterScramCredentials(List<Upsertion> upsertions, List<ScramUser> 
   public static final class Secret {
     private final byte[] bytes;
 
-    /** Copies. */
     public Secret(byte[] bytes) {
       this.bytes = bytes.clone();
     }

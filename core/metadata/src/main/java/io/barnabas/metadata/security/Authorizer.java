@@ -38,7 +38,6 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
   private static final Set<AclOperation> IMPLY_DESCRIBE_CONFIGS =
       Set.of(AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS);
 
-  /** Copies the set. */
   public Authorizer {
     superUsers = Set.copyOf(superUsers);
   }
@@ -66,7 +65,6 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
     }
   }
 
-  /** The basis of a decision. */
   public enum Reason {
     /** The client is a super user. */
     SUPER_USER,

@@ -37,7 +37,6 @@ public final class ClientQuotas {
 
   private ClientQuotas() {}
 
-  /** The number type of a quota. */
   enum Type {
     INT,
     LONG,

@@ -27,7 +27,6 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 public record CreateAcls(List<AclBinding> bindings, Supplier<Uuid> newIds)
     implements Command<List<CreateAcls.Result>> {
-  /** Copies the list. */
   public CreateAcls {
     bindings = List.copyOf(bindings);
   }

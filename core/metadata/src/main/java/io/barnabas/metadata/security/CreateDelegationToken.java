@@ -31,7 +31,6 @@ public record CreateDelegationToken(
     long periodMs,
     long lifetimeMs)
     implements Command<DelegationTokenImage> {
-  /** The most tokens of a cluster. */
   public static final int MAX_TOKENS = 10_000;
 
   /**
@@ -46,7 +45,6 @@ public record CreateDelegationToken(
   /** The limit for all names of a token together. */
   static final int MAX_NAME_BYTES = 512;
 
-  /** Copies the list. */
   public CreateDelegationToken {
     renewers = List.copyOf(renewers);
   }

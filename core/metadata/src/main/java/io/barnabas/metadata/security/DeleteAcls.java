@@ -25,7 +25,6 @@ public record DeleteAcls(List<AclBindingFilter> filters)
   /** An ACL's objects in the result and in the response, without its texts. */
   private static final int MATCH_BYTES = 100;
 
-  /** Copies the list. */
   public DeleteAcls {
     filters = List.copyOf(filters);
   }
@@ -80,7 +79,6 @@ public record DeleteAcls(List<AclBindingFilter> filters)
    * @param message why it was refused
    */
   public record FilterResult(Errors error, Optional<String> message, List<AclBinding> removed) {
-    /** Copies the list. */
     public FilterResult {
       removed = List.copyOf(removed);
     }

@@ -28,7 +28,6 @@ public enum UserRole {
     description.unknownTaggedFields().add(new RawTaggedField(tag, new byte[0]));
   }
 
-  /** The roles in a description. */
   public static Set<UserRole> in(Message description) {
     Set<UserRole> roles = EnumSet.allOf(UserRole.class);
     roles.removeIf(

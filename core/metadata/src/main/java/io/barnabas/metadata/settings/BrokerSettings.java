@@ -18,7 +18,6 @@ public record BrokerSettings(ConfigDef changeable, Set<String> atStart) {
   /** A response names at most so many settings, and only counts the rest. */
   private static final int MAX_NAMED = 5;
 
-  /** Copies the names. */
   public BrokerSettings {
     atStart = Set.copyOf(atStart);
   }

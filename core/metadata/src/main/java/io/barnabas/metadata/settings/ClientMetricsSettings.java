@@ -65,7 +65,6 @@ public final class ClientMetricsSettings {
     return value instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
   }
 
-  /** Names, types, defaults and meanings. */
   public static ConfigDef definitions() {
     return new ConfigDef(DEFINITIONS);
   }

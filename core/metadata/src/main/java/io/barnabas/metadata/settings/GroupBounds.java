@@ -28,7 +28,6 @@ public record GroupBounds(
       int maxHeartbeatIntervalMs,
       int maxStandbyReplicas) {}
 
-  /** The bounds of a node with default settings. */
   public static final GroupBounds DEFAULTS =
       new GroupBounds(
           45_000,

@@ -81,7 +81,6 @@ public final class GroupSettings {
    * Checks all settings of a group. If changed bounds exclude a stored setting, the next change of
    * the group must correct or remove it.
    *
-   * @param own the group's settings
    * @param bounds the node's bounds
    * @throws InvalidConfigurationException if a setting is unknown or its value is invalid, with a
    *     sentence for the client

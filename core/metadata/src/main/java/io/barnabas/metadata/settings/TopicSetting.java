@@ -1,10 +1,6 @@
 package io.barnabas.metadata.settings;
 
-/**
- * A topic-level setting as it is in effect.
- *
- * @param source whose value it is
- */
+/** A topic-level setting as it is in effect. */
 public record TopicSetting(String name, String value, Source source) {
   /** The source of a setting's value, the strongest first. */
   public enum Source {

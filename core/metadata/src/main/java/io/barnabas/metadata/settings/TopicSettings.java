@@ -44,12 +44,10 @@ public final class TopicSettings {
 
   private TopicSettings() {}
 
-  /** Names, types, defaults, bounds and meanings. */
   public static ConfigDef definitions() {
     return new ConfigDef(DEFINITIONS);
   }
 
-  /** The names of all settings. */
   public static Set<String> names() {
     return Set.copyOf(DEFINITIONS.names());
   }

@@ -18,7 +18,6 @@ import org.apache.kafka.common.protocol.Errors;
 public record AlterPartitionReassignments(
     List<Target> targets, boolean allowReplicationFactorChange)
     implements Command<List<AlterPartitionReassignments.Result>> {
-  /** Copies the list. */
   public AlterPartitionReassignments {
     targets = List.copyOf(targets);
   }

@@ -11,11 +11,9 @@ import org.apache.kafka.common.protocol.Errors;
  * Gives topics more partitions. A refused topic does not stop the others.
  *
  * @param validateOnly whether to answer only, and change nothing
- * @param quota of the client
  */
 public record CreatePartitions(List<Growth> topics, boolean validateOnly, PartitionQuota quota)
     implements Command<List<CreatePartitions.TopicResult>> {
-  /** Copies the list. */
   public CreatePartitions {
     topics = List.copyOf(topics);
   }

@@ -16,7 +16,6 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param validateOnly whether to answer only, and change nothing
  * @param ids where ids of new topics come from; ids that mean something in the protocol are skipped
- * @param quota of the client
  */
 public record CreateTopics(
     List<NewTopic> topics,
@@ -25,7 +24,6 @@ public record CreateTopics(
     Supplier<Uuid> ids,
     PartitionQuota quota)
     implements Command<List<CreateTopics.TopicResult>> {
-  /** Copies the list. */
   public CreateTopics {
     topics = List.copyOf(topics);
   }
@@ -56,7 +54,6 @@ public record CreateTopics(
       int replicationFactor,
       List<Assignment> assignments,
       Map<String, Optional<String>> configs) {
-    /** Copies the collections. */
     public NewTopic {
       assignments = List.copyOf(assignments);
       configs = Map.copyOf(configs);
@@ -65,7 +62,6 @@ public record CreateTopics(
 
   /** The brokers of one partition, the preferred leader first. */
   public record Assignment(int partition, List<Integer> brokers) {
-    /** Copies the list. */
     public Assignment {
       brokers = List.copyOf(brokers);
     }
@@ -88,7 +84,6 @@ public record CreateTopics(
       int partitions,
       int replicationFactor,
       List<TopicSetting> configs) {
-    /** Copies the list. */
     public TopicResult {
       configs = List.copyOf(configs);
     }

@@ -21,14 +21,9 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 
-/**
- * Deletes topics. A refused topic does not stop the others.
- *
- * @param quota of the client
- */
+/** Deletes topics. A refused topic does not stop the others. */
 public record DeleteTopics(List<Named> topics, PartitionQuota quota)
     implements Command<List<DeleteTopics.TopicResult>> {
-  /** Copies the list. */
   public DeleteTopics {
     topics = List.copyOf(topics);
   }
@@ -44,12 +39,10 @@ public record DeleteTopics(List<Named> topics, PartitionQuota quota)
    * @param id {@link Uuid#ZERO_UUID} if named by its name
    */
   public record Named(Optional<String> name, Uuid id) {
-    /** A topic by its name. */
     public static Named byName(String name) {
       return new Named(Optional.of(name), Uuid.ZERO_UUID);
     }
 
-    /** A topic by its id. */
     public static Named byId(Uuid id) {
       return new Named(Optional.empty(), id);
     }

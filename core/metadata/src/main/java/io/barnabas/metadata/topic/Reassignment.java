@@ -15,7 +15,6 @@ import java.util.Set;
  * @param removing the brokers that lose their replica when it is complete
  */
 record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
-  /** Copies the lists. */
   Reassignment {
     replicas = List.copyOf(replicas);
     adding = List.copyOf(adding);

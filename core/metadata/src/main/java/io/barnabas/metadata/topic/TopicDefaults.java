@@ -12,7 +12,6 @@ import java.util.Map;
  *     default of {@link TopicSettings}
  */
 public record TopicDefaults(int partitions, int replicationFactor, Map<String, String> settings) {
-  /** Copies the map. */
   public TopicDefaults {
     settings = Map.copyOf(settings);
   }

@@ -97,7 +97,7 @@ class BalancePlanTest {
         .satisfies(
             move -> {
               assertThat(move.added()).isEmpty();
-              assertThat(move.removed()).isEmpty();
+              assertThat(move.to()).containsAll(move.from());
               assertThat(move.reasons())
                   .containsExactly(
                       "broker 1 is the preferred leader of 3 partitions, broker 3 of 0");

@@ -52,11 +52,7 @@ public final class HeavyRequests {
     others = new Lane(world);
   }
 
-  /**
-   * One request's part of the bound, until it is closed.
-   *
-   * @param waitedNanos how long the request waited for it
-   */
+  /** One request's part of the bound, until it is closed. */
   public record Share(long waitedNanos, Runnable leave) implements AutoCloseable {
     @Override
     public void close() {

@@ -43,7 +43,6 @@ public final class RequestMemory {
   private final List<UnauthenticatedShare> loginShares;
   private volatile int waiting;
 
-  /** The memory for requests up to one length. */
   static final class Lane {
     /** The buffer sizes through which a request grows. The last is the largest that it may take. */
     final int[] steps;
@@ -310,11 +309,6 @@ public final class RequestMemory {
     if (waiting == 0) {
       return;
     }
-    monitor.lock();
-    try {
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(monitor::signalAll);
   }
 }

@@ -111,7 +111,6 @@ public final class SlabPool {
     slab.free();
   }
 
-  /** The bytes of all slabs that are in use. */
   public long usedBytes() {
     lock.lock();
     try {

@@ -53,7 +53,6 @@ public final class UnauthenticatedShare {
     }
   }
 
-  /** Gives a place back. */
   public void leave() {
     monitor.lock();
     try {
@@ -77,11 +76,6 @@ public final class UnauthenticatedShare {
 
   /** Wakes the waiting requests, so that each checks whether it has given up. */
   public void wakeWaiters() {
-    monitor.lock();
-    try {
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(monitor::signalAll);
   }
 }

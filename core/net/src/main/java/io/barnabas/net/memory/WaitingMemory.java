@@ -49,7 +49,6 @@ public final class WaitingMemory {
     return new Account(evict);
   }
 
-  /** The bytes of one connection. */
   public final class Account {
     private final Runnable evict;
 

@@ -6,12 +6,10 @@ import java.io.IOException;
 public final class NotSentException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Takes a message for the operator. */
   public NotSentException(String message) {
     super(message);
   }
 
-  /** Takes the cause's message. */
   public NotSentException(Throwable cause) {
     super(cause.getMessage(), cause);
   }

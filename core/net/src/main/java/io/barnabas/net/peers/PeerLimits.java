@@ -5,7 +5,6 @@ package io.barnabas.net.peers;
  *
  * @param maxInFlight the most requests that wait to be sent or for their replies, including those
  *     that have timed out
- * @param maxReplyBytes the longest reply
  * @param connectTimeoutMs the time limit for opening the connection
  * @param maxIdleMs the connection is closed after this time without a request
  * @param maxSilenceMs once a reply is late, the connection is closed after this time without any
@@ -13,7 +12,6 @@ package io.barnabas.net.peers;
  */
 public record PeerLimits(
     int maxInFlight, int maxReplyBytes, int connectTimeoutMs, long maxIdleMs, long maxSilenceMs) {
-  /** Checks the ranges. */
   public PeerLimits {
     if (maxInFlight < 1
         || maxReplyBytes < 1

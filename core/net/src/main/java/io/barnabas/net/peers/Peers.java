@@ -144,12 +144,7 @@ public final class Peers implements AutoCloseable {
 
   /** The number of connections that are open or being opened. */
   public int connectionCount() {
-    monitor.lock();
-    try {
-      return connections.size();
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(connections::size);
   }
 
   /**

@@ -11,7 +11,6 @@ interface KeySource {
   /** Reads all keys, as text in the format JWKS of at most {@link #MAX_BYTES}. */
   String read() throws IOException;
 
-  /** The source with this address. */
   static KeySource of(World world, TokenSettings.Keys settings) {
     return settings.address().getScheme().equals("file")
         ? new KeyFile(world, settings.address())

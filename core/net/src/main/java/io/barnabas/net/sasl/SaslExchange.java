@@ -65,12 +65,10 @@ public final class SaslExchange {
         : check.reason().orElse(RefusedLoginException.quoted(cause));
   }
 
-  /** The name of the mechanism. */
   public String mechanism() {
     return server.getMechanismName();
   }
 
-  /** Whether the client has proved its identity. */
   public boolean isComplete() {
     return server.isComplete();
   }

@@ -55,7 +55,6 @@ public final class SaslServers {
         });
   }
 
-  /** The names of the enabled mechanisms. */
   public List<String> mechanisms() {
     return settings.mechanisms().stream().map(SaslSettings.Mechanism::name).toList();
   }

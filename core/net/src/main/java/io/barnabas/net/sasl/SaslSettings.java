@@ -12,7 +12,6 @@ import org.apache.kafka.common.config.types.Password;
  * @param maxTokenBytes the longest request of a client that has not logged in
  */
 public record SaslSettings(List<Mechanism> mechanisms, int maxTokenBytes) {
-  /** Copies the list. */
   public SaslSettings {
     mechanisms = List.copyOf(mechanisms);
   }
@@ -27,7 +26,6 @@ public record SaslSettings(List<Mechanism> mechanisms, int maxTokenBytes) {
    */
   public record Mechanism(
       String name, Map<String, Password> users, Optional<TokenSettings> tokens, long maxSessionMs) {
-    /** Copies the map. */
     public Mechanism {
       users = Map.copyOf(users);
     }

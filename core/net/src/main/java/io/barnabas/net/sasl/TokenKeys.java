@@ -66,7 +66,6 @@ public final class TokenKeys implements AutoCloseable {
   private final Monitor monitor;
 
   // Under the monitor.
-  /** How many reads have begun. */
   private long begun;
 
   private int waitingBytes;
@@ -87,7 +86,6 @@ public final class TokenKeys implements AutoCloseable {
     this(world, settings, KeySource.of(world, settings));
   }
 
-  /** Begins to read the keys. */
   public void start() {
     world.threads().startPlatform("barnabas-token-keys", this::run);
   }
@@ -160,22 +158,11 @@ public final class TokenKeys implements AutoCloseable {
   }
 
   private void begin() {
-    monitor.lock();
-    try {
-      begun++;
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(() -> begun++);
   }
 
   private void end(String text, VerificationKeyResolver keys) {
-    monitor.lock();
-    try {
-      found = new Found(begun, text, keys);
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> found = new Found(begun, text, keys));
   }
 
   /**
@@ -231,22 +218,11 @@ public final class TokenKeys implements AutoCloseable {
   }
 
   private void leave(int requestBytes) {
-    monitor.lock();
-    try {
-      waitingBytes -= requestBytes > SMALL_BYTES ? requestBytes : 0;
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(() -> waitingBytes -= requestBytes > SMALL_BYTES ? requestBytes : 0);
   }
 
-  /** The number of the next read that begins. */
   private long nextRead() {
-    monitor.lock();
-    try {
-      return begun + 1;
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> begun + 1);
   }
 
   /** The result of the next read; the previous result if that read does not end in time. */
@@ -267,12 +243,6 @@ public final class TokenKeys implements AutoCloseable {
   @Override
   public void close() {
     signal.close();
-    monitor.lock();
-    try {
-      closed = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> closed = true);
   }
 }

@@ -22,7 +22,6 @@ public record TokenSettings(Claims claims, Keys keys) {
    */
   public record Claims(
       String issuer, Set<String> audiences, String user, String scope, int clockSkewSeconds) {
-    /** Copies the set. */
     public Claims {
       audiences = Set.copyOf(audiences);
     }
@@ -40,7 +39,6 @@ public record TokenSettings(Claims claims, Keys keys) {
    */
   public record Keys(
       URI address, long refreshMs, long retryMs, long maxRetryMs, Map<String, String> tls) {
-    /** Copies the map. */
     public Keys {
       tls = Map.copyOf(tls);
     }

@@ -37,7 +37,6 @@ final class Authentication {
 
   private volatile boolean hasFailed;
 
-  /** The login under way. */
   private @Nullable SaslExchange exchange;
 
   /** Whether the client sends tokens without requests around them, as in handshake version 0. */
@@ -45,7 +44,6 @@ final class Authentication {
 
   private volatile boolean isUnjudged;
 
-  /** The length of the request that is being answered. */
   private int requestBytes;
 
   private String mechanism = "";

@@ -92,7 +92,6 @@ public final class BoundListeners implements Closeable {
     return usual;
   }
 
-  /** The names of the listeners of controllers. */
   Set<String> ofControllers() {
     return all.stream().skip(usual.size()).map(Bound::name).collect(Collectors.toUnmodifiableSet());
   }

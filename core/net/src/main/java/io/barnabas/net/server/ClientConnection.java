@@ -163,7 +163,6 @@ final class ClientConnection {
     tell(actions);
   }
 
-  /** Ends the connection and logs the reason. */
   void end(String reason) {
     if (answers.isEnded()) {
       return;

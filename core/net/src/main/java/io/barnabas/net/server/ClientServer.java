@@ -214,14 +214,8 @@ public final class ClientServer implements Closeable {
     return arrivals.ofHosts();
   }
 
-  /** The number of open connections. */
   public int connectionCount() {
-    monitor.lock();
-    try {
-      return connections.size();
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(connections::size);
   }
 
   /** The number of open connections of each listener, by its name. */
@@ -232,7 +226,6 @@ public final class ClientServer implements Closeable {
     return counts;
   }
 
-  /** The clients of the open connections. */
   public List<Client> clients() {
     return open().stream().map(ClientConnection::client).toList();
   }
@@ -253,7 +246,6 @@ public final class ClientServer implements Closeable {
     return open().stream().mapToInt(ClientConnection::waitingAnswers).sum();
   }
 
-  /** The memory in use for requests and answers, in bytes. */
   public long usedBufferBytes() {
     return pool.usedBytes();
   }
@@ -284,12 +276,7 @@ public final class ClientServer implements Closeable {
   }
 
   private boolean isClosed() {
-    monitor.lock();
-    try {
-      return closed;
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> closed);
   }
 
   private void admit(String listenerName, ListenerApis serving, Connection connection) {
@@ -389,12 +376,7 @@ public final class ClientServer implements Closeable {
   }
 
   private List<ConnectionTimeouts> watches() {
-    monitor.lock();
-    try {
-      return List.copyOf(connections.values());
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> List.copyOf(connections.values()));
   }
 
   private static long saturatedNanos(long millis) {
@@ -464,12 +446,7 @@ public final class ClientServer implements Closeable {
   }
 
   private List<ClientConnection> open() {
-    monitor.lock();
-    try {
-      return List.copyOf(connections.keySet());
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> List.copyOf(connections.keySet()));
   }
 
   private void awaitGone(long deadlineNanos) {

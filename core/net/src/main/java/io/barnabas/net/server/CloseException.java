@@ -11,7 +11,6 @@ final class CloseException extends Exception {
     this.reason = reason;
   }
 
-  /** The reason, as a sentence for the log. */
   String reason() {
     return reason;
   }

@@ -108,12 +108,8 @@ final class ConnectionSlots {
 
   /** The connections to end, because others need their spare places. */
   List<ClientConnection> surplus() {
-    monitor.lock();
-    try {
-      return spare.stream().limit(Math.max(0, spare.size() - mostSpare)).toList();
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(
+        () -> spare.stream().limit(Math.max(0, spare.size() - mostSpare)).toList());
   }
 
   /**
@@ -143,7 +139,6 @@ final class ConnectionSlots {
         : OF_PROGRAMS.contains(ApiKeys.forId(request.apiKey()));
   }
 
-  /** Frees the place of a connection that has ended. */
   void leave(ClientConnection connection) {
     monitor.lock();
     try {

@@ -66,24 +66,12 @@ final class ConnectionThrottle {
   }
 
   void limit(ConnectionRateLimits newLimits) {
-    monitor.lock();
-    try {
-      limits = newLimits;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> limits = newLimits);
   }
 
   /** Ends all waiting. */
   void close() {
-    monitor.lock();
-    try {
-      closed = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> closed = true);
   }
 
   /**
@@ -166,7 +154,6 @@ final class ConnectionThrottle {
     return new Entry(waitNanos, Optional.empty());
   }
 
-  /** Forgets a connection that has ended. */
   void leave(String listener, String host) {
     monitor.lock();
     try {

@@ -11,7 +11,6 @@ import java.util.List;
  * @param beforeLogin those for clients that have yet to log in, at listeners that expect a login
  */
 public record EarlyHandlers(List<ApiHandler<?>> always, List<ApiHandler<?>> beforeLogin) {
-  /** Copies the lists. */
   public EarlyHandlers {
     always = List.copyOf(always);
     beforeLogin = List.copyOf(beforeLogin);

@@ -16,7 +16,6 @@ import org.apache.kafka.common.requests.RequestHeader;
 public record EnclosedRequest(
     ApiKeys api, short version, int correlationId, String clientId, ApiMessage message) {
 
-  /** Serialises a request with its header. */
   public static ByteBuffer write(ApiKeys api, short version, String clientId, ApiMessage message) {
     RequestHeader header = new RequestHeader(api, version, clientId, 0);
     ObjectSerializationCache cache = new ObjectSerializationCache();

@@ -141,7 +141,6 @@ final class FrameReader {
     return bytes;
   }
 
-  /** The position after the request. */
   int frameEnd() {
     return frameEnd;
   }

@@ -56,24 +56,12 @@ final class ListenerApis {
 
   /** Serves all APIs from now on. */
   void open(RequestDispatcher everything) {
-    monitor.lock();
-    try {
-      all = everything;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> all = everything);
   }
 
   /** Ends all waiting. */
   void close() {
-    monitor.lock();
-    try {
-      closed = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> closed = true);
   }
 
   /**

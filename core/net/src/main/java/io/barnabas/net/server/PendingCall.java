@@ -31,7 +31,6 @@ final class PendingCall implements Call {
   private volatile long handledNanos;
   private volatile boolean isOfFollower;
 
-  /** The stages of a call. */
   enum State {
     /** The handler has not answered yet. */
     OPEN,
@@ -267,7 +266,6 @@ final class PendingCall implements Call {
     ResponseRecords.close(response);
   }
 
-  /** Whether the connection closes after this call. */
   boolean closesConnection() {
     return closeReason != null;
   }
@@ -353,7 +351,6 @@ final class PendingCall implements Call {
     session.answers().done(this, null, reason);
   }
 
-  /** Answers, then closes the connection. */
   void answerAndClose(ApiMessage message, String reason) {
     leave();
     session.answers().done(this, message, reason);

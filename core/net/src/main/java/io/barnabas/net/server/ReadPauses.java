@@ -110,12 +110,6 @@ final class ReadPauses {
 
   /** Ends the current pause and all later ones, because the connection is about to end. */
   void endPauses() {
-    monitor.lock();
-    try {
-      ending = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> ending = true);
   }
 }

@@ -119,11 +119,9 @@ final class RequestDispatcher {
     return request;
   }
 
-  /** A parsed request. */
   sealed interface Incoming {
     PendingCall call();
 
-    /** The request's message. */
     ApiMessage request();
 
     /**

@@ -56,7 +56,6 @@ final class ResponseQueue {
   private boolean draining;
   private volatile boolean ended;
 
-  /** The connection that the answers belong to. */
   interface Owner {
     /** Starts a thread that calls {@link #writeLoop}. */
     void startWriter();
@@ -160,7 +159,6 @@ final class ResponseQueue {
     action.run();
   }
 
-  /** Whether the connection has ended. */
   boolean isEnded() {
     return ended;
   }

@@ -2,9 +2,9 @@ package io.barnabas.net.tls;
 
 import io.barnabas.world.Connection;
 import io.barnabas.world.DiskFile;
+import io.barnabas.world.ForwardingConnection;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
@@ -22,11 +22,9 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
  * sends. Files are read into that packet, because the kernel cannot encrypt them. Closing sends no
  * TLS goodbye: the protocol above marks the end of each message itself.
  */
-public final class TlsConnection implements Connection {
-  /** The most bytes that one TLS packet carries. */
+public final class TlsConnection extends ForwardingConnection {
   private static final int MAX_PLAIN_BYTES = 16 * 1024;
 
-  private final Connection stream;
   private final SSLEngine engine;
   private final SslPrincipalMapper names;
   private final Handshake handshake;
@@ -43,7 +41,7 @@ public final class TlsConnection implements Connection {
       Packets packets,
       Handshakes handshakes,
       long handshakeLimitNanos) {
-    this.stream = stream;
+    super(stream);
     this.engine = engine;
     this.names = names;
     this.packets = packets;
@@ -103,19 +101,8 @@ public final class TlsConnection implements Connection {
     }
   }
 
-  /** The connection below this one. */
   Connection stream() {
     return stream;
-  }
-
-  @Override
-  public InetSocketAddress localAddress() {
-    return stream.localAddress();
-  }
-
-  @Override
-  public InetSocketAddress remoteAddress() {
-    return stream.remoteAddress();
   }
 
   @Override

@@ -54,7 +54,6 @@ public final class TlsEngines {
     return factory.shouldBeRebuilt(settings.configs());
   }
 
-  /** The settings that name the files. */
   TlsSettings settings() {
     return settings;
   }
@@ -87,12 +86,10 @@ public final class TlsEngines {
     return names;
   }
 
-  /** This node's keys. */
   public KeyStore keys() {
     return factory.keystore();
   }
 
-  /** The certificates that this node trusts. */
   public KeyStore trusted() {
     return factory.truststore();
   }

@@ -6,12 +6,10 @@ import java.io.IOException;
 public final class TlsException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Takes a message for the operator. */
   public TlsException(String message) {
     super(message);
   }
 
-  /** Takes a message for the operator and the cause. */
   public TlsException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -12,7 +12,6 @@ import org.apache.kafka.common.config.types.Password;
  *     without those that have neither a given nor a default value
  */
 public record TlsSettings(String listener, Map<String, Object> configs) {
-  /** Copies the map. */
   public TlsSettings {
     configs = Map.copyOf(configs);
   }

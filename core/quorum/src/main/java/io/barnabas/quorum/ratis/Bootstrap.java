@@ -214,7 +214,6 @@ final class Bootstrap {
     return written(new ClusterFile(clusterId, self, founders, false));
   }
 
-  /** The other voters that have not answered. */
   private List<Voter> missing(Map<Voter, Answer> answers) {
     return Stream.concat(greetings.named().stream(), greetings.unidentified().stream())
         .filter(voter -> voter.nodeId() != self.nodeId() && !answers.containsKey(voter))

@@ -48,7 +48,6 @@ final class LeaderWatch {
   private final Clock clock;
   private final long answerTimeoutMs;
 
-  /** How the call ended. */
   private enum End {
     NONE,
     /** No process listens at the leader's address. */
@@ -240,7 +239,6 @@ final class LeaderWatch {
     return now != null && now.end == End.NONE && Objects.requireNonNull(now.call).isOpen();
   }
 
-  /** Ends the watch. */
   void end() {
     Watched now = watched;
     watched = null;

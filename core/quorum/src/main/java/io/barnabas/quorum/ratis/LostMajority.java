@@ -40,7 +40,6 @@ public final class LostMajority {
     this.stored = stored;
   }
 
-  /** What is known of another voter. */
   public enum State {
     /** No process listens at its address. */
     SILENT,

@@ -121,12 +121,8 @@ final class QuorumSupervisor {
   }
 
   void start() {
-    monitor.lock();
-    try {
-      thread = world.threads().startPlatform("barnabas-quorum-supervisor", this::run);
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(
+        () -> thread = world.threads().startPlatform("barnabas-quorum-supervisor", this::run));
   }
 
   /** Looks after a group that has started. */
@@ -164,12 +160,7 @@ final class QuorumSupervisor {
   }
 
   private boolean isClosed() {
-    monitor.lock();
-    try {
-      return closed;
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(() -> closed);
   }
 
   private void run() {

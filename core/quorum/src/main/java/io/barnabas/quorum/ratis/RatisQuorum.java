@@ -456,13 +456,7 @@ public final class RatisQuorum implements Quorum {
     } catch (IOException | RuntimeException e) {
       QuorumLogger.LOG.warn("Closing the quorum: {}", e.toString());
     } finally {
-      closing.lock();
-      try {
-        done[0] = true;
-        closing.signalAll();
-      } finally {
-        closing.unlock();
-      }
+      closing.update(() -> done[0] = true);
     }
   }
 }

@@ -23,7 +23,6 @@ final class FetchFailureLog {
     this.leader = leader;
   }
 
-  /** Notes whether the last fetch of a partition succeeded. */
   void note(FollowedPartition partition) {
     if (partition.isGood()) {
       untold.remove(partition);

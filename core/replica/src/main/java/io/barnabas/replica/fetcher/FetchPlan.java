@@ -67,7 +67,6 @@ final class FetchPlan {
     return true;
   }
 
-  /** Stops following a partition. */
   void forget(TopicIdPartition id) {
     if (followed.remove(id) != null) {
       due.add(id);

@@ -118,7 +118,6 @@ public final class Fetchers {
     return new LeaderFetcher(world, leader, links, brokerEpoch, starts);
   }
 
-  /** Stops following a partition. */
   public void forget(TopicIdPartition id) {
     lock.lock();
     try {

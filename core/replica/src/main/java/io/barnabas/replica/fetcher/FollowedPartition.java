@@ -73,7 +73,6 @@ final class FollowedPartition {
     return !caughtUp && replica.fetching().isExceeded();
   }
 
-  /** Whether the copy quota applies to it. */
   boolean isThrottled() {
     return replica.fetching().applies();
   }
@@ -83,7 +82,6 @@ final class FollowedPartition {
     return failures == 0;
   }
 
-  /** The reason of the last failure. */
   String failure() {
     return failure;
   }
@@ -93,12 +91,10 @@ final class FollowedPartition {
     return nowNanos - badSinceNanos;
   }
 
-  /** Whether the operator has been told of the failure. */
   boolean isTold() {
     return told;
   }
 
-  /** Notes that the operator has been told. */
   void told() {
     told = true;
   }
@@ -150,7 +146,6 @@ final class FollowedPartition {
     return lagRecords;
   }
 
-  /** Takes the leader's response. */
   void take(Fetched fetched, long nowNanos) {
     try {
       switch (fetched.error()) {

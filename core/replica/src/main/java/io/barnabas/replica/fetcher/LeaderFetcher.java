@@ -172,30 +172,16 @@ final class LeaderFetcher {
 
   /** Stops following a partition. The response to a present fetch is ignored for it. */
   void forget(TopicIdPartition id) {
-    monitor.lock();
-    try {
-      plan.forget(id);
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(() -> plan.forget(id));
   }
 
   boolean isIdle() {
-    monitor.lock();
-    try {
-      return plan.followsNothing();
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(plan::followsNothing);
   }
 
   FetcherStats following() {
-    monitor.lock();
-    try {
-      return new FetcherStats(plan.maxLagRecords(), answeredFetches.perSecond(now()));
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(
+        () -> new FetcherStats(plan.maxLagRecords(), answeredFetches.perSecond(now())));
   }
 
   private void flushed() {
@@ -351,15 +337,8 @@ final class LeaderFetcher {
     }
   }
 
-  /** Stops fetching. */
   void stop() {
-    monitor.lock();
-    try {
-      stopped = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> stopped = true);
     line.close();
   }
 

@@ -159,7 +159,6 @@ public final class LeaderState {
     return true;
   }
 
-  /** Notes that the leader has new records. */
   public void appended(long nowNanos) {
     followers.values().forEach(follower -> follower.leaderAppended(nowNanos));
   }

@@ -5,10 +5,8 @@ import java.util.List;
 
 /** The role of this node in a partition, as the cluster has decided. */
 public sealed interface Role {
-  /** The leader epoch of this role. */
   int leaderEpoch();
 
-  /** The version of the partition's state with this role. */
   int partitionEpoch();
 
   /** A description for the log output, which follows the name of the partition. */
@@ -100,7 +98,6 @@ public sealed interface Role {
     };
   }
 
-  /** Whether the other role is newer than this one. */
   default boolean isBefore(Role other) {
     boolean older =
         other.leaderEpoch() < leaderEpoch()

@@ -23,7 +23,6 @@ public interface IsrProposals {
    */
   record IsrProposal(
       TopicIdPartition id, int leaderEpoch, int partitionEpoch, List<IsrMember> isr) {
-    /** The ids of the proposed brokers. */
     public List<Integer> brokers() {
       return isr.stream().map(IsrMember::broker).toList();
     }

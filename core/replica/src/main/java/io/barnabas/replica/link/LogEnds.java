@@ -53,7 +53,6 @@ public interface LogEnds {
     };
   }
 
-  /** A broker's response. */
   sealed interface Answer {}
 
   /** The broker serves the partition, so it has all records that it ever had. */

@@ -79,7 +79,6 @@ final class CorruptReplicas {
     tornTails = new TornTails(others);
   }
 
-  /** Forgets a replica that has left this node. */
   void left(TopicIdPartition id) {
     states.remove(id);
     goodUntilTorn.remove(id);
@@ -170,7 +169,6 @@ final class CorruptReplicas {
    * The result of opening a log.
    *
    * @param log empty if the log must stay closed
-   * @param reason the reason for that
    * @param again whether to try again soon, even without a change of the metadata
    */
   record Opened(Optional<PartitionLog> log, String reason, boolean again) {

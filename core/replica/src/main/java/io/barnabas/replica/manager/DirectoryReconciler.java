@@ -45,7 +45,6 @@ import org.slf4j.LoggerFactory;
 final class DirectoryReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryReconciler.class);
 
-  /** The pause before another try after a failure. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LogDirectory directory;
@@ -60,7 +59,6 @@ final class DirectoryReconciler {
   /** The offline replicas of this directory and those without a directory, with the reasons. */
   private final Map<TopicIdPartition, String> offline = new ConcurrentHashMap<>();
 
-  /** Corruption that was found in open logs. */
   private final Map<TopicIdPartition, CorruptLogException> corruptions = new ConcurrentHashMap<>();
 
   /** Replicas that have moved to or from this directory, failed to, or were not deleted. */

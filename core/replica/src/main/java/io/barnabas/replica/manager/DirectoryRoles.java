@@ -45,7 +45,6 @@ final class DirectoryRoles {
   /** Only the worker uses it. */
   private final ImageDiff diff;
 
-  /** Starts the worker. */
   DirectoryRoles(
       World world,
       LogDirectory directory,
@@ -151,7 +150,6 @@ final class DirectoryRoles {
         : PartitionImage.NO_LEADER;
   }
 
-  /** Stops passing roles on. */
   void stop() {
     worker.stop();
   }

@@ -78,7 +78,6 @@ final class ImageDiff {
     return !unfinished.isEmpty();
   }
 
-  /** The defaults for topic settings. */
   Map<String, String> defaults() {
     return defaults;
   }

@@ -30,7 +30,6 @@ final class OpenReplicas {
 
   private final Map<DataDirectory, DirectoryRoles> byDirectory = new LinkedHashMap<>();
 
-  /** Has no open replica yet. */
   OpenReplicas(
       World world, NodeInImage self, Fetchers fetchers, Collection<LogDirectory> directories) {
     this.fetchers = fetchers;
@@ -43,7 +42,6 @@ final class OpenReplicas {
     return Collections.unmodifiableCollection(replicas.values());
   }
 
-  /** The replica of this topic id and partition, if it is open. */
   Optional<Replica> replica(TopicIdPartition id) {
     return Optional.ofNullable(replicas.get(id));
   }
@@ -57,7 +55,6 @@ final class OpenReplicas {
     return Objects.requireNonNull(byDirectory.get(directory), "one of this node's");
   }
 
-  /** Adds a newly opened replica. */
   void serve(Replica replica) {
     replicas.put(replica.id(), replica);
     fetchers.follow(replica);
@@ -78,12 +75,10 @@ final class OpenReplicas {
     return epochsInDoubt.getOrDefault(id, -1);
   }
 
-  /** Forgets a closed replica that has left this node. */
   void left(TopicIdPartition id) {
     epochsInDoubt.remove(id);
   }
 
-  /** Stops passing roles on. */
   void stop() {
     byDirectory.values().forEach(DirectoryRoles::stop);
   }

@@ -6,7 +6,6 @@ import org.apache.kafka.common.TopicIdPartition;
 /**
  * What the data directories of a node share about its replicas.
  *
- * @param locations the directory of each replica
  * @param strays compares the directories with the first image
  */
 record ReconcilerContext(
@@ -18,7 +17,6 @@ record ReconcilerContext(
     CorruptReplicas corruptReplicas,
     MissingReplicas gone,
     ReplicaMover moves) {
-  /** Forgets a replica that has left this node. */
   void left(TopicIdPartition id) {
     roles.left(id);
     corruptReplicas.left(id);

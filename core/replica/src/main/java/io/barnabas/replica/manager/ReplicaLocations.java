@@ -107,7 +107,6 @@ final class ReplicaLocations {
     directories.left(id);
   }
 
-  /** Whether a replica has no directory. */
   boolean isNowhere(TopicIdPartition id) {
     return !locations.containsKey(id);
   }

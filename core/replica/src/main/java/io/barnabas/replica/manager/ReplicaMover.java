@@ -75,7 +75,6 @@ final class ReplicaMover {
     this.takeOver = takeOver;
   }
 
-  /** All present moves. */
   List<LogMove> all() {
     List<LogMove> all = new ArrayList<>(ending.values());
     underWay.values().forEach(each -> all.add(each.log()));

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaOpener {
   private static final int MAX_THREADS = 8;
 
-  /** Opens one replica. */
   interface Opening {
     /**
      * Begins to open the replica. The future completes when it is served or offline; empty if it is

@@ -43,11 +43,7 @@ final class ReplicaReconciler {
   private final DirectoryReporter directoryReporter;
   private final Map<DataDirectory, DirectoryReconciler> byDirectory = new LinkedHashMap<>();
 
-  /**
-   * Has no open replica yet.
-   *
-   * @param workers a worker for each data directory
-   */
+  /** Has no open replica yet. */
   ReplicaReconciler(
       World world,
       LogDirectories directories,
@@ -133,7 +129,6 @@ final class ReplicaReconciler {
     return node.moves().begin(logs);
   }
 
-  /** The present moves between directories. */
   Collection<LogMove> moves() {
     return node.moves().all();
   }

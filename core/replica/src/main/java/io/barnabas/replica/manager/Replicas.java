@@ -140,7 +140,6 @@ public final class Replicas implements AutoCloseable {
         : Errors.REPLICA_NOT_AVAILABLE;
   }
 
-  /** The topic id of a partition that the newest image has. */
   private Optional<TopicIdPartition> id(TopicPartition partition) {
     return image
         .topicByName(partition.topic())
@@ -148,7 +147,6 @@ public final class Replicas implements AutoCloseable {
         .map(topic -> new TopicIdPartition(topic.id(), partition));
   }
 
-  /** The present moves between directories. */
   public Collection<LogMove> moves() {
     return reconciler.moves();
   }
@@ -250,17 +248,14 @@ public final class Replicas implements AutoCloseable {
     return others.withoutNewerEpoch(broker, leaderEpochs);
   }
 
-  /** How well this node follows its leaders. */
   public FetcherStats following() {
     return fetchers.following();
   }
 
-  /** What clients write and read here. */
   public TrafficCounters traffic() {
     return traffic;
   }
 
-  /** All open replicas. */
   public List<Replica> all() {
     return List.copyOf(roles.replicas());
   }

@@ -80,7 +80,6 @@ final class StrayReplicas {
     return Optional.ofNullable(unfinishedMoves.remove(id));
   }
 
-  /** The replicas with unfinished moves. */
   Set<TopicIdPartition> unfinishedMoves() {
     return Set.copyOf(unfinishedMoves.keySet());
   }

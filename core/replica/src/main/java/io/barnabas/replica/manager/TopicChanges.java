@@ -37,7 +37,6 @@ final class TopicChanges {
     return !Objects.equals(before.configs().get(resource), now.configs().get(resource));
   }
 
-  /** Whether a partition has a replica on a node. */
   static boolean isOn(int nodeId, @Nullable TopicImage topic, int number) {
     PartitionImage partition = topic == null ? null : topic.partitions().get(number);
     return partition != null && partition.replicas().contains(nodeId);

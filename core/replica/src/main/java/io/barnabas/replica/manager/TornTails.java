@@ -34,7 +34,6 @@ final class TornTails {
   private static final Comparator<EpochEnd> BY_LENGTH =
       Comparator.comparingInt(EpochEnd::epoch).thenComparingLong(EpochEnd::endOffset);
 
-  /** The decision about a log. */
   enum Verdict {
     /** A broker has not answered yet. */
     OPEN,

@@ -24,7 +24,6 @@ public final class ReplicaThrottle {
     return applies && quota.isExceeded();
   }
 
-  /** Counts the bytes of copied records. */
   public void record(long bytes) {
     if (applies) {
       quota.record(bytes);

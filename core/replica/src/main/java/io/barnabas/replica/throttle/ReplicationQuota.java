@@ -28,12 +28,10 @@ public final class ReplicationQuota {
     bytes = new long[windows];
   }
 
-  /** Changes the rate. */
   void limit(long newBytesPerSecond) {
     bytesPerSecond = newBytesPerSecond;
   }
 
-  /** Counts copied bytes. */
   public void record(long count) {
     lock.lock();
     try {

@@ -17,7 +17,6 @@ public final class ReplicationQuotas {
     moving = new ReplicationQuota(clock, settings.windows(), settings.windowSeconds());
   }
 
-  /** Takes the rates in an image. */
   public void update(ClusterImage image) {
     ThrottleSettings.Rates rates = settings.rates().apply(image);
     sending.limit(rates.sending());

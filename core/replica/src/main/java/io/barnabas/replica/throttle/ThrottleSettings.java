@@ -23,11 +23,9 @@ public record ThrottleSettings(
    * @param moving between directories (replica.alter.log.dirs.io.max.bytes.per.second)
    */
   public record Rates(long sending, long fetching, long moving) {
-    /** No limits. */
     public static final Rates UNLIMITED = new Rates(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  /** No limits. */
   public static ThrottleSettings none() {
     return new ThrottleSettings(image -> Rates.UNLIMITED, 1, 1);
   }

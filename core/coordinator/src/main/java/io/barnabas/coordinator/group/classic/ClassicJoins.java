@@ -37,7 +37,6 @@ public final class ClassicJoins {
     this.rebalance = rebalance;
   }
 
-  /** One request under way. */
   private record Request(GroupCommand.Join command, long waiter) {
     JoinGroupRequestData data() {
       return command.request();

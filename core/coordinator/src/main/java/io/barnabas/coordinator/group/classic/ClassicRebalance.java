@@ -161,7 +161,6 @@ public final class ClassicRebalance {
     return group.isLeader(memberId) ? answer.setMembers(members(group)) : answer;
   }
 
-  /** The list of members for the leader, which assigns. */
   static List<JoinGroupResponseMember> members(ClassicGroup group) {
     List<JoinGroupResponseMember> members = new ArrayList<>();
     for (ClassicMember member : group.members().values()) {
@@ -174,7 +173,6 @@ public final class ClassicRebalance {
     return members;
   }
 
-  /** Takes a member out. */
   void remove(GroupStep step, ClassicGroup group, ClassicMember member) {
     step.refuseJoin(member, "", Errors.UNKNOWN_MEMBER_ID);
     step.refuseSync(member, Errors.UNKNOWN_MEMBER_ID);

@@ -25,10 +25,8 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param topics that it reads
  * @param owned its partitions
- * @param generation in which it got these partitions, if it says so
  */
-record ClassicSubscription(
-    Set<String> topics, List<TopicPartition> owned, Optional<Integer> generation) {
+record ClassicSubscription(Set<String> topics, List<TopicPartition> owned) {
   /** Reads the metadata of the first protocol; empty if that is not in the consumers' format. */
   static Optional<ClassicSubscription> of(List<Protocol> protocols) {
     if (protocols.isEmpty()) {
@@ -40,9 +38,7 @@ record ClassicSubscription(
               ByteBuffer.wrap(protocols.getFirst().metadata().array()));
       return Optional.of(
           new ClassicSubscription(
-              new TreeSet<>(read.topics()),
-              List.copyOf(read.ownedPartitions()),
-              read.generationId()));
+              new TreeSet<>(read.topics()), List.copyOf(read.ownedPartitions())));
     } catch (SchemaException | BufferUnderflowException e) {
       // The client uses a format of its own.
       return Optional.empty();

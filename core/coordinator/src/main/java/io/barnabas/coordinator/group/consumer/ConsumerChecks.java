@@ -78,7 +78,6 @@ final class ConsumerChecks {
     }
   }
 
-  /** The regular expression of a request, if it has one. */
   static Optional<String> regex(ConsumerGroupHeartbeatRequestData request) {
     return Optional.ofNullable(request.subscribedTopicRegex()).filter(text -> !text.isEmpty());
   }
@@ -109,7 +108,6 @@ final class ConsumerChecks {
             topic -> topic.partitions().stream().map(n -> new PartitionId(topic.topicId(), n)));
   }
 
-  /** Checks the epoch of a known member. */
   static void checkEpoch(ConsumerMember member, ConsumerGroupHeartbeatRequestData request) {
     int said = request.memberEpoch();
     if (said == EpochMember.JOINS || said == member.epoch()) {

@@ -56,7 +56,6 @@ public record ConsumerGroup(
     }
   }
 
-  /** A group that has never had members. */
   static ConsumerGroup empty(String id) {
     return new ConsumerGroup(id, Core.empty(0), 0, HashTreePMap.empty(), Optional.empty());
   }

@@ -29,7 +29,6 @@ public record ConsumerLimits(
     List<String> assignors,
     Migration migration,
     int regexRefreshIntervalMs) {
-  /** Copies the list. */
   public ConsumerLimits {
     assignors = List.copyOf(assignors);
   }

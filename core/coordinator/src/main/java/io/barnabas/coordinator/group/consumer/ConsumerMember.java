@@ -5,11 +5,7 @@ import io.barnabas.coordinator.group.epoch.CurrentAssignment;
 import io.barnabas.coordinator.group.epoch.EpochMember;
 import java.util.Optional;
 
-/**
- * A member of a consumer group: its metadata and its current assignment.
- *
- * @param ownedPartitions the partitions that the member is known to own
- */
+/** A member of a consumer group: its metadata and its current assignment. */
 public record ConsumerMember(
     String id,
     MemberMetadata metadata,
@@ -21,7 +17,6 @@ public record ConsumerMember(
     this(id, metadata, current, OwnedPartitions.NONE);
   }
 
-  /** A member with nothing but an id. */
   static ConsumerMember named(String id) {
     return new ConsumerMember(id, MemberMetadata.NONE, CurrentAssignment.none());
   }

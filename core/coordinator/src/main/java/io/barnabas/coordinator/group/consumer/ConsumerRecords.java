@@ -162,7 +162,6 @@ final class ConsumerRecords extends EpochRecords<ConsumerGroup, ConsumerMember, 
             .orElseGet(() -> group.regexes().minus(regex)));
   }
 
-  /** The records that delete a group. */
   List<CoordinatorRecord> tombstones(ConsumerGroup group) {
     List<CoordinatorRecord> records = new ArrayList<>();
     new TreeSet<>(group.regexes().keySet()).forEach(it -> records.add(regexGone(group.id(), it)));

@@ -11,7 +11,6 @@ import java.util.TreeSet;
  * The metadata that a member of a consumer group sends.
  *
  * @param instanceId the id of a static member
- * @param rackId its rack
  * @param clientHost as Kafka shows it: {@code /10.0.0.1}
  * @param topics that it names
  * @param regex for the names of further topics

@@ -25,7 +25,6 @@ public record CurrentAssignment<W>(
     State state,
     SortedMap<W, Integer> assigned,
     SortedMap<W, Integer> revoking) {
-  /** How far the member is. */
   public enum State {
     /** The member has its whole target. */
     STABLE,

@@ -9,10 +9,8 @@ import java.util.Optional;
  * @param <W> the unit of work
  */
 public interface EpochMember<M, W> {
-  /** The epoch with which a member joins. */
   int JOINS = 0;
 
-  /** The epoch with which a member leaves. */
   int LEAVES = -1;
 
   /** The epoch of a static member that has left for a while. */
@@ -23,7 +21,6 @@ public interface EpochMember<M, W> {
   /** The id of a static member. */
   Optional<String> instanceId();
 
-  /** How long the member may take to give up work. */
   int rebalanceTimeoutMs();
 
   CurrentAssignment<W> current();

@@ -72,7 +72,6 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
   /** A group that has never had members. */
   protected abstract G empty(String id);
 
-  /** A member with nothing but an id. */
   protected abstract M newcomer(String id);
 
   /** Writes the fields after the group's epoch. */
@@ -94,7 +93,6 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
   /** Replays the record that only this type has. The key is read up to the group's id. */
   protected abstract G replayOwn(G group, FieldReader key, Optional<ByteBuffer> value);
 
-  /** The group of this type with this id. */
   public Optional<G> find(GroupsState state, String id) {
     return state.group(id, groupType);
   }
@@ -138,7 +136,6 @@ public abstract class EpochRecords<G extends EpochGroup<G, M, W>, M extends Epoc
         });
   }
 
-  /** The records that delete a member. */
   List<CoordinatorRecord> tombstones(String group, String member) {
     return Stream.of(keys.current(), keys.target(), keys.member())
         .map(type -> tombstone(type, group, member))

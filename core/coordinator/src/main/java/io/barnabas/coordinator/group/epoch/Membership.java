@@ -82,7 +82,6 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
 
   // --- targets
 
-  /** Stores the next epoch. */
   protected G beginEpoch(GroupStep step, G before) {
     G group = before.inEpoch(before.epoch() + 1);
     return step.write(group, records.epoch(group));

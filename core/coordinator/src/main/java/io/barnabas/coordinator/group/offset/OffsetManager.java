@@ -50,11 +50,7 @@ public final class OffsetManager {
 
   // --- committing
 
-  /**
-   * Keeps offsets.
-   *
-   * @param image of the cluster
-   */
+  /** Keeps offsets. */
   public void commit(GroupStep step, GroupCommand.Commit command, ClusterImage image, long waiter) {
     OffsetCommitRequestData request = command.request();
     Function<TopicIdPartition, Errors> refusal = checkMember(step, command);

@@ -61,10 +61,8 @@ public record ClassicGroup(
     Optional<Gathering> gathering,
     long stateSinceMs)
     implements Group {
-  /** The type of classic groups in requests and responses. */
   static final String TYPE = "classic";
 
-  /** The states, with the protocol's names. */
   public enum State {
     EMPTY("Empty"),
     PREPARING("PreparingRebalance"),
@@ -92,7 +90,6 @@ public record ClassicGroup(
    */
   public record Gathering(int delayMs, int leftMs, boolean hasNewcomers) {}
 
-  /** A group without members. */
   public static ClassicGroup empty(String id) {
     return new ClassicGroup(
         id,
@@ -307,7 +304,6 @@ public record ClassicGroup(
     return awaiting(pendingJoin, pendingSync, changed);
   }
 
-  /** The next generation of the same members. */
   public ClassicGroup nextGeneration(long nowMs) {
     boolean isEmpty = members.isEmpty();
     return new ClassicGroup(
@@ -361,7 +357,6 @@ public record ClassicGroup(
         stateSinceMs);
   }
 
-  /** The group with one of its members changed. */
   public ClassicGroup with(ClassicMember changed) {
     return withMembers(members.plus(changed.id(), changed), leader, protocolType);
   }
@@ -419,7 +414,6 @@ public record ClassicGroup(
         stateSinceMs);
   }
 
-  /** A member's metadata for the chosen protocol. */
   public Bytes metadataOf(ClassicMember member) {
     return protocol.map(member::metadata).orElse(Bytes.EMPTY);
   }

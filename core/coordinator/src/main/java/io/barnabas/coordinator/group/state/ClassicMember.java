@@ -28,13 +28,11 @@ public record ClassicMember(
     boolean isNew,
     long joinWaiter,
     long syncWaiter) {
-  /** No command waits. */
   public static final long NO_WAITER = -1;
 
   /** The memory that a small object of a member takes beside its text. */
   private static final int OBJECT_BYTES = 64;
 
-  /** A protocol that a member supports, with the member's metadata for it. */
   public record Protocol(String name, Bytes metadata) {
     /** About how much memory the protocols take. */
     public static long bytes(List<Protocol> protocols) {
@@ -58,10 +56,6 @@ public record ClassicMember(
 
   public boolean awaitsSync() {
     return syncWaiter != NO_WAITER;
-  }
-
-  boolean supports(String protocol) {
-    return protocols.stream().anyMatch(each -> each.name().equals(protocol));
   }
 
   /** The member's metadata for a protocol; empty if it does not support the protocol. */
@@ -122,7 +116,6 @@ public record ClassicMember(
         NO_WAITER);
   }
 
-  /** The fields of a request to join. */
   public record Newcomer(
       String id,
       Optional<String> instanceId,
@@ -135,7 +128,6 @@ public record ClassicMember(
       protocols = List.copyOf(protocols);
     }
 
-    /** The newcomer as a member. */
     public ClassicMember member() {
       return new ClassicMember(
           id,

@@ -57,7 +57,6 @@ public final class ClassicRecords {
     return new CoordinatorRecord(new RecordKey.OfGroup(group).encode(), Optional.empty());
   }
 
-  /** Reads a record's value. */
   public static ClassicGroup decode(String id, Bytes value) {
     ByteBuffer bytes = ByteBuffer.wrap(value.array());
     int version = bytes.getShort();

@@ -21,7 +21,6 @@ public record CommittedOffset(
     OptionalLong expiresMs,
     Uuid topicId) {
 
-  /** The same offset, for the topic with this id. */
   public CommittedOffset of(Uuid topic) {
     return new CommittedOffset(offset, leaderEpoch, metadata, committedMs, expiresMs, topic);
   }

@@ -29,11 +29,9 @@ public record CommittedOffsets(
   /** The entries and maps for a group's offsets of one topic, without their keys. */
   private static final int TOPIC_BYTES = 600;
 
-  /** No offsets. */
   static final CommittedOffsets NONE =
       new CommittedOffsets(HashTreePMap.empty(), HashTreePMap.empty(), 0);
 
-  /** The groups that have committed offsets. */
   Set<String> groups() {
     return byGroup.keySet();
   }
@@ -48,17 +46,14 @@ public record CommittedOffsets(
     return Objects.requireNonNullElse(of(group).get(topic), HashTreePMap.empty());
   }
 
-  /** A group's offset for a partition. */
   public Optional<CommittedOffset> find(String group, TopicPartition partition) {
     return Optional.ofNullable(of(group, partition.topic()).get(partition.partition()));
   }
 
-  /** The topics that offsets were committed for. */
   public Set<NamedTopic> topics() {
     return counts.keySet();
   }
 
-  /** The groups that have offsets for exactly this topic. */
   public Set<String> groupsOf(NamedTopic topic) {
     PMap<String, Integer> found = counts.get(topic);
     return found == null ? Set.of() : found.keySet();

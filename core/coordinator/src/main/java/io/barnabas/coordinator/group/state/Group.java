@@ -14,19 +14,15 @@ import org.apache.kafka.common.protocol.Errors;
  * listings know groups only through this interface.
  */
 public interface Group {
-  /** The name by which clients know the group. */
   String id();
 
-  /** The group's type, as the protocol names it. */
   String type();
 
-  /** The group's state, as the protocol names it. */
   String stateText();
 
   /** The members' protocol type; empty if the group has never had members. */
   String purpose();
 
-  /** The members, by id. */
   Map<String, ?> members();
 
   /** Whether the group has no members. Then it may be deleted, or change its type. */
@@ -44,6 +40,5 @@ public interface Group {
   /** An upper estimate of the heap that the group's content takes. */
   long heapBytes();
 
-  /** The records that delete the group. */
   List<CoordinatorRecord> tombstones();
 }

@@ -24,7 +24,6 @@ public sealed interface GroupCommand {
   /**
    * Joins a group; answered with a JoinGroupResponseData when all have joined.
    *
-   * @param client the sender of the request
    * @param needsKnownId whether a newcomer has to come back with the id that it is given
    * @param takesAssignmentAsItIs whether the client knows that a leader need not assign anew
    * @param uniquePart of the id of a newcomer
@@ -44,7 +43,6 @@ public sealed interface GroupCommand {
    * ConsumerGroupHeartbeatResponseData.
    *
    * @param version of the request
-   * @param client the sender of the request
    * @param uniquePart the id of a newcomer that brings none
    * @param image of the cluster, with the topics that consumers read
    * @param matches the topics that its regular expression matches there, if they were searched
@@ -65,7 +63,6 @@ public sealed interface GroupCommand {
    *
    * @param request has passed {@link StreamsChecks#check}
    * @param topology that of the request, if it has one
-   * @param client the sender of the request
    */
   record StreamsHeartbeat(
       StreamsGroupHeartbeatRequestData request, Optional<Topology> topology, Client client)

@@ -60,7 +60,6 @@ public final class GroupStep {
     state = state.with(group);
   }
 
-  /** Stores a group in the log. */
   public void store(ClassicGroup group) {
     state = state.with(group);
     add(ClassicRecords.of(group));

@@ -17,7 +17,6 @@ import org.pcollections.PSet;
  * All groups of a partition. Immutable, and cheap to change.
  *
  * @param groups the groups that have or had members
- * @param offsets the committed offsets
  * @param pending the offsets of open transactions
  * @param deleted the topics whose offsets are still to be forgotten; not in the records
  * @param heldNames the names of deleted topics that consumers have not given up, by id; not in the
@@ -29,7 +28,6 @@ public record GroupsState(
     PendingOffsets pending,
     PSet<NamedTopic> deleted,
     PMap<Uuid, String> heldNames) {
-  /** No groups. */
   public static final GroupsState EMPTY =
       new GroupsState(
           HashTreePMap.empty(),
@@ -57,7 +55,6 @@ public record GroupsState(
     return Optional.ofNullable(groups.get(id)).filter(type::isInstance).map(type::cast);
   }
 
-  /** The ids of all groups. */
   public Set<String> ids() {
     Set<String> ids = new HashSet<>(groups.keySet());
     ids.addAll(offsets.groups());

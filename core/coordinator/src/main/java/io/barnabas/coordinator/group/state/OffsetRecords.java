@@ -58,7 +58,6 @@ public final class OffsetRecords {
     return offset.expiresMs().isEmpty() || fitsVersion1 ? 0 : FIRST_WITH_EXPIRY_TAG;
   }
 
-  /** Whether the record of an offset has room for the topic's id. */
   public static boolean hasTopicId(CommittedOffset offset, short release) {
     return release >= FIRST_WITH_EXPIRY_TAG || offset.expiresMs().isEmpty();
   }
@@ -95,7 +94,6 @@ public final class OffsetRecords {
         new RecordKey.OfOffset(group, partition).encode(), Optional.empty());
   }
 
-  /** Reads a record's value. */
   public static CommittedOffset decode(Bytes value) {
     ByteBuffer bytes = ByteBuffer.wrap(value.array());
     int version = bytes.getShort();

@@ -37,7 +37,6 @@ public record PendingOffsets(
   static final PendingOffsets NONE =
       new PendingOffsets(HashTreePMap.empty(), HashTreePMap.empty(), 0, 0);
 
-  /** A group and a partition, for which offsets are committed. */
   public record Place(String group, TopicPartition partition) {}
 
   /**
@@ -47,10 +46,6 @@ public record PendingOffsets(
    * @param offset empty once a later record has one for the same partition
    */
   record Pending(long number, Optional<CommittedOffset> offset) {}
-
-  public boolean isEmpty() {
-    return byProducer.isEmpty();
-  }
 
   /** The groups that have such offsets. */
   Set<String> groups() {

@@ -14,7 +14,6 @@ public sealed interface RecordKey {
   int OFFSET_TYPE = 1;
   int GROUP_TYPE = 2;
 
-  /** A committed offset. */
   record OfOffset(String group, TopicPartition partition) implements RecordKey {
     @Override
     public Bytes encode() {
@@ -27,7 +26,6 @@ public sealed interface RecordKey {
     }
   }
 
-  /** A group of the classic protocol. */
   record OfGroup(String group) implements RecordKey {
     @Override
     public Bytes encode() {
@@ -49,10 +47,8 @@ public sealed interface RecordKey {
     }
   }
 
-  /** The key's bytes. */
   Bytes encode();
 
-  /** The key that has these bytes. */
   static RecordKey decode(Bytes key) {
     ByteBuffer bytes = ByteBuffer.wrap(key.array());
     int type = bytes.getShort();

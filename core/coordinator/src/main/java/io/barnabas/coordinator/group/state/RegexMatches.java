@@ -18,7 +18,6 @@ public record RegexMatches(String regex, Set<String> topics) {
   /** The name that error messages have for the regular expression of a request. */
   public static final String FIELD = "SubscribedTopicRegex";
 
-  /** Copies the names. */
   public RegexMatches {
     topics = Set.copyOf(topics);
   }

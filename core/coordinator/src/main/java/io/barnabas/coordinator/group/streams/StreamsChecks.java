@@ -27,7 +27,6 @@ public final class StreamsChecks {
   /** Records and answers repeat these ids. Kafka Streams begins topic names with the group's. */
   public static final int MAX_ID_CHARACTERS = 500;
 
-  /** For the tags of one member. */
   static final int MAX_TAGS = 100;
 
   private StreamsChecks() {}

@@ -88,7 +88,6 @@ public record StreamsGroup(
     }
   }
 
-  /** A group that has never had members. */
   static StreamsGroup empty(String id) {
     return new StreamsGroup(
         id, Core.empty(FIRST_EPOCH), Optional.empty(), new Work(0, false), 0, Passing.NONE);

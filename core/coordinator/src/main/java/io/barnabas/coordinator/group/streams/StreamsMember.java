@@ -45,7 +45,6 @@ record StreamsMember(String id, Metadata metadata, CurrentAssignment<Task> curre
     }
   }
 
-  /** A member with nothing but an id. */
   static StreamsMember named(String id) {
     return new StreamsMember(id, Metadata.NONE, CurrentAssignment.none());
   }

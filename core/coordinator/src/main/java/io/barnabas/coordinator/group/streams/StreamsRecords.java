@@ -151,7 +151,6 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
     return tasks;
   }
 
-  /** A group's topology. The record has the same fields as the request. */
   static CoordinatorRecord topology(String group, StreamsGroupHeartbeatRequestData.Topology sent) {
     Bytes value = Bytes.of(MessageUtil.toVersionPrefixedBytes(VERSION, sent));
     return new CoordinatorRecord(key(KEYS.own(), group), Optional.of(value));
@@ -177,7 +176,6 @@ final class StreamsRecords extends EpochRecords<StreamsGroup, StreamsMember, Tas
     }
   }
 
-  /** The records that delete a group. */
   List<CoordinatorRecord> tombstones(StreamsGroup group) {
     Set<String> members = new TreeSet<>(group.members().keySet());
     members.addAll(group.core().targets().keySet());

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The outcome of a heartbeat of a streams group.
  *
- * @param response for the member
  * @param toCreate the topics that the group waits for. They are created with its permissions
  */
 public record StreamsResult(

@@ -372,7 +372,7 @@ class PendingOffsetsTest {
                 machine.ended(state, new Producer(producerId, (short) 0), commits);
           };
     }
-    assertThat(state.pending().isEmpty()).isTrue();
+    assertThat(state.pending().byProducer()).isEmpty();
     Map<TopicPartition, Long> offsets = new HashMap<>();
     for (TopicPartition partition : List.of(T0, T1)) {
       state.offsets().find(GROUP, partition).ifPresent(o -> offsets.put(partition, o.offset()));

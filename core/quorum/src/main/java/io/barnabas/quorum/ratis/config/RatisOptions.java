@@ -44,7 +44,6 @@ public record RatisOptions(
     ExistingData heritage,
     Roles roles,
     Optional<RatisStreams> streams) {
-  /** Options of a node that brings nothing along. */
   public RatisOptions(
       Path directory,
       int nodeId,
@@ -111,7 +110,6 @@ public record RatisOptions(
         otherStreams);
   }
 
-  /** Checks and copies the voters. */
   public RatisOptions {
     voters = List.copyOf(voters);
     if (voters.isEmpty() || voters.size() > io.barnabas.quorum.Quorum.MAX_VOTERS) {
@@ -161,7 +159,6 @@ public record RatisOptions(
     }
   }
 
-  /** This node as a member. */
   public QuorumMember self() {
     return new QuorumMember(nodeId, directoryId, host, port);
   }

@@ -15,7 +15,6 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.security.TlsConf;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
@@ -91,7 +90,6 @@ public final class RatisSettings {
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms,2000000000");
   }
 
-  /** The longest entry that Ratis writes. */
   public static int entryBytes(RatisTuning tuning) {
     return tuning.maxEntryBytes() + ENTRY_OVERHEAD_BYTES;
   }
@@ -184,12 +182,6 @@ public final class RatisSettings {
     GrpcTlsConfig.Builder builder =
         GrpcTlsConfig.newBuilder().setMutualTls(true).setSslProvider(SslProvider.JDK);
     return switch (tls) {
-      case RatisTls.PemFiles pem ->
-          builder
-              .setKeyCertificates(new TlsConf.CertificatesConf(pem.certificates().toFile()))
-              .setPrivateKey(new TlsConf.PrivateKeyConf(pem.privateKey().toFile()))
-              .setTrustCertificates(new TlsConf.CertificatesConf(pem.trusted().toFile()))
-              .build();
       case RatisTls.Managers managers ->
           builder.setKeyManager(managers.keys()).setTrustManager(managers.trusted()).build();
       case RatisTls.BesidePlainText both -> tlsConfig(both.keys());

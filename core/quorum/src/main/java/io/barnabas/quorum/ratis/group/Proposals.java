@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * lost sight of may still be committed by the next leader. Safe for use by any thread.
  */
 public final class Proposals {
-  /** One entry on its way. */
   static final class Proposal {
     private final long callId;
     private final long expectedIndex;
@@ -31,10 +30,6 @@ public final class Proposals {
 
     long callId() {
       return callId;
-    }
-
-    long expectedIndex() {
-      return expectedIndex;
     }
 
     CompletableFuture<Boolean> outcome() {

@@ -241,7 +241,6 @@ final class QuorumStateMachine extends BaseStateMachine {
     return data.substring(0, Long.BYTES).asReadOnlyByteBuffer().getLong();
   }
 
-  /** The entry itself. */
   static byte[] entry(ByteString data) {
     return data.substring(Long.BYTES).toByteArray();
   }

@@ -112,7 +112,6 @@ public final class RaftNode {
     return new RaftNode(options, self, properties, server, gate);
   }
 
-  /** The message of the deepest cause that has one. */
   private static String rootMessage(Throwable failure) {
     String message = failure.toString();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -335,7 +334,6 @@ public final class RaftNode {
     return current != null && current.getInfo().getCurrentRole() != RaftPeerRole.LISTENER;
   }
 
-  /** The members, as far as this node knows. */
   public @Nullable RaftConfiguration configuration() {
     RaftServer.Division current = division;
     return current == null ? null : current.getRaftConf();

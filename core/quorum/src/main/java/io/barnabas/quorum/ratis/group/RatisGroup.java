@@ -464,13 +464,7 @@ public final class RatisGroup implements QuorumStateMachine.Events {
 
   /** Waits a little for what was proposed, then hands over. */
   public void stop() {
-    monitor.lock();
-    try {
-      stopping = true;
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> stopping = true);
     calls.finish();
     long deadlineNanos = world.clock().nanoTime() + SETTLE_NANOS;
     while (reporter.told().active()

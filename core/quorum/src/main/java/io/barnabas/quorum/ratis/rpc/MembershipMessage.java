@@ -21,7 +21,6 @@ public sealed interface MembershipMessage {
   /** No answer names more members. */
   int MAX_MEMBERS = 10_000;
 
-  /** What is asked. */
   enum Kind {
     /** Asks for the node's cluster, role and log. */
     GREET,
@@ -55,7 +54,6 @@ public sealed interface MembershipMessage {
       this(kind, clusterId, member, vote, clusterId.map(Generation::first), false);
     }
 
-    /** One of a node that belongs to a cluster. */
     public static Question of(Kind kind, ClusterFile cluster, QuorumMember member) {
       return new Question(
           kind,
@@ -81,7 +79,6 @@ public sealed interface MembershipMessage {
    * The answer to any question.
    *
    * @param clusterId empty if the node belongs to no cluster yet
-   * @param leads whether it leads
    * @param logEnd of its Raft log
    * @param refusal why it did not do what it was asked, or why no new cluster may begin with it;
    *     else empty
@@ -97,7 +94,6 @@ public sealed interface MembershipMessage {
       String refusal,
       Optional<MembershipStatus> standing)
       implements MembershipMessage {
-    /** Copies the lists. */
     public Answer {
       voters = List.copyOf(voters);
       listeners = List.copyOf(listeners);
@@ -119,7 +115,6 @@ public sealed interface MembershipMessage {
     }
   }
 
-  /** As bytes. */
   static byte[] encode(MembershipMessage message) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -159,7 +154,6 @@ public sealed interface MembershipMessage {
     return bytes.toByteArray();
   }
 
-  /** Reads what {@link #encode} wrote. */
   static Question question(byte[] bytes) throws IOException {
     DataInputStream in = open(bytes);
     String kind = in.readUTF();
@@ -183,7 +177,6 @@ public sealed interface MembershipMessage {
     }
   }
 
-  /** Reads what {@link #encode} wrote. */
   static Answer answer(byte[] bytes) throws IOException {
     DataInputStream in = open(bytes);
     Optional<UUID> clusterId = readId(in);

@@ -303,7 +303,6 @@ public final class MembershipRpc implements Closeable {
     void ended(boolean wasOpen);
   }
 
-  /** Watches a node. */
   public Watch watch(String host, int port, WatchEnd end) {
     ClientCall<byte[], byte[]> call;
     try {

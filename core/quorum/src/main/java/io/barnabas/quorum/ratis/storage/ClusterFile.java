@@ -64,7 +64,6 @@ public record ClusterFile(
     invited = List.copyOf(invited);
   }
 
-  /** Of a cluster as it was founded first. */
   public ClusterFile(UUID clusterId, QuorumMember self, List<QuorumMember> voters, boolean begun) {
     this(clusterId, self, voters, begun, Generation.first(clusterId), 0, List.of(), false);
   }
@@ -218,7 +217,6 @@ public record ClusterFile(
     return "place-" + place;
   }
 
-  /** The directory of Ratis's own. */
   public Path raftDirectory(Path directory) {
     return storage(directory).resolve(generation.group().toString());
   }

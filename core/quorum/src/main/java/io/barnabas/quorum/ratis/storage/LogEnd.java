@@ -20,7 +20,6 @@ public record LogEnd(long term, long index) implements Comparable<LogEnd> {
   private static final Comparator<LogEnd> ORDER =
       Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::index);
 
-  /** As it is now. */
   public static LogEnd of(RaftServer.@Nullable Division division) {
     if (division == null) {
       return NONE;

@@ -106,7 +106,6 @@ public final class LeadershipCheck {
     return question.confirmed.whenComplete((none, failure) -> timer.cancel());
   }
 
-  /** A follower has answered. */
   void answered(LogAppender sender, AppendEntriesReplyProto answer) {
     synchronized (this) {
       RaftPeerId follower = sender.getFollowerId();

@@ -26,7 +26,6 @@ public final class OfferedEntries {
     this.clock = clock;
   }
 
-  /** Entries have come. */
   synchronized void offer() {
     long nowNanos = clock.nanoTime();
     if (!offered || nowNanos - lastNanos > PAUSE_NANOS) {

@@ -108,7 +108,6 @@ public final class RaftRequestAdmission {
     }
   }
 
-  /** The entries that came with requests. */
   public OfferedEntries entries() {
     return entries;
   }
@@ -125,32 +124,17 @@ public final class RaftRequestAdmission {
 
   /** For how long Raft has been taking the oldest request that it takes; 0 if there is none. */
   public long busyNanos() {
-    monitor.lock();
-    try {
-      return taking.isEmpty() ? 0 : world.clock().nanoTime() - taking.iterator().next().beganNanos;
-    } finally {
-      monitor.unlock();
-    }
+    return monitor.locked(
+        () ->
+            taking.isEmpty() ? 0 : world.clock().nanoTime() - taking.iterator().next().beganNanos);
   }
 
-  /** A call has begun. */
   void began(Call call) {
-    monitor.lock();
-    try {
-      calls.add(call);
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(() -> calls.add(call));
   }
 
-  /** A call has ended. */
   void ended(Call call) {
-    monitor.lock();
-    try {
-      calls.remove(call);
-    } finally {
-      monitor.unlock();
-    }
+    monitor.runLocked(() -> calls.remove(call));
   }
 
   /** From now on nothing passes. Cuts all calls if a request hangs. */
@@ -196,12 +180,6 @@ public final class RaftRequestAdmission {
   }
 
   private void taken(Request request) {
-    monitor.lock();
-    try {
-      taking.remove(request);
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
+    monitor.update(() -> taking.remove(request));
   }
 }

@@ -1,6 +1,5 @@
 package io.barnabas.quorum.ratis.transport;
 
-import java.nio.file.Path;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
@@ -10,15 +9,6 @@ public sealed interface RatisTls {
   default boolean connectsWithTls() {
     return true;
   }
-
-  /**
-   * PEM files.
-   *
-   * @param certificates this node's, with those that signed it
-   * @param privateKey PKCS#8, not encrypted
-   * @param trusted the certificates that must have signed those of other nodes
-   */
-  record PemFiles(Path certificates, Path privateKey, Path trusted) implements RatisTls {}
 
   /** What was loaded from a key store and a trust store. */
   record Managers(KeyManager keys, TrustManager trusted) implements RatisTls {}

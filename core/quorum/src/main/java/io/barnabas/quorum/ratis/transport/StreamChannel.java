@@ -46,7 +46,6 @@ final class StreamChannel extends AbstractChannel {
   private boolean reading;
   private boolean writing;
 
-  /** Opens the connection of a channel. */
   interface Dial {
     Connection open() throws IOException;
   }
