@@ -16,7 +16,7 @@
           <groupId>org.apache.kafka</groupId>
           <artifactId>connect-runtime</artifactId>
         </exclusion>
-        <!-- It needs Java's windows, which the runtime does not have. -->
+        <!-- It needs Java's GUI libraries, which the runtime does not have. -->
         <exclusion>
           <groupId>org.apache.logging.log4j</groupId>
           <artifactId>log4j-core</artifactId>

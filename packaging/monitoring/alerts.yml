@@ -7,8 +7,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The node at {{ $labels.instance }} does not answer.
-          do: Start the node again. If its process runs, read its log output.
+          summary: The node at {{ $labels.instance }} does not respond.
+          do: Restart the node. If its process is running, read its log output.
       - alert: BarnabasNodeDoesNotServe
         expr: kafka_server_kafkaserver_brokerstate{job="barnabas"} != 3
         for: 10m
@@ -28,47 +28,47 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Clients cannot use {{ $value }} partitions.
+          summary: "{{ $value }} partitions are offline: they have no leader."
           do: Start the nodes that are down. 'barnabas topics list' shows the topics of these partitions.
       - alert: BarnabasUncleanElection
         expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total{job="barnabas"}[10m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: A partition has a leader that may lack acknowledged records.
-          do: Read the log output of the active controller. Have producers of the named partitions send again what was lost.
+          summary: An unclean leader election may have lost acknowledged records.
+          do: Read the log output of the active controller. Have the producers of the partitions that it names resend the lost records.
       - alert: BarnabasWritesRefused
         expr: kafka_server_replicamanager_underminisrpartitioncount{job="barnabas"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partitions at {{ $labels.instance }} refuse producers with acks=all."
-          do: Start the nodes that are down. If all run, wait until their replicas have caught up.
+          summary: "{{ $value }} partitions at {{ $labels.instance }} are below min.insync.replicas, and reject writes with acks=all."
+          do: Start the nodes that are down. If all nodes are running, wait until their replicas rejoin the ISR.
       - alert: BarnabasUnderReplicated
         expr: kafka_server_replicamanager_underreplicatedpartitions{job="barnabas"} > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} partitions at {{ $labels.instance }} lack an in-sync replica."
-          do: Run 'barnabas cluster status'. Start the nodes that are away. Stop no other node until all replicas are in sync.
+          summary: "{{ $value }} partitions at {{ $labels.instance }} are under-replicated."
+          do: Run 'barnabas cluster status'. Start the nodes that are down. Stop no other node until all replicas are in the ISR.
       - alert: BarnabasBrokerAway
         expr: sum(kafka_controller_kafkacontroller_fencedbrokercount{job="barnabas"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} brokers are away."
-          do: Start them again. 'barnabas cluster remove-broker' removes one that is gone for good.
+          summary: "{{ $value }} brokers are fenced."
+          do: Restart them. 'barnabas cluster remove-broker' removes a broker that is permanently lost.
       - alert: BarnabasDataDirectoryFailed
         expr: kafka_log_logmanager_offlinelogdirectorycount{job="barnabas"} > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} data directories at {{ $labels.instance }} have failed."
-          do: Replace the disk, and start the node with an empty directory in its place. The replicas are copied anew.
+          do: Replace the disk, and start the node with an empty directory in its place. The node copies its replicas from their leaders.
       - alert: BarnabasDiskHangs
         expr: max_over_time(barnabas_log_directory_unanswered_seconds{job="barnabas"}[5m]) > 1.5
         labels: {severity: warning}
         annotations:
-          summary: The disk of {{ $labels.directory }} at {{ $labels.instance }} did not answer for {{ $value }} s.
-          do: Check the disk and what else uses it. The node leaves its partitions to other brokers meanwhile.
+          summary: The disk of {{ $labels.directory }} at {{ $labels.instance }} was hung for {{ $value }} s.
+          do: Check the disk and the other processes that use it. Meanwhile other brokers lead the node's partitions where they can.
       - alert: BarnabasDiskFills
         expr: |
           barnabas_log_directory_free_bytes{job="barnabas"} / barnabas_log_directory_size_bytes < 0.15
@@ -85,19 +85,19 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The group {{ $labels.consumergroup | printf "%q" }} has {{ $value }} unread records in {{ $labels.topic }}, and more and more.
+          summary: The group {{ $labels.consumergroup | printf "%q" }} has a lag of {{ $value }} records in {{ $labels.topic }}, and the lag is growing.
           do: Run 'barnabas groups describe GROUP' for this group. Add members, or find out why they are slow.
       - alert: BarnabasManyOpenFiles
         expr: process_open_fds{job="barnabas"} / process_max_fds > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The node at {{ $labels.instance }} has most of its files and connections open.
-          do: Raise the limit of open files of the process, and start the node again.
+          summary: The node at {{ $labels.instance }} uses more than 80 % of its file descriptors.
+          do: Raise the process's limit of open files, and restart the node.
       - alert: BarnabasBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job="barnabas"} < 0.1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The node at {{ $labels.instance }} uses nearly all of its processors.
+          summary: The node at {{ $labels.instance }} uses more than 90 % of its CPU.
           do: Run 'barnabas cluster balance'. If all nodes are busy, add one.

@@ -25,7 +25,7 @@ scram_user() {
   done <<<"${BASH_REMATCH[2]},"
   [ -n "$name" ] && [ -n "$password" ] || fail_scram
   [[ $name != *[=\;]* && $password != *\;* ]] ||
-    fail "--add-scram takes no name with = or ; and no password with ; here. Create this user when the cluster runs."
+    fail "--add-scram does not support = or ; in a name, or ; in a password. Create this user once the cluster is running."
   # With the last semicolon, blanks at the end of the password are part of it.
   printf ';%s=%s;' "$name" "$password"
 }
