@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Only the real world reaches outside; everyone else goes through {@code World}. */
 class BannedCallsTest {
-  private static final String REAL_WORLD = "io.barnabas.world.real.";
+  private static final String REAL_WORLD = "io.barnabas.world.real.Real";
 
   @Test
   void onlyTheRealWorldReachesOutside() throws IOException {
