@@ -321,8 +321,8 @@ class AuditorsTest {
                 List.of(new AclCreationResult().setErrorCode(REFUSED), new AclCreationResult()));
     assertThat(told(request, answer))
         .containsExactly(
-            "could not create the rule ALLOW User:bob READ TOPIC a (INVALID_REQUEST)",
-            "created the rule ALLOW User:bob READ PREFIXED TOPIC a from 10.0.0.7");
+            "could not create the ACL ALLOW User:bob READ TOPIC a (INVALID_REQUEST)",
+            "created the ACL ALLOW User:bob READ PREFIXED TOPIC a from 10.0.0.7");
   }
 
   private static List<Change> deletedRecords(Errors error, String... topics) {

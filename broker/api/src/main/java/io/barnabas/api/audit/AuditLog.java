@@ -71,7 +71,7 @@ public final class AuditLog {
             client,
             api,
             change.deed().name(),
-            change.what(),
+            change.what().replaceFirst("^ACL ", "rule "), // Programs expect the released name.
             done ? AuditRecord.DONE : change.error().name(),
             // The detail begins with what joins it to the line.
             change.detail().replaceFirst("^:? *", "").strip());

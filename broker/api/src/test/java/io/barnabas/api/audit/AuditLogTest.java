@@ -1,5 +1,6 @@
 package io.barnabas.api.audit;
 
+import static org.apache.kafka.common.protocol.ApiKeys.CREATE_ACLS;
 import static org.apache.kafka.common.protocol.ApiKeys.CREATE_TOPICS;
 import static org.apache.kafka.common.protocol.ApiKeys.DELETE_RECORDS;
 import static org.apache.kafka.common.protocol.ApiKeys.RENEW_DELEGATION_TOKEN;
@@ -57,6 +58,23 @@ class AuditLogTest {
           assertThat(log.line(ALICE, CREATE_TOPICS, many).orElseThrow())
               .startsWith("User:alice at 127.0.0.1 created the topic b, could not create");
         });
+  }
+
+  @Test
+  void theAuditTopicNamesAnAclAsReleasedVersionsDo() {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    RunEnd end =
+        world.run(
+            () -> {
+              AuditTrail trail = new AuditTrail(world, 1, true);
+              Change change =
+                  new Change(
+                      Change.Deed.CREATE, "ACL ALLOW User:bob READ TOPIC a", "", Errors.NONE);
+              new AuditLog(world.clock(), trail).answered(ALICE, CREATE_ACLS, List.of(change));
+              assertThat(trail.next().getFirst().json())
+                  .contains("\"resource\":\"rule ALLOW User:bob READ TOPIC a\"");
+            });
+    assertThat(end).isEqualTo(RunEnd.FINISHED);
   }
 
   @Test

@@ -101,8 +101,8 @@ final class RefusalLog {
       return "requests between nodes need a super user";
     }
     return verdict.reason() == Reason.RULE
-        ? "the rule %s denies it".formatted(verdict.rule().orElseThrow().entry())
-        : "no rule allows it";
+        ? "the ACL %s denies it".formatted(verdict.rule().orElseThrow().entry())
+        : "no ACL allows it";
   }
 
   /** A node without this operation cannot take part in the cluster. */

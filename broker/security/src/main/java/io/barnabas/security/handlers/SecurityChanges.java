@@ -38,7 +38,7 @@ final class SecurityChanges implements Auditor {
         List<AclCreation> asked = ((CreateAclsRequestData) request).creations();
         yield IntStream.range(0, Math.min(it.results().size(), asked.size()))
             .mapToObj(
-                i -> new Change(Deed.CREATE, rule(asked.get(i)), it.results().get(i).errorCode()));
+                i -> new Change(Deed.CREATE, acl(asked.get(i)), it.results().get(i).errorCode()));
       }
       case DeleteAclsResponseData it -> {
         List<DeleteAclsFilter> asked = ((DeleteAclsRequestData) request).filters();
@@ -67,24 +67,24 @@ final class SecurityChanges implements Auditor {
   private static Stream<Change> deleted(DeleteAclsFilter filter, DeleteAclsFilterResult result) {
     return result.errorCode() == 0
         ? result.matchingAcls().stream()
-            .map(each -> new Change(Deed.DELETE, rule(each), each.errorCode()))
-        : Stream.of(new Change(Deed.DELETE, rule(filter), result.errorCode()));
+            .map(each -> new Change(Deed.DELETE, acl(each), each.errorCode()))
+        : Stream.of(new Change(Deed.DELETE, acl(filter), result.errorCode()));
   }
 
-  private static String rule(AclCreation rule) {
-    return rule(
-        new Acls.Pattern(rule.resourceType(), rule.resourceName(), rule.resourcePatternType()),
-        new Acls.Entry(rule.principal(), rule.host(), rule.operation(), rule.permissionType()));
+  private static String acl(AclCreation acl) {
+    return acl(
+        new Acls.Pattern(acl.resourceType(), acl.resourceName(), acl.resourcePatternType()),
+        new Acls.Entry(acl.principal(), acl.host(), acl.operation(), acl.permissionType()));
   }
 
-  private static String rule(DeleteAclsMatchingAcl rule) {
-    return rule(
-        new Acls.Pattern(rule.resourceType(), rule.resourceName(), rule.patternType()),
-        new Acls.Entry(rule.principal(), rule.host(), rule.operation(), rule.permissionType()));
+  private static String acl(DeleteAclsMatchingAcl acl) {
+    return acl(
+        new Acls.Pattern(acl.resourceType(), acl.resourceName(), acl.patternType()),
+        new Acls.Entry(acl.principal(), acl.host(), acl.operation(), acl.permissionType()));
   }
 
-  private static String rule(DeleteAclsFilter filter) {
-    return rule(
+  private static String acl(DeleteAclsFilter filter) {
+    return acl(
         new Acls.Pattern(
             filter.resourceTypeFilter(), filter.resourceNameFilter(), filter.patternTypeFilter()),
         new Acls.Entry(
@@ -94,10 +94,10 @@ final class SecurityChanges implements Auditor {
             filter.permissionType()));
   }
 
-  /** A rule such as "rule ALLOW User:bob READ PREFIXED TOPIC orders from 10.0.0.7". */
-  private static String rule(Acls.Pattern pattern, Acls.Entry entry) {
+  /** Such as "ACL ALLOW User:bob READ PREFIXED TOPIC orders from 10.0.0.7". */
+  private static String acl(Acls.Pattern pattern, Acls.Entry entry) {
     PatternType kind = PatternType.fromCode(pattern.patternType());
-    return "rule %s %s %s %s%s %s%s"
+    return "ACL %s %s %s %s%s %s%s"
         .formatted(
             AclPermissionType.fromCode(entry.permissionType()),
             any(entry.principal()),

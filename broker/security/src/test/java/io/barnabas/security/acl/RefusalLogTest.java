@@ -32,7 +32,7 @@ class RefusalLogTest {
         () -> {
           RefusalLog log = new RefusalLog(world.clock(), false);
           String line =
-              "User:alice at 10.0.0.1 could not, with an authorizer, READ the TOPIC a: no rule"
+              "User:alice at 10.0.0.1 could not, with an authorizer, READ the TOPIC a: no ACL"
                   + " allows it.";
           assertThat(read(log, "a")).contains(line);
           world.threads().sleep(TimeUnit.MINUTES.toNanos(59));
