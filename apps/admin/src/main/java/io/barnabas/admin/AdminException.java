@@ -2,8 +2,6 @@ package io.barnabas.admin;
 
 /** An operation has failed or was refused. The message is one sentence for the user. */
 public sealed class AdminException extends RuntimeException permits InvalidArgumentException {
-  private static final long serialVersionUID = 1L;
-
   public AdminException(String sentence) {
     super(sentence);
   }

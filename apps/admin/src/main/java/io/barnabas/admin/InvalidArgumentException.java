@@ -2,8 +2,6 @@ package io.barnabas.admin;
 
 /** An argument has a wrong form. The message is one sentence for the user. */
 public final class InvalidArgumentException extends AdminException {
-  private static final long serialVersionUID = 1L;
-
   public InvalidArgumentException(String sentence) {
     super(sentence);
   }

@@ -70,7 +70,6 @@ final class ForegroundNode {
   /** A node that answers clients, and its health and metrics. */
   record Started(Node node, Console console) {}
 
-  /** Starts a node in this process. */
   static Started start(NodeSettings settings) {
     return start(RealWorld.create(), settings, new NodeWatch());
   }

@@ -2,7 +2,6 @@ package io.barnabas.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.settings.SettingsDocs;
 import io.barnabas.settings.SettingsException;
 import java.io.IOException;
 import java.nio.file.Files;

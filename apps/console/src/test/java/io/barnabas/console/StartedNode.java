@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.StartupException;
 import io.barnabas.console.http.Page;
 import io.barnabas.metadata.topic.CreateTopics;
+import io.barnabas.metadata.topic.PartitionQuota;
 import io.barnabas.metadata.topic.TopicDefaults;
 import io.barnabas.quorum.QuorumMember;
 import io.barnabas.quorum.simulated.SimulatedQuorum;
@@ -130,7 +131,8 @@ record StartedNode(
         List.of(new CreateTopics.NewTopic("t", 1, 1, List.of(), Map.of())),
         false,
         new TopicDefaults(1, 1, Map.of()),
-        () -> TOPIC_ID);
+        () -> TOPIC_ID,
+        PartitionQuota.UNLIMITED);
   }
 
   Page get(String path) throws Exception {

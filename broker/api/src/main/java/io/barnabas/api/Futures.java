@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -32,15 +33,19 @@ public final class Futures {
     if (slow.isDone()) {
       return slow;
     }
+    return within(
+        world.clock(),
+        TimeUnit.MILLISECONDS.toNanos(timeoutMs),
+        slow,
+        () -> new TimeoutException("It took longer than %s ms".formatted(timeoutMs)));
+  }
+
+  /** The same outcome, or the failure from {@code late} if it takes longer. */
+  public static <A> CompletableFuture<A> within(
+      Clock clock, long timeoutNanos, CompletableFuture<A> slow, Supplier<Exception> late) {
     CompletableFuture<A> limited = new CompletableFuture<>();
     Clock.Timer timer =
-        world
-            .clock()
-            .schedule(
-                TimeUnit.MILLISECONDS.toNanos(Math.max(0, timeoutMs)),
-                () ->
-                    limited.completeExceptionally(
-                        new TimeoutException("It took longer than %s ms".formatted(timeoutMs))));
+        clock.schedule(Math.max(0, timeoutNanos), () -> limited.completeExceptionally(late.get()));
     CompletableFuture<A> _ =
         slow.whenComplete(
             (result, failure) -> {

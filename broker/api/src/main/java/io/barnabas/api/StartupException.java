@@ -2,8 +2,6 @@ package io.barnabas.api;
 
 /** A node cannot start. The message is one sentence that tells the operator the reason. */
 public final class StartupException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   /** Takes the sentence for the operator. */
   public StartupException(String sentence) {
     super(sentence);

@@ -14,6 +14,7 @@ import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -146,7 +147,7 @@ class GroupMemoryTest {
                         .setCommittedMetadata("\u0100".repeat(700))));
     OffsetCommitRequestData request =
         new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(topic));
-    return outcome(groups, group, new GroupCommand.Commit(request, 9));
+    return outcome(groups, group, new GroupCommand.Commit(request, 9, Optional.empty()));
   }
 
   private static Errors outcome(Groups groups, String group, GroupCommand command) {

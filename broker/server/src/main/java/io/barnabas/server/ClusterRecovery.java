@@ -70,7 +70,6 @@ public final class ClusterRecovery implements AutoCloseable {
       int partitions,
       List<String> elsewhere,
       List<Other> others) {
-    /** Copies the lists. */
     public Report {
       elsewhere = List.copyOf(elsewhere);
       others = List.copyOf(others);

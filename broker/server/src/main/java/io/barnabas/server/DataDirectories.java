@@ -142,13 +142,11 @@ final class DataDirectories {
     }
   }
 
-  /** The error for a locked directory. */
   static StartupException inUse(Path path) {
     return new StartupException(
         "The data directory %s is in use by another process.".formatted(path));
   }
 
-  /** The error for an unusable directory, with the reason. */
   static StartupException unusable(Path path, IOException cause) {
     return new StartupException(
         "The data directory %s cannot be used: %s.".formatted(path, DiskErrors.reason(cause)),
@@ -168,7 +166,6 @@ final class DataDirectories {
     }
   }
 
-  /** The identity of the directory with the metadata. */
   DirectoryIdentity metadata() {
     return Objects.requireNonNull(identities.get(metadata), "the first that is identified");
   }

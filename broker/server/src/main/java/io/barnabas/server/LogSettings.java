@@ -90,7 +90,6 @@ final class LogSettings {
 
   private LogSettings() {}
 
-  /** The options for each data directory. */
   static LogDirectoryOptions options(NodeSettings settings) {
     int directories = settings.logDirs().size();
     return new LogDirectoryOptions(

@@ -100,7 +100,6 @@ final class MissingVoters implements AutoCloseable {
     }
   }
 
-  /** Ends the warnings. */
   @Override
   public void close() {
     signal.close();

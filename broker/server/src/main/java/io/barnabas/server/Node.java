@@ -440,12 +440,10 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /** The id of this node. */
   public int nodeId() {
     return settings.nodeId();
   }
 
-  /** The id of the cluster that this node belongs to. */
   public String clusterId() {
     return clusterId;
   }

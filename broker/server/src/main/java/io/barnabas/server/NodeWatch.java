@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicReference;
  * waits.
  */
 public final class NodeWatch {
-  /** The stages of a node's life. */
   public enum Stage {
     /** The node does not serve clients yet. */
     STARTS,
@@ -33,7 +32,6 @@ public final class NodeWatch {
   private volatile Optional<NodeParts> parts = Optional.empty();
   private volatile Optional<ClientMetricsReceiver> clientMetrics = Optional.empty();
 
-  /** The present state. */
   public State state() {
     return state.get();
   }
@@ -76,7 +74,6 @@ public final class NodeWatch {
     CompletableFuture<Void> _ = complete.thenRun(() -> state.compareAndSet(opening, open));
   }
 
-  /** The node begins to stop. */
   void stops() {
     state.set(new State(Stage.STOPS, "The node is stopping.", false));
   }

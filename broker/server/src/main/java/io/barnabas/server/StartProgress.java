@@ -67,7 +67,6 @@ final class StartProgress {
     reached(Stage.BEGINS);
   }
 
-  /** Notes that the start has reached this stage. */
   void reached(Stage next) {
     stage = next;
     watch.starts(sentence(next));

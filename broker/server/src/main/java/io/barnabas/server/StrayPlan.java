@@ -169,7 +169,6 @@ final class StrayPlan {
     return toPutBack;
   }
 
-  /** The topics to add to the metadata. */
   List<RecoveredTopic> topics() {
     return ofNewTopics.stream()
         .collect(

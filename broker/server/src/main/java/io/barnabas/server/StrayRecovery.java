@@ -50,7 +50,6 @@ public final class StrayRecovery implements AutoCloseable {
           "replication-offset-checkpoint",
           "cleaner-offset-checkpoint");
 
-  /** The outcomes for partitions. */
   public enum Outcome {
     /** The partition is served again as before. */
     COMES_BACK,

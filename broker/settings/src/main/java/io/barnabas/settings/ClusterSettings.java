@@ -113,7 +113,6 @@ public record ClusterSettings(
 
   static final Declarations ALL = DECLARE.build(ClusterSettingsReader::check);
 
-  /** Copies the lists. */
   public ClusterSettings {
     voters = List.copyOf(voters);
     bootstrapServers = List.copyOf(bootstrapServers);

@@ -93,13 +93,11 @@ public final class Declarations {
       this.scopes = scopes.clone();
     }
 
-    /** A 32-bit number. */
     public Setting.Builder<Integer> ofInt(String name, int byDefault, Validator validator) {
       return of(
           name, ConfigDef.Type.INT, byDefault, validator, value -> (Integer) value.orElseThrow());
     }
 
-    /** A 16-bit number. */
     public Setting.Builder<Integer> ofShort(String name, int byDefault, Validator validator) {
       return of(
           name,
@@ -109,19 +107,16 @@ public final class Declarations {
           value -> ((Short) value.orElseThrow()).intValue());
     }
 
-    /** A 64-bit number. */
     public Setting.Builder<Long> ofLong(String name, long byDefault, Validator validator) {
       return of(
           name, ConfigDef.Type.LONG, byDefault, validator, value -> (Long) value.orElseThrow());
     }
 
-    /** A decimal number. */
     public Setting.Builder<Double> ofDouble(String name, double byDefault, Validator validator) {
       return of(
           name, ConfigDef.Type.DOUBLE, byDefault, validator, value -> (Double) value.orElseThrow());
     }
 
-    /** A switch. */
     public Setting.Builder<Boolean> ofBoolean(String name, boolean byDefault) {
       return of(
           name, ConfigDef.Type.BOOLEAN, byDefault, null, value -> (Boolean) value.orElseThrow());

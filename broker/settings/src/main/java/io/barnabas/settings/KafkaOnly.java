@@ -3,10 +3,12 @@ package io.barnabas.settings;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.LambdaValidator;
 import org.apache.kafka.common.config.ConfigException;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * operators have them in their files. Most only tune Kafka, so any value is accepted. Some switch
  * on a feature that Barnabas lacks, so only the value that leaves it off is accepted.
  */
-final class KafkaOnly {
+public final class KafkaOnly {
   private static final String NONE = "-";
   private static final String EMPTY = "\"\"";
   private static final String UNBOUNDED = "*";
@@ -38,7 +40,7 @@ final class KafkaOnly {
    * @param sentence the remark for the operator
    * @param rows one for each setting
    */
-  record Section(boolean isReliedOn, String sentence, String rows) {}
+  public record Section(boolean isReliedOn, String sentence, String rows) {}
 
   /** Leaves out the names that a feature has declared. */
   KafkaOnly(Set<String> declared) {
@@ -126,5 +128,15 @@ final class KafkaOnly {
   /** The section of a setting; empty if it is not one of these settings. */
   Optional<Section> section(String name) {
     return Optional.ofNullable(sections.get(name));
+  }
+
+  /** The names in each section, without Kafka's internal settings. */
+  public Map<Section, List<String>> namesBySection() {
+    return declarations().settings().stream()
+        .filter(setting -> !setting.key().internalConfig)
+        .map(Setting::name)
+        .collect(
+            Collectors.groupingBy(
+                name -> section(name).orElseThrow(), LinkedHashMap::new, Collectors.toList()));
   }
 }

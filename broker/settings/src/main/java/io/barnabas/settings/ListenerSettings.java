@@ -158,7 +158,6 @@ public record ListenerSettings(
     return Stream.concat(Stream.of(quorumName), listeners.stream().map(ListenerAddress::name));
   }
 
-  /** Whether one of the listeners has TLS. */
   public boolean hasTls(String listener) {
     String protocol = protocols.get(listener);
     return SSL.equals(protocol) || SASL_SSL.equals(protocol);

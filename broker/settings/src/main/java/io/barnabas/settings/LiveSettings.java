@@ -133,7 +133,6 @@ public final class LiveSettings {
     return values;
   }
 
-  /** The settings that the node was started with. */
   public NodeSettings atStart() {
     return atStart;
   }
@@ -157,6 +156,5 @@ public final class LiveSettings {
    */
   public record Overridden(String name, String value, String atStart, boolean isOfAllNodes) {}
 
-  /** One value of a setting. */
   public record Value(String name, String value, Source source) {}
 }

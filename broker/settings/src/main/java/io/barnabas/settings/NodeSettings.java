@@ -78,7 +78,6 @@ public final class NodeSettings {
     return type.cast(Objects.requireNonNull(parts.get(type), type::getName));
   }
 
-  /** The catalog that these settings were read with. */
   public SettingCatalog catalog() {
     return catalog;
   }
@@ -98,7 +97,6 @@ public final class NodeSettings {
     return values.text(CLUSTER_ID);
   }
 
-  /** The rack of this node. */
   public Optional<String> rack() {
     return values.text(RACK);
   }
@@ -123,7 +121,6 @@ public final class NodeSettings {
     return part(ListenerSettings.class).protocols().getOrDefault(listener, listener);
   }
 
-  /** How the node is part of a cluster. */
   public ClusterSettings cluster() {
     return part(ClusterSettings.class);
   }

@@ -67,12 +67,10 @@ public final class Setting<T> {
     return key.name;
   }
 
-  /** The name of the setting for one listener. */
   public String nameFor(String listener) {
     return ListenerSetting.prefix(listener) + key.name;
   }
 
-  /** The name of the setting for one SASL mechanism of a listener. */
   public String nameFor(String listener, String mechanism) {
     return ListenerSetting.prefix(listener) + mechanism.toLowerCase(Locale.ROOT) + "." + key.name;
   }

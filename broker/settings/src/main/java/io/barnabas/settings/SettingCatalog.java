@@ -124,7 +124,7 @@ public final class SettingCatalog {
     return known;
   }
 
-  KafkaOnly kafkaOnly() {
+  public KafkaOnly kafkaOnly() {
     KafkaOnly known = kafkaOnly;
     if (known == null) {
       known = new KafkaOnly(byName.keySet());
@@ -142,7 +142,7 @@ public final class SettingCatalog {
   }
 
   /** Callers must not add to them. */
-  ConfigDef definitions() {
+  public ConfigDef definitions() {
     return definitions;
   }
 

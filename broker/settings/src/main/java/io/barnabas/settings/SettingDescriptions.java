@@ -51,7 +51,6 @@ public final class SettingDescriptions {
     return names.stream().flatMap(name -> find(name).stream()).toList();
   }
 
-  /** The setting of this name. */
   public Optional<Description> find(String name) {
     return catalog
         .find(name)

@@ -5,17 +5,13 @@ import java.util.stream.Collectors;
 
 /** Reports unknown or invalid settings. The message has one sentence for each. */
 public class SettingsException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   private final transient List<GivenSetting> refused;
 
-  /** Refuses with a sentence that names the setting. */
   public SettingsException(String sentence) {
     super(sentence);
     refused = List.of();
   }
 
-  /** Refuses all of these settings. */
   SettingsException(List<GivenSetting> refused) {
     super(refused.stream().map(GivenSetting::refusal).collect(Collectors.joining(" ")));
     this.refused = List.copyOf(refused);

@@ -17,8 +17,6 @@ public final class SettingsReader {
 
   /** Ends a check that depends on a setting whose fault is reported already. */
   private static final class Skipped extends SettingsException {
-    private static final long serialVersionUID = 1L;
-
     Skipped() {
       super("Another setting is invalid.");
     }

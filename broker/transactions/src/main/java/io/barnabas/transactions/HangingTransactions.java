@@ -114,7 +114,7 @@ public final class HangingTransactions implements AutoCloseable {
       look();
     } catch (CompletionException e) {
       LOG.warn(
-          "Silent transactions stay open, because not all coordinators answer: {}",
+          "Idle transactions stay open, because not all coordinators respond: {}",
           String.valueOf(e.getCause()));
       forget();
     } catch (RuntimeException | LinkageError | StackOverflowError e) {

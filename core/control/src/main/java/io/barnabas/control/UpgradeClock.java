@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class UpgradeClock {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeClock.class);
-
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final World world;

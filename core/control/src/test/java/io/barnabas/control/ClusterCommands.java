@@ -21,6 +21,7 @@ import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.metadata.topic.CreatePartitions;
 import io.barnabas.metadata.topic.CreateTopics;
 import io.barnabas.metadata.topic.DeleteTopics;
+import io.barnabas.metadata.topic.PartitionQuota;
 import io.barnabas.metadata.topic.TopicDefaults;
 import io.barnabas.world.Randomness;
 import java.util.ArrayList;
@@ -78,7 +79,8 @@ final class ClusterCommands {
       case 8 ->
           new CreatePartitions(
               List.of(new CreatePartitions.Growth(pick(TOPICS), 1 + below(4), Optional.empty())),
-              false);
+              false,
+              PartitionQuota.UNLIMITED);
       case 9, 10 -> configs();
       case 11 -> fence(image);
       case 12 -> oneIn(3) ? new UnregisterBroker(some) : heartbeat(image, some);
@@ -122,7 +124,8 @@ final class ClusterCommands {
             new CreateTopics.NewTopic(pick(TOPICS), 1 + below(3), replicas, List.of(), configs)),
         false,
         DEFAULTS,
-        () -> new Uuid(4, ++lastId));
+        () -> new Uuid(4, ++lastId),
+        PartitionQuota.UNLIMITED);
   }
 
   private IncrementalAlterConfigs configs() {
@@ -175,7 +178,8 @@ final class ClusterCommands {
         type,
         oneIn(3)
             ? Optional.empty()
-            : Optional.of(List.of(new TopicPartition(pick(TOPICS), below(3)))));
+            : Optional.of(List.of(new TopicPartition(pick(TOPICS), below(3)))),
+        Optional.empty());
   }
 
   private AlterPartitionReassignments reassign() {

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A partition's folder has files of another partition, or of an unknown one. */
 final class ForeignFilesException extends IOException {
-  private static final long serialVersionUID = 1;
-
   ForeignFilesException(String message) {
     super(message);
   }

@@ -11,7 +11,6 @@ import org.apache.kafka.common.internals.Topic;
  */
 public final class TransactionTopic {
   public static final String NAME = Topic.TRANSACTION_STATE_TOPIC_NAME;
-
   private static final String CLEANUP_POLICY = "cleanup.policy";
   private static final String COMPACT = "compact";
 

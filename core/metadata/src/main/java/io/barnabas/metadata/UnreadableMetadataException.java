@@ -5,8 +5,6 @@ package io.barnabas.metadata;
  * that this release does not know. A node must not go on without that metadata record.
  */
 public final class UnreadableMetadataException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public UnreadableMetadataException(String message) {
     super(message);
   }

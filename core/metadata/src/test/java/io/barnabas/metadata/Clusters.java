@@ -2,6 +2,7 @@ package io.barnabas.metadata;
 
 import io.barnabas.metadata.topic.CreateTopics;
 import io.barnabas.metadata.topic.CreateTopics.NewTopic;
+import io.barnabas.metadata.topic.PartitionQuota;
 import io.barnabas.metadata.topic.TopicDefaults;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,12 @@ public final class Clusters {
   /** This one with one more topic, of replication factor 1. */
   public static ClusterImage withTopic(ClusterImage image, String name, int partitions) {
     return image.apply(
-        new CreateTopics(List.of(topic(name, partitions, 1)), false, DEFAULTS, ids(name.hashCode()))
+        new CreateTopics(
+                List.of(topic(name, partitions, 1)),
+                false,
+                DEFAULTS,
+                ids(name.hashCode()),
+                PartitionQuota.UNLIMITED)
             .decide(image, 0)
             .records());
   }

@@ -14,6 +14,7 @@ import io.barnabas.metadata.topic.CreateTopics.Assignment;
 import io.barnabas.metadata.topic.CreateTopics.NewTopic;
 import io.barnabas.metadata.topic.DeleteTopics;
 import io.barnabas.metadata.topic.DeleteTopics.Named;
+import io.barnabas.metadata.topic.PartitionQuota;
 import io.barnabas.metadata.topic.TopicDefaults;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -62,9 +63,13 @@ final class RandomCommands {
         switch (below(8)) {
           case 0, 1, 2 ->
               new CreateTopics(
-                  some(i -> newTopic()), oneIn(5), new TopicDefaults(2, 1, Map.of()), this::uuid);
+                  some(i -> newTopic()),
+                  oneIn(5),
+                  new TopicDefaults(2, 1, Map.of()),
+                  this::uuid,
+                  PartitionQuota.UNLIMITED);
           case 3 -> new DeleteTopics(some(i -> named(image)));
-          case 4 -> new CreatePartitions(some(i -> growth()), oneIn(5));
+          case 4 -> new CreatePartitions(some(i -> growth()), oneIn(5), PartitionQuota.UNLIMITED);
           case 5 ->
               new IncrementalAlterConfigs(
                   some(i -> change()),

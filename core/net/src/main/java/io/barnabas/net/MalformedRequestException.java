@@ -5,8 +5,6 @@ package io.barnabas.net;
  * one sentence for the log.
  */
 public final class MalformedRequestException extends Exception {
-  private static final long serialVersionUID = 1;
-
   private final String reason;
 
   public MalformedRequestException(String reason) {

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A change of the quorum's members was refused; nothing changed. */
 public final class MembershipException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   public enum Reason {
     /** Such a voter is there already. */
     DUPLICATE_VOTER,

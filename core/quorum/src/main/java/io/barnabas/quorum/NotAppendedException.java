@@ -7,8 +7,6 @@ import java.io.IOException;
  * goes on.
  */
 public final class NotAppendedException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   public NotAppendedException(String message) {
     super(message);
   }

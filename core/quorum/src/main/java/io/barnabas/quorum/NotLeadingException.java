@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Only the leader of the quorum can do this, and this node does not lead. Nothing changed. */
 public final class NotLeadingException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   /**
    * Names what was asked.
    *

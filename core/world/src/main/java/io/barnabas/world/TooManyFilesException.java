@@ -9,8 +9,6 @@ import java.nio.file.Path;
  * there are fewer files.
  */
 public final class TooManyFilesException extends IOException {
-  private static final long serialVersionUID = 1;
-
   private final boolean isDiskFull;
 
   /**

@@ -177,8 +177,6 @@ public final class Json {
 
   /** Escapes backspace and form feed by number, as {@link io.barnabas.world.Printable} does. */
   private static final class Escapes extends CharacterEscapes {
-    private static final long serialVersionUID = 1L;
-
     private final int[] ascii = standardAsciiEscapesForJSON();
 
     Escapes() {

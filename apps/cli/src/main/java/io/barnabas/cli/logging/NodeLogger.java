@@ -13,7 +13,6 @@ import org.slf4j.spi.LoggingEventBuilder;
  * clients' text, so each one is escaped and shortened here. Thread-safe.
  */
 final class NodeLogger extends LegacyAbstractLogger {
-  private static final long serialVersionUID = 1L;
   private static final int MAX_MESSAGE_LENGTH = 8_000;
 
   private transient volatile Threshold threshold;

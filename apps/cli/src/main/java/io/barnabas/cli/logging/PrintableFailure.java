@@ -5,8 +5,6 @@ import java.util.IdentityHashMap;
 
 /** A copy of an exception for the log: the same stack traces, with each message on one line. */
 final class PrintableFailure extends Exception {
-  private static final long serialVersionUID = 1L;
-
   /** What the original's {@code toString} said, with its class. */
   private final String heading;
 

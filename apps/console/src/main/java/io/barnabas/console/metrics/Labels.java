@@ -7,7 +7,6 @@ import java.util.Map;
 /** The labels of a sample, as they are written. Several samples may share them. */
 final class Labels {
   static final Labels NONE = new Labels(new byte[0]);
-
   private static final byte[] TOPIC = bytesOf("topic");
   private static final byte[] PARTITION = bytesOf("partition");
 

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * shortened name may end in half a pair.
  */
 final class AuditJson extends CharacterEscapes {
-  private static final long serialVersionUID = 1L;
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder().characterEscapes(new AuditJson()).build();
 

@@ -38,7 +38,7 @@ public final class ForwardInterceptor<Q extends ApiMessage> extends Handler<Q> {
                     call.answer(answer);
                   } else {
                     LOG.error("A defect: {} could not be answered", api(), failure);
-                    call.close("The answer could not be made");
+                    call.close("The response could not be built");
                   }
                 });
   }

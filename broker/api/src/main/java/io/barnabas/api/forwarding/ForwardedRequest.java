@@ -1,5 +1,6 @@
 package io.barnabas.api.forwarding;
 
+import io.barnabas.api.Futures;
 import io.barnabas.api.forwarding.Forwarder.Way;
 import io.barnabas.control.ActiveController.Destination;
 import io.barnabas.control.FutureFailures;
@@ -186,27 +187,11 @@ final class ForwardedRequest {
 
   /** The same result, or a failure once the request's time is up. */
   private <T> CompletableFuture<T> inTime(CompletableFuture<T> other) {
-    CompletableFuture<T> limited = new CompletableFuture<>();
-    Clock.Timer timer =
-        forwarder
-            .world()
-            .clock()
-            .schedule(
-                Math.max(0, leftNanos()),
-                () ->
-                    limited.completeExceptionally(
-                        new NotSentException("The active controller did not answer in time")));
-    var _ =
-        other.whenComplete(
-            (result, failure) -> {
-              timer.cancel();
-              if (failure == null) {
-                limited.complete(result);
-              } else {
-                limited.completeExceptionally(failure);
-              }
-            });
-    return limited;
+    return Futures.within(
+        forwarder.world().clock(),
+        leftNanos(),
+        other,
+        () -> new NotSentException("The active controller did not answer in time"));
   }
 
   private int leftMs() {

@@ -8,6 +8,7 @@ import io.barnabas.control.BrokerRequests;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.topic.CreateTopics;
+import io.barnabas.metadata.topic.PartitionQuota;
 import io.barnabas.metadata.topic.TopicDefaults;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,8 @@ class ElectionHandlersTest {
                   List.of(new CreateTopics.NewTopic("t", 2, 1, List.of(), Map.of())),
                   false,
                   new TopicDefaults(1, 1, Map.of()),
-                  () -> new Uuid(3, 4));
+                  () -> new Uuid(3, 4),
+                  PartitionQuota.UNLIMITED);
           node.controller().submit(command).join();
           body.accept(node, node.image().topicByName("t").orElseThrow());
         });

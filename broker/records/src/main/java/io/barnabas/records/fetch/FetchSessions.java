@@ -39,7 +39,6 @@ final class FetchSessions {
   private final Map<Integer, FetchSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Map<Integer, FetchSession> ofBrokers = new HashMap<>();
-
   private final LongAdder openSessions;
   private final LongAdder evictions;
   private long bytes;

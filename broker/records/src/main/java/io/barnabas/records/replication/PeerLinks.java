@@ -59,7 +59,6 @@ public final class PeerLinks implements AutoCloseable {
             ReplicationSettings.throttles(live));
   }
 
-  /** The links for the replicas. */
   public ReplicaLinks links() {
     return links;
   }

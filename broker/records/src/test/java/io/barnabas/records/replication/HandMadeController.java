@@ -125,7 +125,7 @@ final class HandMadeController {
   }
 
   void electPreferred() {
-    decide(new ElectLeaders(ElectionType.PREFERRED, Optional.empty()));
+    decide(new ElectLeaders(ElectionType.PREFERRED, Optional.empty(), Optional.empty()));
   }
 
   List<IsrAnswer> alter(int broker, long epoch, List<IsrProposal> proposals) {

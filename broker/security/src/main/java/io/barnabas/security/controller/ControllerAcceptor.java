@@ -38,7 +38,6 @@ final class ControllerAcceptor implements SortingListener.Sorter {
   private final Targets targets;
   private final RareLog refusals;
 
-  /** Where the connections of nodes go. */
   record Targets(RatisStreams quorum, ReverseConnections reverse) {}
 
   /**

@@ -45,7 +45,6 @@ final class ControllerDialer {
     refusals = new RareLog(clock, TimeUnit.MINUTES.toNanos(1), MAX_SUBJECTS);
   }
 
-  /** A connection for Kafka requests. */
   Connection connect(InetSocketAddress controller, long timeoutNanos) throws IOException {
     return network.connect(controller, timeoutNanos);
   }

@@ -36,7 +36,6 @@ final class ReverseOffers implements AutoCloseable {
   private final Consumer<ControllerDialer.Admitted> used;
   private final Signal signal;
 
-  /** Opens a reverse connection. */
   interface Dial {
     ControllerDialer.Admitted open(InetSocketAddress controller) throws IOException;
   }

@@ -1,15 +1,14 @@
 package io.barnabas.security.controller;
 
 import io.barnabas.world.Connection;
-import io.barnabas.world.DiskFile;
+import io.barnabas.world.ForwardingConnection;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /** A connection whose protocol is known from its first bytes. Its reader still gets all bytes. */
-final class SniffedConnection implements Connection {
+final class SniffedConnection extends ForwardingConnection {
   /** "PRI ", the start of HTTP/2. */
   private static final int HTTP2_PREFACE = 0x50524920;
 
@@ -23,7 +22,6 @@ final class SniffedConnection implements Connection {
   private static final short ALPN = 16;
   private static final ByteBuffer H2 = ByteBuffer.wrap(new byte[] {'h', '2'}).asReadOnlyBuffer();
 
-  /** What a client begins with. */
   enum Protocol {
     HTTP2,
     HTTP2_IN_TLS,
@@ -33,12 +31,11 @@ final class SniffedConnection implements Connection {
     KAFKA
   }
 
-  private final Connection stream;
   private final Protocol protocol;
   private final ByteBuffer first;
 
   private SniffedConnection(Connection stream, Protocol protocol, ByteBuffer first) {
-    this.stream = stream;
+    super(stream);
     this.protocol = protocol;
     this.first = first;
   }
@@ -117,30 +114,5 @@ final class SniffedConnection implements Connection {
     int bytes = Math.min(first.remaining(), target.remaining());
     target.put(next(first, bytes));
     return bytes;
-  }
-
-  @Override
-  public InetSocketAddress localAddress() {
-    return stream.localAddress();
-  }
-
-  @Override
-  public InetSocketAddress remoteAddress() {
-    return stream.remoteAddress();
-  }
-
-  @Override
-  public void write(ByteBuffer... sources) throws IOException {
-    stream.write(sources);
-  }
-
-  @Override
-  public void write(DiskFile file, long position, long count) throws IOException {
-    stream.write(file, position, count);
-  }
-
-  @Override
-  public void close() {
-    stream.close();
   }
 }

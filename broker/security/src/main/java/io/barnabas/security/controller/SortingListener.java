@@ -73,7 +73,7 @@ final class SortingListener implements Listener {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException e) {
-        change(() -> failure = Optional.of(e));
+        monitor.update(() -> failure = Optional.of(e));
         world.threads().sleep(ACCEPT_PAUSE_NANOS);
       }
     }
@@ -81,7 +81,7 @@ final class SortingListener implements Listener {
 
   /** Takes a connection. Never waits. */
   void sort(Connection connection, Sorter sorter) {
-    change(
+    monitor.update(
         () -> {
           unsorted.add(connection);
           if (unsorted.size() > MAX_WAITING) {
@@ -100,28 +100,18 @@ final class SortingListener implements Listener {
       connection.close();
     } finally {
       timer.cancel();
-      change(() -> unsorted.remove(connection));
+      monitor.update(() -> unsorted.remove(connection));
     }
   }
 
   private void add(Connection connection) {
-    change(
+    monitor.update(
         () -> {
           sorted.add(connection);
           if (closed || sorted.size() > MAX_WAITING) {
             sorted.remove().close();
           }
         });
-  }
-
-  private void change(Runnable body) {
-    monitor.lock();
-    try {
-      body.run();
-      monitor.signalAll();
-    } finally {
-      monitor.unlock();
-    }
   }
 
   @Override
@@ -150,7 +140,7 @@ final class SortingListener implements Listener {
   @Override
   public void close() {
     port.ifPresent(Listener::close);
-    change(
+    monitor.update(
         () -> {
           closed = true;
           unsorted.forEach(Connection::close);

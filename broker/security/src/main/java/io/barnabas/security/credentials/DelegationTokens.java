@@ -29,7 +29,6 @@ public final class DelegationTokens {
   /** The HMACs by the ids of their tokens. A search for a token compares all of them. */
   private final Map<String, byte[]> known = new ConcurrentHashMap<>();
 
-  /** Computes nothing yet. */
   public DelegationTokens(DelegationTokenSettings settings) {
     this.settings = settings;
   }

@@ -25,7 +25,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class AlterUserScramCredentialsHandler extends Handler<AlterUserScramCredentialsRequestData> {
   private final MetadataWriter writer;
 
-  /** Changes through the controller. */
   AlterUserScramCredentialsHandler(MetadataWriter writer) {
     super(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, 0);
     this.writer = writer;

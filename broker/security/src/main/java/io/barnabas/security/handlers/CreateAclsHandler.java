@@ -40,7 +40,6 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
   private final MetadataWriter writer;
   private final Randomness randomness;
 
-  /** Changes through the controller. */
   CreateAclsHandler(MetadataWriter writer, Randomness randomness) {
     super(ApiKeys.CREATE_ACLS, 1, 3);
     this.writer = writer;
@@ -56,7 +55,7 @@ final class CreateAclsHandler extends Handler<CreateAclsRequestData> {
         bindings.add(binding(creation));
         refused.add(Optional.empty());
       } catch (IllegalArgumentException e) {
-        String reason = Optional.ofNullable(e.getMessage()).orElse("The rule is invalid");
+        String reason = Optional.ofNullable(e.getMessage()).orElse("The ACL is invalid");
         refused.add(
             Optional.of(new CreateAcls.Result(Errors.INVALID_REQUEST, Optional.of(reason))));
       }

@@ -88,7 +88,6 @@ abstract class DelegationTokenHandler<Q extends ApiMessage> extends Handler<Q> {
   /** Answers a request that has passed {@link #check}. */
   abstract void carryOut(Q request, Call call);
 
-  /** The answer with an error. */
   abstract ApiMessage refusal(Q request, Call call, Errors error);
 
   /**

@@ -27,7 +27,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class DeleteAclsHandler extends Handler<DeleteAclsRequestData> {
   private final MetadataWriter writer;
 
-  /** Changes through the controller. */
   DeleteAclsHandler(MetadataWriter writer) {
     super(ApiKeys.DELETE_ACLS, 1, 3);
     this.writer = writer;

@@ -28,7 +28,6 @@ import org.apache.kafka.common.resource.ResourcePattern;
 final class DescribeAclsHandler extends Handler<DescribeAclsRequestData> {
   private final Supplier<ClusterImage> images;
 
-  /** Answers from the controller's image. */
   DescribeAclsHandler(Supplier<ClusterImage> images) {
     super(ApiKeys.DESCRIBE_ACLS, 1, 3);
     this.images = images;

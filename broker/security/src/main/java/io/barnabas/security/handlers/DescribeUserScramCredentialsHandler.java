@@ -34,7 +34,6 @@ final class DescribeUserScramCredentialsHandler
   private final Supplier<ClusterImage> images;
   private final SecuritySettings settings;
 
-  /** Answers from the controller's image. */
   DescribeUserScramCredentialsHandler(Supplier<ClusterImage> images, SecuritySettings settings) {
     super(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, 0, 0);
     this.images = images;

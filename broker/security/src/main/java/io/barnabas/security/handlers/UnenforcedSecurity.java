@@ -20,7 +20,6 @@ final class UnenforcedSecurity {
   private final NodeSettings settings;
   private final Set<String> known = new LinkedHashSet<>();
 
-  /** Has logged nothing yet. */
   UnenforcedSecurity(NodeSettings settings) {
     this.settings = settings;
   }

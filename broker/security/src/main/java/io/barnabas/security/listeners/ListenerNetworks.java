@@ -115,7 +115,6 @@ public final class ListenerNetworks {
     return issuers;
   }
 
-  /** The networks with TLS. */
   List<TlsNetwork> withTls() {
     return byListener.values().stream()
         .filter(TlsNetwork.class::isInstance)

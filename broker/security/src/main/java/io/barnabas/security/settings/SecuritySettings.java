@@ -43,7 +43,6 @@ public final class SecuritySettings {
     this.node = node;
   }
 
-  /** A view of these settings. */
   public static SecuritySettings of(NodeSettings node) {
     return new SecuritySettings(node);
   }
@@ -58,7 +57,6 @@ public final class SecuritySettings {
     return Optional.ofNullable(node.part(ListenerSasl.class).byListener().get(listener));
   }
 
-  /** The SASL mechanisms of all of the node's listeners. */
   public Stream<SaslSettings.Mechanism> mechanisms() {
     return node.part(ListenerSasl.class).byListener().values().stream()
         .flatMap(sasl -> sasl.mechanisms().stream());
@@ -79,7 +77,6 @@ public final class SecuritySettings {
     return DelegationTokenSettings.read(node.values());
   }
 
-  /** Whether ACLs are enforced. */
   public boolean enforcesAcls() {
     return AclSettings.areEnforced(node.values());
   }

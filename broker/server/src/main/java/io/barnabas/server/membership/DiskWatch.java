@@ -59,7 +59,6 @@ final class DiskWatch implements Supplier<Health>, AutoCloseable {
     }
   }
 
-  /** Stops checking. */
   @Override
   public void close() {
     signal.close();

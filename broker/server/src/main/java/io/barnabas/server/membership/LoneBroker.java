@@ -24,7 +24,6 @@ public final class LoneBroker {
   private final LogDirectories directories;
   private final DirectoryStatus news;
 
-  /** Not registered yet. */
   public LoneBroker(
       NodeIdentity self, Controller controller, LogDirectories directories, DirectoryStatus news) {
     this.self = self;

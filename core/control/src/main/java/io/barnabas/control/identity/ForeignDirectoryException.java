@@ -2,8 +2,6 @@ package io.barnabas.control.identity;
 
 /** A data directory belongs to another node or cluster; the message is for the operator. */
 public final class ForeignDirectoryException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   public ForeignDirectoryException(String message) {
     super(message);
   }

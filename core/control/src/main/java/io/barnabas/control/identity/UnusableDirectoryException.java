@@ -7,8 +7,6 @@ import java.io.IOException;
  * operator.
  */
 public final class UnusableDirectoryException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   UnusableDirectoryException(String sentence) {
     super(sentence);
   }

@@ -94,7 +94,6 @@ public final class BrokerLifecycle implements AutoCloseable {
   private volatile long epoch = NONE;
 
   private volatile Optional<BrokerImage> known = Optional.empty();
-
   private volatile List<Uuid> cordoned = List.of();
 
   // Only the thread uses these.

@@ -44,7 +44,6 @@ public final class RestoreElection implements AutoCloseable {
 
   private static final long MOST_PAUSE_NANOS = 5_000 * MILLISECOND_NANOS;
   private static final int TIMEOUT_MS = 5_000;
-
   private static final int MOST_AT_ONCE = 1_000;
 
   /** Missing brokers are not logged for this long: nodes that start together need a while. */

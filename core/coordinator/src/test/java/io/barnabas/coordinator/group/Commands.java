@@ -6,6 +6,7 @@ import io.barnabas.coordinator.group.state.GroupCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -105,6 +106,7 @@ public final class Commands {
             .setMemberId(memberId)
             .setGenerationIdOrMemberEpoch(generation)
             .setTopics(List.of(topic)),
-        NEWEST_COMMIT);
+        NEWEST_COMMIT,
+        Optional.empty());
   }
 }

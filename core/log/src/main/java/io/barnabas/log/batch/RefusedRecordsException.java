@@ -6,8 +6,6 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** A produce request's batch that holds bad records; nothing of it was appended. */
 public final class RefusedRecordsException extends ApiException {
-  private static final long serialVersionUID = 1;
-
   private final Errors error;
   private final transient List<RecordError> records;
 

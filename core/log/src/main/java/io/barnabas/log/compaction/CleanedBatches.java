@@ -21,8 +21,6 @@ final class CleanedBatches extends MemoryRecords.RecordFilter {
 
   /** The records that stay of a batch exceed the memory for them. */
   private static final class TooMuchException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     TooMuchException() {
       super(null, null, false, false);
     }

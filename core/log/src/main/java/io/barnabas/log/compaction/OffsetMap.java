@@ -12,7 +12,6 @@ import java.security.NoSuchAlgorithmException;
  */
 final class OffsetMap {
   static final int ENTRY_BYTES = 24;
-
   private static final int DIGEST_BYTES = 32;
   private static final int LONGS = 3;
   private static final int MOST_SLOTS = (Integer.MAX_VALUE - 8) / LONGS;

@@ -5,8 +5,6 @@ import java.nio.file.Path;
 
 /** A write failed and left the file as it was: the disk is full, or too many files are open. */
 public final class NotWrittenException extends IOException {
-  private static final long serialVersionUID = 1;
-
   public NotWrittenException(Path file, IOException cause) {
     super(file + " could not be written: " + cause.getMessage(), cause);
   }

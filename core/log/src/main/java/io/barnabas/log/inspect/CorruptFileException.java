@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Corruption that ends the reading of a file. */
 public final class CorruptFileException extends IOException {
-  private static final long serialVersionUID = 1;
-
   private final transient Corruption damage;
 
   CorruptFileException(Corruption damage) {

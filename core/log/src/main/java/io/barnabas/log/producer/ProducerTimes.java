@@ -18,7 +18,6 @@ import java.util.OptionalLong;
  */
 public final class ProducerTimes {
   public static final String FILE = "producer-times";
-
   private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
   private static final int ENTRY_BYTES = 2 * Long.BYTES;
 

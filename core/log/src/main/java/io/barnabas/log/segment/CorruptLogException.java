@@ -9,8 +9,6 @@ import java.util.Optional;
  * of use. Its files stay as they were found.
  */
 public final class CorruptLogException extends IOException {
-  private static final long serialVersionUID = 1;
-
   private final transient Path file;
   private final long position;
   private final long firstOffset;

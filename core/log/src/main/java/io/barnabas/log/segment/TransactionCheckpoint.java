@@ -19,7 +19,6 @@ import java.util.Optional;
  */
 public record TransactionCheckpoint(long belowOffset, Map<Long, Checksum> checksums) {
   public static final String FILE = "transaction-index-checkpoint";
-
   private static final TransactionCheckpoint NONE = new TransactionCheckpoint(0, Map.of());
   private static final int ENTRY_BYTES = 16;
 

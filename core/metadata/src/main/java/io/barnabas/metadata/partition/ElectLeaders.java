@@ -51,11 +51,6 @@ public record ElectLeaders(
     }
   }
 
-  /** An election without any knowledge of the replicas' logs. */
-  public ElectLeaders(ElectionType type, Optional<List<TopicPartition>> partitions) {
-    this(type, partitions, Optional.empty());
-  }
-
   /**
    * One result for each partition. A request for all partitions gets results only for partitions
    * that need an election.

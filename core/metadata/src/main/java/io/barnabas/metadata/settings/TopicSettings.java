@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
@@ -46,15 +45,6 @@ public final class TopicSettings {
 
   public static ConfigDef definitions() {
     return new ConfigDef(DEFINITIONS);
-  }
-
-  public static Set<String> names() {
-    return Set.copyOf(DEFINITIONS.names());
-  }
-
-  /** All settings with meaning, default and bounds, as reStructuredText. */
-  public static String reference() {
-    return DEFINITIONS.toEnrichedRst();
   }
 
   /**

@@ -18,11 +18,6 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly, Partit
     topics = List.copyOf(topics);
   }
 
-  /** For a client without a quota. */
-  public CreatePartitions(List<Growth> topics, boolean validateOnly) {
-    this(topics, validateOnly, PartitionQuota.UNLIMITED);
-  }
-
   /** One result for each name, in the order in which the request first names it. */
   @Override
   public Decision<List<TopicResult>> decide(ClusterImage image, long nowMs) {

@@ -28,12 +28,6 @@ public record CreateTopics(
     topics = List.copyOf(topics);
   }
 
-  /** For a client without a quota. */
-  public CreateTopics(
-      List<NewTopic> topics, boolean validateOnly, TopicDefaults defaults, Supplier<Uuid> ids) {
-    this(topics, validateOnly, defaults, ids, PartitionQuota.UNLIMITED);
-  }
-
   /** One result for each name, in the order in which the request first names it. */
   @Override
   public Decision<List<TopicResult>> decide(ClusterImage image, long nowMs) {

@@ -124,7 +124,9 @@ class DamagedReplicasTest {
     ClusterImage lost = say(cluster("aaaa", "12 isr 1 led by 1", 2), 1, PartitionImage.LOST);
     ClusterImage elected =
         lost.apply(
-            new ElectLeaders(ElectionType.UNCLEAN, Optional.empty()).decide(lost, 0).records());
+            new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.empty())
+                .decide(lost, 0)
+                .records());
     assertThat(Partitions.show(elected)).isEqualTo("12 isr 2 led by 2");
     ClusterImage good = say(elected, 1, HERE);
     ClusterImage alone =
@@ -135,7 +137,8 @@ class DamagedReplicasTest {
   @Test
   void whereThereIsNoOtherNoElectionHelps() {
     ClusterImage lost = say(cluster("aaaa", "1 isr 1 led by 1", 1), 1, PartitionImage.LOST);
-    var election = new ElectLeaders(ElectionType.UNCLEAN, Optional.empty()).decide(lost, 0);
+    var election =
+        new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.empty()).decide(lost, 0);
     assertThat(election.records()).isEmpty();
     assertThat(election.answer().getFirst().error())
         .isEqualTo(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);

@@ -45,7 +45,8 @@ class ElectLeadersTest {
     ClusterImage image = Partitions.cluster(brokers, before, Map.of());
     for (Optional<List<TopicPartition>> which :
         List.of(Optional.of(List.of(WORDS, WORDS)), Optional.<List<TopicPartition>>empty())) {
-      Decision<List<Result>> decision = new ElectLeaders(type, which).decide(image, 0);
+      Decision<List<Result>> decision =
+          new ElectLeaders(type, which, Optional.empty()).decide(image, 0);
       if (which.isPresent() || error != Errors.ELECTION_NOT_NEEDED) {
         assertThat(decision.answer()).hasSize(1);
         assertThat(decision.answer().getFirst().error()).isEqualTo(error);
@@ -103,7 +104,9 @@ class ElectLeadersTest {
     List<TopicPartition> which =
         List.of(new TopicPartition("words", 1), new TopicPartition("x", 0));
     assertThat(
-            new ElectLeaders(ElectionType.PREFERRED, Optional.of(which)).decide(image, 0).answer())
+            new ElectLeaders(ElectionType.PREFERRED, Optional.of(which), Optional.empty())
+                .decide(image, 0)
+                .answer())
         .containsExactly(
             new Result(
                 which.get(0),

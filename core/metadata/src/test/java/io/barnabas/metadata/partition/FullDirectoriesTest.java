@@ -122,7 +122,8 @@ class FullDirectoriesTest {
     RestorePreferredLeaders restoring = new RestorePreferredLeaders(1);
     assertThat(restoring.decide(image, 0)).isEqualTo(new Decision<>(List.of(), new Restored(0, 0)));
     Decision<List<ElectLeaders.Result>> elected =
-        new ElectLeaders(ElectionType.PREFERRED, Optional.empty()).decide(image, 0);
+        new ElectLeaders(ElectionType.PREFERRED, Optional.empty(), Optional.empty())
+            .decide(image, 0);
     assertThat(elected.records()).isEmpty();
     assertThat(elected.answer())
         .extracting(ElectLeaders.Result::error)

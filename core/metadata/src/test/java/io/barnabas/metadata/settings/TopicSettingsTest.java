@@ -131,8 +131,11 @@ class TopicSettingsTest {
 
   @Test
   void theReferenceTellsOfEach() {
-    assertThat(TopicSettings.names())
+    assertThat(TopicSettings.definitions().names())
         .isNotEmpty()
-        .allSatisfy(name -> assertThat(TopicSettings.reference()).contains("``" + name + "``"));
+        .allSatisfy(
+            name ->
+                assertThat(TopicSettings.definitions().toEnrichedRst())
+                    .contains("``" + name + "``"));
   }
 }

@@ -33,7 +33,8 @@ class AlterPartitionReassignmentsTest {
         new CreateTopics.NewTopic(
             "t", -1, -1, List.of(new CreateTopics.Assignment(0, List.of(1, 2, 3))), Map.of());
     apply(
-        new CreateTopics(List.of(topic), false, Clusters.DEFAULTS, Clusters.ids(1))
+        new CreateTopics(
+                List.of(topic), false, Clusters.DEFAULTS, Clusters.ids(1), PartitionQuota.UNLIMITED)
             .decide(image, 0)
             .records());
   }

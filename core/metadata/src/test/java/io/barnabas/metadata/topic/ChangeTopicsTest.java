@@ -172,7 +172,9 @@ class ChangeTopicsTest {
                 new MetadataRecord.TopicCreated(TransactionTopic.NAME, UNKNOWN),
                 new MetadataRecord.PartitionAdded(UNKNOWN, 0, partition)));
     Decision<List<CreatePartitions.TopicResult>> decision =
-        new CreatePartitions(List.of(grow(TransactionTopic.NAME, 3)), false).decide(used, 0);
+        new CreatePartitions(
+                List.of(grow(TransactionTopic.NAME, 3)), false, PartitionQuota.UNLIMITED)
+            .decide(used, 0);
     assertThat(decision.records()).isEmpty();
     assertThat(decision.answer().getFirst().error()).isEqualTo(Errors.INVALID_PARTITIONS);
   }
@@ -186,6 +188,7 @@ class ChangeTopicsTest {
 
   private Decision<List<CreatePartitions.TopicResult>> grow(
       boolean validateOnly, Growth... topics) {
-    return new CreatePartitions(List.of(topics), validateOnly).decide(image, 0);
+    return new CreatePartitions(List.of(topics), validateOnly, PartitionQuota.UNLIMITED)
+        .decide(image, 0);
   }
 }

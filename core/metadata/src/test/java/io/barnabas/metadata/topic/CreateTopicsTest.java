@@ -153,7 +153,7 @@ class CreateTopicsTest {
             new TopicSetting("segment.ms", "77", TopicSetting.Source.TOPIC),
             new TopicSetting("retention.ms", "1234", TopicSetting.Source.NODE),
             new TopicSetting("flush.messages", "1", TopicSetting.Source.DEFAULT))
-        .hasSameSizeAs(TopicSettings.names());
+        .hasSameSizeAs(TopicSettings.definitions().names());
     ClusterImage after = image.apply(decision.records());
     TopicImage topic = after.topicById(created.id().orElseThrow()).orElseThrow();
     assertThat(topic.name()).isEqualTo("t");
@@ -222,7 +222,11 @@ class CreateTopicsTest {
             .iterator();
     assertThat(
             new CreateTopics(
-                    List.of(topic("a", 1, 1), topic("b", 1, 1)), false, DEFAULTS, drawn::next)
+                    List.of(topic("a", 1, 1), topic("b", 1, 1)),
+                    false,
+                    DEFAULTS,
+                    drawn::next,
+                    PartitionQuota.UNLIMITED)
                 .decide(image, 0)
                 .answer())
         .extracting(TopicResult::id)
@@ -230,6 +234,8 @@ class CreateTopicsTest {
   }
 
   private Decision<List<TopicResult>> create(boolean validateOnly, NewTopic... topics) {
-    return new CreateTopics(List.of(topics), validateOnly, DEFAULTS, ids(1)).decide(image, 0);
+    return new CreateTopics(
+            List.of(topics), validateOnly, DEFAULTS, ids(1), PartitionQuota.UNLIMITED)
+        .decide(image, 0);
   }
 }

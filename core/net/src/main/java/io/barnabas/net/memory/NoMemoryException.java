@@ -6,8 +6,6 @@ import java.io.IOException;
  * The JVM cannot allocate more memory outside the heap. The message says what the operator can do.
  */
 public final class NoMemoryException extends IOException {
-  private static final long serialVersionUID = 1;
-
   public NoMemoryException(int bytes, OutOfMemoryError cause) {
     super(
         "there is no memory outside the heap for %s bytes: lower queued.max.request.bytes or raise"

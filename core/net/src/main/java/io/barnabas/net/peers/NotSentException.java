@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** No byte of the request was sent, so the peer has not seen it. */
 public final class NotSentException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   public NotSentException(String message) {
     super(message);
   }

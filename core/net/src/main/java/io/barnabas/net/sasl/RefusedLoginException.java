@@ -4,8 +4,6 @@ import io.barnabas.world.Printable;
 
 /** A client could not prove its identity. */
 public final class RefusedLoginException extends Exception {
-  private static final long serialVersionUID = 1;
-
   /** The most characters of one text from the client that a reason repeats. */
   private static final int MAX_QUOTED_LENGTH = 100;
 

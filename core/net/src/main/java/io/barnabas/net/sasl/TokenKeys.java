@@ -67,7 +67,6 @@ public final class TokenKeys implements AutoCloseable {
 
   // Under the monitor.
   private long begun;
-
   private int waitingBytes;
   private boolean closed;
   private volatile Found found = new Found(0, "", new JwksVerificationKeyResolver(List.of()));

@@ -36,16 +36,13 @@ final class Authentication {
   private final Consumer<String> failed;
 
   private volatile boolean hasFailed;
-
   private @Nullable SaslExchange exchange;
 
   /** Whether the client sends tokens without requests around them, as in handshake version 0. */
   private boolean bare;
 
   private volatile boolean isUnjudged;
-
   private int requestBytes;
-
   private String mechanism = "";
   private long expiresNanos;
   private boolean expires;

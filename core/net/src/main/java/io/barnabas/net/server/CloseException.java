@@ -2,8 +2,6 @@ package io.barnabas.net.server;
 
 /** A handler wants its connection closed. The message gives the reason. */
 final class CloseException extends Exception {
-  private static final long serialVersionUID = 1;
-
   private final String reason;
 
   CloseException(String reason) {

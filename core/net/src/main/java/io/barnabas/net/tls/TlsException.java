@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** The TLS handshake or a TLS packet failed. The message gives the reason in a few words. */
 public final class TlsException extends IOException {
-  private static final long serialVersionUID = 1L;
-
   public TlsException(String message) {
     super(message);
   }

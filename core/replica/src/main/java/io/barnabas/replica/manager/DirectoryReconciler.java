@@ -44,7 +44,6 @@ import org.slf4j.LoggerFactory;
  */
 final class DirectoryReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryReconciler.class);
-
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LogDirectory directory;

@@ -10,7 +10,6 @@ import java.util.Optional;
  */
 public interface EpochMember<M, W> {
   int JOINS = 0;
-
   int LEAVES = -1;
 
   /** The epoch of a static member that has left for a while. */

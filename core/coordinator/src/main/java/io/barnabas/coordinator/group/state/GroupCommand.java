@@ -86,11 +86,6 @@ public sealed interface GroupCommand {
    */
   record Commit(OffsetCommitRequestData request, int version, Optional<OpenTransaction> transaction)
       implements GroupCommand {
-    /** Offsets that count at once. */
-    public Commit(OffsetCommitRequestData request, int version) {
-      this(request, version, Optional.empty());
-    }
-
     /** False for an administrator, and for a consumer that assigns its partitions itself. */
     public boolean namesMember() {
       return request.generationIdOrMemberEpoch() >= 0

@@ -288,7 +288,8 @@ public final class SimulatedConsumer {
                     .setMemberId(id)
                     .setGenerationIdOrMemberEpoch(epoch)
                     .setTopics(List.of(topic)),
-                COMMIT_VERSION));
+                COMMIT_VERSION,
+                Optional.empty()));
     Errors error =
         Errors.forCode(
             driver

@@ -74,7 +74,8 @@ class DeletedTopicsTest {
                         .setName(topic.name())
                         .setTopicId(topic.id())
                         .setPartitions(committed))),
-        NEWEST);
+        NEWEST,
+        Optional.empty());
   }
 
   private Errors decided(GroupCommand.Commit commit) {

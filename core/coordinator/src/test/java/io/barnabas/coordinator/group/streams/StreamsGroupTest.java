@@ -15,6 +15,7 @@ import io.barnabas.coordinator.group.state.GroupLimits;
 import io.barnabas.coordinator.topology.Task;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -89,7 +90,8 @@ class StreamsGroupTest {
             .setTopics(List.of(topic));
     OffsetCommitResponseData answer =
         driver.answered(
-            driver.ask(new GroupCommand.Commit(request, 9)), OffsetCommitResponseData.class);
+            driver.ask(new GroupCommand.Commit(request, 9, Optional.empty())),
+            OffsetCommitResponseData.class);
     return Errors.forCode(answer.topics().getFirst().partitions().getFirst().errorCode());
   }
 

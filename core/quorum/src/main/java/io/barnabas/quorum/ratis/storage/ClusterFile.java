@@ -170,18 +170,7 @@ public record ClusterFile(
     Files.createDirectories(directory);
     Path file = directory.resolve(NAME);
     Path unfinished = directory.resolve(NAME + ".unfinished");
-    try (FileChannel channel =
-        FileChannel.open(
-            unfinished,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(text().getBytes(StandardCharsets.UTF_8));
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
+    SnapshotFiles.writeForced(unfinished, ByteBuffer.wrap(text().getBytes(StandardCharsets.UTF_8)));
     Files.move(
         unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     SnapshotFiles.forceDirectory(directory);

@@ -102,15 +102,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
   /** Replaces a small file durably. After a failure it has the old content or the new one. */
   static void replace(Path file, byte[] content) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".tmp");
-    try (FileChannel channel =
-        FileChannel.open(
-            next,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      write(channel, ByteBuffer.wrap(content));
-      channel.force(true);
-    }
+    writeForced(next, ByteBuffer.wrap(content));
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     forceDirectory(file.resolveSibling(""));
   }
@@ -133,18 +125,9 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
   /** Writes and forces a snapshot under Ratis's name for it. */
   public static MD5Hash write(Path file, Content content) throws IOException {
     Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
-    try (FileChannel channel =
-        FileChannel.open(
-            unfinished,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-      header.putInt(FORMAT).putLong(content.index()).putLong(checksum(content.state())).flip();
-      write(channel, header);
-      write(channel, ByteBuffer.wrap(content.state()));
-      channel.force(true);
-    }
+    ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+    header.putInt(FORMAT).putLong(content.index()).putLong(checksum(content.state())).flip();
+    writeForced(unfinished, header, ByteBuffer.wrap(content.state()));
     Files.move(
         unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     MD5Hash md5 = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
@@ -152,9 +135,20 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     return md5;
   }
 
-  private static void write(FileChannel channel, ByteBuffer bytes) throws IOException {
-    while (bytes.hasRemaining()) {
-      channel.write(bytes);
+  /** Creates or overwrites a file with these parts, and fsyncs it. */
+  static void writeForced(Path file, ByteBuffer... parts) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(
+            file,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      for (ByteBuffer part : parts) {
+        while (part.hasRemaining()) {
+          channel.write(part);
+        }
+      }
+      channel.force(true);
     }
   }
 

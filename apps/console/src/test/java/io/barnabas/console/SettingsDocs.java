@@ -1,18 +1,17 @@
-package io.barnabas.settings;
+package io.barnabas.console;
 
 import io.barnabas.metadata.settings.TopicSettings;
+import io.barnabas.settings.KafkaOnly;
+import io.barnabas.settings.SettingCatalog;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.StringJoiner;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 
 /** Writes the reference of a node's settings from their declarations. */
-public final class SettingsDocs {
+final class SettingsDocs {
   private static final String HEAD =
       """
       # Settings
@@ -71,7 +70,7 @@ public final class SettingsDocs {
   private SettingsDocs() {}
 
   /** All settings with meaning, default and bounds, as Markdown, the important ones first. */
-  public static String reference(SettingCatalog catalog) {
+  static String reference(SettingCatalog catalog) {
     return HEAD
         + table(
             NODE_COLUMNS,
@@ -83,26 +82,20 @@ public final class SettingsDocs {
   }
 
   private static String ofKafkaAlone(KafkaOnly others) {
-    Map<KafkaOnly.Section, StringJoiner> names = new LinkedHashMap<>();
-    for (Setting<?> setting : others.declarations().settings()) {
-      if (!setting.key().internalConfig) {
-        names
-            .computeIfAbsent(
-                others.section(setting.name()).orElseThrow(), _ -> new StringJoiner(", "))
-            .add("`" + setting + "`");
-      }
-    }
     StringBuilder tuning =
         new StringBuilder("A node takes these settings, and they change nothing: ");
     StringBuilder reliedOn = new StringBuilder(RELIED_ON);
-    names.forEach(
-        (section, some) -> {
-          if (section.isReliedOn()) {
-            reliedOn.append("| %s | %s |\n".formatted(some, section.sentence()));
-          } else {
-            tuning.append(some);
-          }
-        });
+    others
+        .namesBySection()
+        .forEach(
+            (section, names) -> {
+              String some = "`" + String.join("`, `", names) + "`";
+              if (section.isReliedOn()) {
+                reliedOn.append("| %s | %s |\n".formatted(some, section.sentence()));
+              } else {
+                tuning.append(some);
+              }
+            });
     return KAFKAS + tuning + ".\n\n" + reliedOn;
   }
 
