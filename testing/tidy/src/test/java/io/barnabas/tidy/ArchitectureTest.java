@@ -50,7 +50,7 @@ class ArchitectureTest {
           entry("api", union(CORE, Set.of("settings"))),
           entry("server", union(BELOW_FEATURES, FEATURES)),
           entry("admin", Set.of("world", "metadata")),
-          entry("console", union(BELOW_FEATURES, Set.of("server"))),
+          entry("console", union(BELOW_FEATURES, Set.of("server", "admin", "cluster"))),
           entry(
               "cli",
               Set.of(
@@ -58,8 +58,7 @@ class ArchitectureTest {
                   "log",
                   "metadata",
                   "control",
-                  "settings",
-                  "server",
+                  "settings", "cluster", "server",
                   "admin",
                   "console")));
 
