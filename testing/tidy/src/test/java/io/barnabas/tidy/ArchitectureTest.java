@@ -58,7 +58,10 @@ class ArchitectureTest {
                   "log",
                   "metadata",
                   "control",
-                  "settings", "cluster", "server",
+                  "settings",
+                  "api",
+                  "cluster",
+                  "server",
                   "admin",
                   "console")));
 
@@ -105,45 +108,54 @@ class ArchitectureTest {
                   "log.partition",
                   "log.compaction",
                   "log.journal")),
-          entry("net.tls", Set.of()),
-          entry("net.sasl", Set.of()),
-          entry("net.peers", Set.of("net.sasl")),
+          entry("console", Set.of("console.http", "console.metrics")),
           entry("console.http", Set.of()),
-          entry("console.otlp", Set.of()));
+          entry("console.jmx", Set.of("console.metrics")),
+          entry("console.metrics", Set.of("console.http", "console.otlp")),
+          entry("console.otlp", Set.of()),
+          entry("control", Set.of("control.identity")),
+          entry("control.identity", Set.of()),
+          entry("control.membership", Set.of("control")),
+          entry("net", Set.of()),
+          entry("net.memory", Set.of("net")),
+          entry("net.peers", Set.of("net.sasl")),
+          entry("net.sasl", Set.of()),
+          entry("net.server", Set.of("net", "net.memory", "net.sasl", "net.tls")),
+          entry("net.tls", Set.of()));
 
   /** The types of log that other modules use; cli also uses all of log.inspect. */
   private static final Set<String> LOG_TYPES =
       Set.of(
           "log.DirectoryInUseException",
-          "log.GoneDirectoryException",
           "log.LogDirectories",
           "log.LogDirectory",
           "log.LogMove",
           "log.LogView",
+          "log.MissingDirectoryException",
           "log.OfflineDirectoryException",
           "log.PartitionLog",
           "log.StrayFolders",
+          "log.batch.BatchFormat",
           "log.batch.CodecLibraries",
+          "log.batch.Decompression",
           "log.batch.Origin",
           "log.batch.RefusedRecordsException",
-          "log.batch.Unpacked",
-          "log.directory.DamageListener",
           "log.directory.DataDirectory",
           "log.directory.RestoredCopy",
           "log.directory.StoredPartition",
           "log.journal.JournalContent",
-          "log.journal.JournalMark",
+          "log.journal.JournalMarker",
           "log.partition.AppendContext",
           "log.partition.Appended",
           "log.partition.OffsetAndTimestamp",
           "log.partition.OffsetWaiters",
           "log.partition.TransactionEnd",
           "log.producer.ActiveProducer",
-          "log.producer.SilentTransaction",
+          "log.producer.IdleTransaction",
           "log.producer.TransactionStart",
           "log.producer.VerificationGuard",
           "log.segment.AbortedTransaction",
-          "log.segment.DamagedLogException",
+          "log.segment.CorruptLogException",
           "log.segment.EpochEnd",
           "log.segment.LeaderEpoch",
           "log.segment.LogSlice",
@@ -179,7 +191,7 @@ class ArchitectureTest {
   @Test
   void listedPackagesUseOnlyThePackagesBelowThem() {
     assertThat(CLASSES)
-        .filteredOn(each -> moduleOf(each).equals("log"))
+        .filteredOn(each -> PACKAGES.containsKey(moduleOf(each)))
         .allSatisfy(each -> assertThat(PACKAGES).containsKey(packageOf(each)));
     assertThat(
             uses(

@@ -15,11 +15,17 @@ import org.slf4j.spi.LoggingEventBuilder;
 final class NodeLogger extends LegacyAbstractLogger {
   private static final int MAX_MESSAGE_LENGTH = 8_000;
 
+  private final String loggerName;
   private transient volatile Threshold threshold;
 
   NodeLogger(String name, Threshold threshold) {
-    this.name = name;
+    loggerName = name;
     this.threshold = threshold;
+  }
+
+  @Override
+  public String getName() {
+    return loggerName;
   }
 
   void setThreshold(Threshold newThreshold) {
@@ -63,7 +69,7 @@ final class NodeLogger extends LegacyAbstractLogger {
       String message,
       Object @Nullable [] arguments,
       @Nullable Throwable cause) {
-    LoggingEventBuilder event = SimpleLoggers.of(name).atLevel(level);
+    LoggingEventBuilder event = SimpleLoggers.of(loggerName).atLevel(level);
     if (cause != null) {
       event = event.setCause(PrintableFailure.of(cause, MAX_MESSAGE_LENGTH));
     }
