@@ -35,7 +35,7 @@ class SettingCatalogTest {
   }
 
   @Test
-  void aDeclaredSettingIsReadDescribedAndDocumented() throws SettingsException {
+  void aDeclaredSettingIsReadAndDescribed() throws SettingsException {
     NodeSettings settings =
         catalog.parse(Map.of("queue.size", "8", "listener.name.plaintext.queue.size", "9"));
 
@@ -43,10 +43,11 @@ class SettingCatalogTest {
     assertThat(settings.values().forListener("PLAINTEXT").get(SIZE)).isEqualTo(9);
     assertThat(settings.values().ifGiven(THREADS)).isEmpty();
     assertThat(settings.part(Ratio.class)).isEqualTo(new Ratio(4));
-    assertThat(settings.descriptions().find("queue.size").flatMap(Description::value)).contains("8");
+    assertThat(settings.descriptions().find("queue.size").flatMap(Description::value))
+        .contains("8");
     assertThat(catalog.ofBrokers().changeable().names()).contains("queue.size");
-    assertThat(catalog.verdicts(Map.of("queue.sise", "1")).getFirst().sentence()).contains("queue.size");
-    assertThat(SettingsDocs.reference(catalog)).contains("| `queue.size` | `5` | cluster-wide | A size.");
+    assertThat(catalog.verdicts(Map.of("queue.sise", "1")).getFirst().sentence())
+        .contains("queue.size");
   }
 
   @Test

@@ -1,10 +1,12 @@
 package io.barnabas.cluster.configs;
 
 import static io.barnabas.api.simulated.ControlNode.ask;
-import static io.barnabas.api.simulated.ControlNode.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.ControlNode;
+import io.barnabas.metadata.settings.GroupBounds;
+import io.barnabas.settings.Declarations;
+import io.barnabas.settings.SettingCatalog;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,12 @@ class LoggerLevelsHandlerTest {
     public void change(String logger, Optional<String> level) {
       level.ifPresentOrElse(text -> levels.put(logger, text), () -> levels.remove(logger));
     }
+  }
+
+  private static void run(ControlNode.Body body) {
+    Declarations ofGroups =
+        new Declarations.Builder().build(reader -> reader.keep(GroupBounds.DEFAULTS));
+    ControlNode.run(SettingCatalog.of(ofGroups), body);
   }
 
   private static AlterConfigsResource resource(

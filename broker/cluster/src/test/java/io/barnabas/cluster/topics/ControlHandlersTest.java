@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.ControlNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.cluster.configs.ConfigsFeature;
+import io.barnabas.metadata.settings.GroupBounds;
+import io.barnabas.settings.Declarations;
 import io.barnabas.settings.SettingCatalog;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +43,9 @@ class ControlHandlersTest {
 
   private static void run(ControlNode.Body body) {
     ControlNode.run(
-        SettingCatalog.of(TopicsFeature.SETTINGS),
+        SettingCatalog.of(
+            TopicsFeature.SETTINGS,
+            new Declarations.Builder().build(reader -> reader.keep(GroupBounds.DEFAULTS))),
         node -> {
           node.install(
               new TopicsFeature(
