@@ -16,6 +16,7 @@ import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.groups.GroupCoordination;
+import io.barnabas.groups.GroupCoordinatorSettings;
 import io.barnabas.groups.GroupsFeature;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.producer.TransactionStart;
@@ -124,7 +125,7 @@ class TransactionHandlersTest {
   private static Coordinator<GroupsState, GroupCommand> groups(DataNode node)
       throws SettingsException {
     NodeSettings settings =
-        SettingCatalog.of(TransactionSettings.ALL)
+        SettingCatalog.of(TransactionSettings.ALL, GroupCoordinatorSettings.ALL)
             .parse(Map.of("log.dirs", "/data", "node.id", "1"));
     return GroupCoordination.of(node.world, settings, node.replicas);
   }
@@ -431,7 +432,7 @@ class TransactionHandlersTest {
   @Test
   void offsetsOfATransactionCountWhenItsMarkerIsWritten() {
     ControlNode.run(
-        SettingCatalog.of(TransactionSettings.ALL),
+        SettingCatalog.of(TransactionSettings.ALL, GroupCoordinatorSettings.ALL),
         control ->
             with(
                 control.world(),
