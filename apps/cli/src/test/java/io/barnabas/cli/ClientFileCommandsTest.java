@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The options and files that users bring from Kafka's tools and from librdkafka. */
 @Timeout(600)
+@Tag("slow")
 class ClientFileCommandsTest {
   @TempDir private static Path directory;
   private static Node node;

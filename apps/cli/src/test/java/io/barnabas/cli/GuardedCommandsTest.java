@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.console.ConsoleSettings;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Deletions that need --force, on a node with SCRAM. All users have the same password. */
 @Timeout(600)
+@Tag("slow")
 class GuardedCommandsTest {
   private static final String JAAS =
       "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\""

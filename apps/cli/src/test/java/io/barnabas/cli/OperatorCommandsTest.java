@@ -1,5 +1,6 @@
 package io.barnabas.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.server.Node;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for settings, quotas, tokens, features and disks, on one node with logins. */
 @Timeout(600)
+@Tag("slow")
 class OperatorCommandsTest {
   private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule";
 

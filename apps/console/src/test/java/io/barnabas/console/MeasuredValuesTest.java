@@ -1,5 +1,6 @@
 package io.barnabas.console;
 
+import org.junit.jupiter.api.Tag;
 import static io.barnabas.console.StartedNode.TOPIC_ID;
 import static io.barnabas.console.StartedNode.newTopic;
 import static io.barnabas.console.StartedNode.run;
@@ -41,6 +42,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /** Each test causes something in simulated nodes, and finds it in their metrics. */
+@Tag("slow")
 class MeasuredValuesTest {
   private static final String REQUESTS = "kafka_network_requestmetrics_";
   private static final String SOCKETS = "kafka_server_socketservermetrics_";

@@ -1,5 +1,6 @@
 package io.barnabas.groups;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.DataNode;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** The bound on the heap for all groups and offsets of a node. */
+@Tag("slow")
 class GroupMemoryTest {
   private static final int MEMBER_BYTES = 300_000;
   private static final long MAX_BYTES = 1_250_000;

@@ -72,7 +72,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node. It answers clients as soon as {@link #start} returns, and serves each partition
+ * A running node. It serves clients as soon as {@link #start} returns, and serves each partition
  * as soon as that is recovered. Thread-safe.
  */
 public final class Node implements AutoCloseable {
@@ -280,13 +280,13 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /** The facts that this node proposes first when it becomes the active controller of a cluster. */
+  /** The records that this node proposes first when it becomes the active controller of a cluster. */
   private List<MetadataRecord> firstDecisions(ClusterImage image) {
-    List<MetadataRecord> facts = new ArrayList<>(security.initialRecords(image));
+    List<MetadataRecord> records = new ArrayList<>(security.initialRecords(image));
     if (settings.cluster().hasQuorum()) {
-      facts.addAll(TopicDefaultSettings.ofCluster(settings, image));
+      records.addAll(TopicDefaultSettings.ofCluster(settings, image));
     }
-    return facts;
+    return records;
   }
 
   private Controller startController(Quorum quorum) throws IOException, StartupException {
@@ -344,7 +344,7 @@ public final class Node implements AutoCloseable {
 
   /**
    * Starts a node: locks its data directories, gets the cluster metadata, serves clients, and
-   * begins to recover its partitions. Must run on a platform thread, because it forces files.
+   * begins to recover its partitions. Must run on a platform thread, because it fsyncs files.
    *
    * @throws StartupException if the node cannot start; all its parts are stopped then
    */

@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.PartitionImage;
@@ -36,6 +37,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** What clients change and are refused, as records of a topic. */
+@Tag("slow")
 class AuditTopicTest {
   private static final String NAME = "audit";
 

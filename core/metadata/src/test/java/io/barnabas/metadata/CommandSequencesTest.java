@@ -1,5 +1,6 @@
 package io.barnabas.metadata;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.settings.TopicSettings;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever is asked in whatever order, what the cluster has agreed on stays sound. */
+@Tag("slow")
 class CommandSequencesTest {
   private static final int COMMANDS = 400;
 

@@ -28,6 +28,9 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
   /** The pause between two checks that the quorum still has a leader. */
   private static final long PAUSE_NANOS = 200_000_000;
 
+  /** Ends the checks if a defect has closed the call, which leaves it without a response. */
+  private static final int MAX_CHECKS = 300;
+
   private final World world;
   private final Controller controller;
   private final int nodeId;
@@ -56,7 +59,7 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
       answerAlone(call, answer);
     } else {
       forward(request, call, answer);
-      giveUpOnceLeaderless(call, answer);
+      giveUpOnceLeaderless(call, answer, MAX_CHECKS);
     }
     Futures.answer(call, answer);
   }
@@ -81,13 +84,13 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
   }
 
   /** Checks the leader at intervals, until the request has a response. */
-  private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> answer) {
-    Clock.Timer _ = world.clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, answer));
+  private void giveUpOnceLeaderless(Call call, CompletableFuture<ApiMessage> answer, int left) {
+    Clock.Timer _ = world.clock().schedule(PAUSE_NANOS, () -> lookForLeader(call, answer, left));
   }
 
   /** Probes the leader, because an observer is not told when its leader is gone. */
-  private void lookForLeader(Call call, CompletableFuture<ApiMessage> answer) {
-    if (answer.isDone()) {
+  private void lookForLeader(Call call, CompletableFuture<ApiMessage> answer, int left) {
+    if (answer.isDone() || left == 0) {
       return;
     }
     OptionalInt leader = controller.leadership().leaderId();
@@ -97,7 +100,7 @@ final class QuorumFromAnyNodeHandler extends Handler<DescribeQuorumRequestData> 
             .thenAccept(
                 found -> {
                   if (leader.isPresent() && found.contains(leader.getAsInt())) {
-                    giveUpOnceLeaderless(call, answer);
+                    giveUpOnceLeaderless(call, answer, left - 1);
                   } else {
                     answerAlone(call, answer);
                   }

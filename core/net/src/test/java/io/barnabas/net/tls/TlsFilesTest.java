@@ -1,5 +1,6 @@
 package io.barnabas.net.tls;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The listeners and the quorum load their keys in this one way. */
+@Tag("slow")
 class TlsFilesTest {
   @TempDir static Path directory;
 
