@@ -8,7 +8,6 @@ import io.barnabas.cli.config.ConfigCommand;
 import io.barnabas.cli.dev.DevCommand;
 import io.barnabas.cli.files.LogCommand;
 import io.barnabas.cli.groups.GroupsCommand;
-import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.records.ConsumeCommand;
 import io.barnabas.cli.records.ProduceCommand;
 import io.barnabas.cli.restore.RestoreCommand;
@@ -31,7 +30,6 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -52,8 +50,12 @@ final class Commands implements Callable<Integer> {
   private static final SequencedMap<String, Supplier<?>> ALL = all();
 
   @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = CommandLine.ScopeType.INHERIT,
+      description = "Show this help.")
+  private boolean help;
 
   @SuppressWarnings("unused") // The parser acts on it.
   @Option(

@@ -1,9 +1,7 @@
 package io.barnabas.cli;
 
-import io.barnabas.cli.options.HelpOption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code barnabas completion}. */
 @Command(
@@ -13,10 +11,6 @@ import picocli.CommandLine.Mixin;
       "Use it with: source <(./barnabas completion)"
     })
 final class CompletionCommand implements Callable<Integer> {
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
-
   @Override
   public Integer call() {
     System.out.print(Commands.completion());

@@ -1,7 +1,6 @@
 package io.barnabas.cli;
 
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.cli.options.HelpOption;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -9,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,10 +19,6 @@ import picocli.CommandLine.Parameters;
       "Without settings it listens on 127.0.0.1:9092 and keeps its data in ./data."
     })
 final class StartCommand implements Callable<Integer> {
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
-
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",

@@ -2,7 +2,6 @@ package io.barnabas.cli.client;
 
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
-import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +17,6 @@ public abstract class ClientCommand implements Callable<Integer> {
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
-
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
 
   protected abstract void run(ClientFactory cluster, Output out);
 

@@ -1,6 +1,5 @@
 package io.barnabas.cli.config;
 
-import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.cli.options.PropertiesFile.Entry;
 import io.barnabas.cli.text.Output;
@@ -19,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,10 +37,6 @@ final class ConfigCheck implements Callable<Integer> {
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
-
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
 
   /**
    * One line of the file.

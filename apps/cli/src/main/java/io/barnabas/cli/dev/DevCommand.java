@@ -2,7 +2,6 @@ package io.barnabas.cli.dev;
 
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.units.Amounts;
-import io.barnabas.cli.options.HelpOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -26,10 +24,6 @@ import picocli.CommandLine.Spec;
           + " same command then starts the same cluster again."
     })
 public final class DevCommand implements Callable<Integer> {
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
-
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private OptionalInt nodes = OptionalInt.empty();

@@ -1,7 +1,6 @@
 package io.barnabas.cli.files;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.text.Output;
 import io.barnabas.log.inspect.Corruption;
 import io.barnabas.log.inspect.FileKind;
@@ -18,7 +17,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -37,10 +35,6 @@ abstract class FilesCommand implements Callable<Integer> {
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
-
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
 
   private final Disk disk = RealWorld.create().disk();
 

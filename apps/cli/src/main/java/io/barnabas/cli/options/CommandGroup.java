@@ -1,7 +1,6 @@
 package io.barnabas.cli.options;
 
 import picocli.CommandLine;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -9,10 +8,6 @@ import picocli.CommandLine.Spec;
 /** A command that only has subcommands. */
 public abstract class CommandGroup implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
-
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
 
   @Override
   public final void run() {

@@ -5,7 +5,6 @@ import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.json.Json;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.api.StartupException;
-import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
@@ -28,7 +27,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code barnabas cluster recover}. */
@@ -72,10 +70,6 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
-
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
 
   @Override
   public Integer call() {

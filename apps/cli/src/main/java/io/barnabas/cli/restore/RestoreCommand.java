@@ -1,7 +1,6 @@
 package io.barnabas.cli.restore;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.cli.options.HelpOption;
 import io.barnabas.control.membership.RestoreMark;
 import io.barnabas.world.World;
 import io.barnabas.world.real.RealWorld;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code restore}: the data in a directory is an older copy, and the newer data is lost. */
@@ -47,10 +45,6 @@ public final class RestoreCommand implements Callable<Integer> {
       description =
           "A data directory of a node that is stopped, as in its log.dirs or metadata.log.dir.")
   private Set<Path> directories = Set.of();
-
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
 
   private final World world = RealWorld.create();
 

@@ -2,7 +2,6 @@ package io.barnabas.cli.restore;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.api.StartupException;
-import io.barnabas.cli.options.HelpOption;
 import io.barnabas.cli.text.Table;
 import io.barnabas.server.StrayRecovery;
 import io.barnabas.world.real.RealWorld;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -40,10 +38,6 @@ public final class StraysCommand implements Callable<Integer> {
 
   @Option(names = "--execute", description = "Make the changes. Default: only show them.")
   private boolean execute;
-
-  @SuppressWarnings("unused") // The parser acts on it.
-  @Mixin
-  private HelpOption help = new HelpOption();
 
   @Override
   public Integer call() {
