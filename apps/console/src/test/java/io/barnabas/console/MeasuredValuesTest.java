@@ -1,6 +1,5 @@
 package io.barnabas.console;
 
-import org.junit.jupiter.api.Tag;
 import static io.barnabas.console.StartedNode.TOPIC_ID;
 import static io.barnabas.console.StartedNode.newTopic;
 import static io.barnabas.console.StartedNode.run;
@@ -39,6 +38,7 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each test causes something in simulated nodes, and finds it in their metrics. */

@@ -5,6 +5,7 @@ import static io.barnabas.settings.Declarations.number;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
+import io.barnabas.api.quotas.HostRates;
 import io.barnabas.net.ConnectionLimits;
 import io.barnabas.net.ConnectionRateLimits;
 import io.barnabas.settings.Declarations;
@@ -15,11 +16,9 @@ import io.barnabas.settings.Setting.Scope;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.settings.SettingsReader;
 import io.barnabas.settings.Values;
-import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 
 /** The settings of clients' connections: how many, how fast, and how large their requests are. */
@@ -134,15 +133,6 @@ final class ConnectionSettings {
     return hosts;
   }
 
-  /** The usual form of a literal address; empty for a name. */
-  private static Optional<String> literal(String host) {
-    try {
-      return Optional.of(InetAddress.ofLiteral(host).getHostAddress());
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
-  }
-
   /**
    * The limits for new connections, without the quotas of single addresses. Host names are not
    * resolved here, because that may take long.
@@ -158,7 +148,7 @@ final class ConnectionSettings {
     }
     Map<String, Integer> mostOf = new HashMap<>();
     hosts(settings.get(HOST_OVERRIDES))
-        .forEach((host, most) -> mostOf.put(literal(host).orElse(host), most));
+        .forEach((host, most) -> mostOf.put(HostRates.address(host).orElse(host), most));
     return new ConnectionRateLimits(
         settings.get(CREATION_RATE),
         ofListeners,

@@ -8,6 +8,7 @@ import io.barnabas.control.identity.ForeignDirectoryException;
 import io.barnabas.log.DirectoryInUseException;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
+import io.barnabas.log.directory.StoredPartition;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
@@ -207,10 +208,33 @@ final class DataDirectories {
     return new LogDirectories(byId, missing);
   }
 
-  /** Refuses a cluster that only has the id of these directories' cluster. */
+  /**
+   * Refuses a cluster that only has the id of these directories' cluster. Controllers without
+   * partitions bootstrap a new cluster if they all start on empty directories, and with {@code
+   * cluster.id} it has the old one's id. A broker of the old cluster would set all its partitions
+   * aside there.
+   *
+   * @param image has all that the cluster has committed before this start
+   */
   void checkAgainst(ClusterImage image) throws IOException, StartupException {
-    if (hasMetadataOnDisk && settings.cluster().hasQuorum()) {
-      UnknownBrokerCheck.refuse(image, settings.nodeId(), logs());
+    if (!hasMetadataOnDisk
+        || !settings.cluster().hasQuorum()
+        || image.broker(settings.nodeId()).isPresent()) {
+      return;
+    }
+    List<StoredPartition> stored = new ArrayList<>();
+    for (LogDirectory directory : logs().all()) {
+      stored.addAll(directory.stored());
+    }
+    if (!stored.isEmpty()
+        && stored.stream().allMatch(each -> image.topicById(each.id().topicId()).isEmpty())) {
+      throw new StartupException(
+          ("This node has partitions (%s folders, %s the first), but the cluster knows neither this"
+                  + " broker nor any of its topics. If the controllers have started on empty"
+                  + " directories, stop them, put their metadata back, and empty the directories"
+                  + " with the new metadata. If the partitions are no longer needed, empty this"
+                  + " node's data directories.")
+              .formatted(stored.size(), stored.getFirst().folder()));
     }
   }
 

@@ -2,11 +2,13 @@ package io.barnabas.server;
 
 import io.barnabas.api.StartupException;
 import io.barnabas.control.Controller;
+import io.barnabas.metadata.Features;
 import io.barnabas.quorum.Quorum;
 import io.barnabas.world.World;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Waits until a starting node has all cluster metadata that was committed so far. Its own copy may
@@ -36,7 +38,13 @@ final class MetadataCatchUp {
         });
     CompletableFuture.anyOf(reached, ended).join();
     refuseIfEnded(ended);
-    ReleaseCheck.run(controller.image());
+    // The active controller refuses brokers whose release does not fit, but a node that is alone or
+    // only a controller has to check that itself.
+    try {
+      Features.checkSupport(controller.image());
+    } catch (UnsupportedVersionException e) {
+      throw new StartupException(StartupException.sentence(e), e);
+    }
   }
 
   private static long readIndex(

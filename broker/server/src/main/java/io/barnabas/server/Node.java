@@ -72,8 +72,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node. It serves clients as soon as {@link #start} returns, and serves each partition
- * as soon as that is recovered. Thread-safe.
+ * A running node. It serves clients as soon as {@link #start} returns, and serves each partition as
+ * soon as that is recovered. Thread-safe.
  */
 public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -280,7 +280,9 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /** The records that this node proposes first when it becomes the active controller of a cluster. */
+  /**
+   * The records that this node proposes first when it becomes the active controller of a cluster.
+   */
   private List<MetadataRecord> firstDecisions(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>(security.initialRecords(image));
     if (settings.cluster().hasQuorum()) {

@@ -18,8 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -35,6 +41,15 @@ final class ForwardedRequest {
 
   /** The pause between two tries. */
   private static final long PAUSE_NANOS = 50_000_000;
+
+  /** For requests without a time limit of their own. Kafka's clients wait this long by default. */
+  private static final int DEFAULT_TIMEOUT_MS = 30_000;
+
+  /**
+   * A request without time to wait still gets the controller's response, which has its refusals.
+   * Otherwise the outcome would be unknown even for a client without any permission.
+   */
+  private static final int MIN_TIMEOUT_MS = 1_000;
 
   private final Forwarder forwarder;
   private final ApiHandler<?> handler;
@@ -62,7 +77,7 @@ final class ForwardedRequest {
     this.way = way;
     deadlineNanos =
         forwarder.world().clock().nanoTime()
-            + TimeUnit.MILLISECONDS.toNanos(Timeouts.of(request.message()));
+            + TimeUnit.MILLISECONDS.toNanos(timeoutMs(request.message()));
   }
 
   CompletableFuture<ApiMessage> answer() {
@@ -268,5 +283,19 @@ final class ForwardedRequest {
                     refuse(Errors.REQUEST_TIMED_OUT);
                   }
                 });
+  }
+
+  private static int timeoutMs(ApiMessage request) {
+    int said =
+        switch (request) {
+          case CreateTopicsRequestData create -> create.timeoutMs();
+          case DeleteTopicsRequestData delete -> delete.timeoutMs();
+          case CreatePartitionsRequestData create -> create.timeoutMs();
+          case ElectLeadersRequestData elect -> elect.timeoutMs();
+          case AlterPartitionReassignmentsRequestData alter -> alter.timeoutMs();
+          case UpdateFeaturesRequestData update -> update.timeoutMs();
+          default -> DEFAULT_TIMEOUT_MS;
+        };
+    return Math.max(MIN_TIMEOUT_MS, said);
   }
 }

@@ -63,7 +63,8 @@ public record HostRates(int ofOthers, Map<String, Integer> byHost) {
     return given;
   }
 
-  private static Optional<String> address(String host) {
+  /** The usual form of a literal address; empty for a name. */
+  public static Optional<String> address(String host) {
     try {
       return Optional.of(InetAddress.ofLiteral(host).getHostAddress());
     } catch (IllegalArgumentException e) {

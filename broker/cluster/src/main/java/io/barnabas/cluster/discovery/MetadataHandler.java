@@ -3,6 +3,7 @@ package io.barnabas.cluster.discovery;
 import io.barnabas.api.AccessChecks;
 import io.barnabas.api.AuthorizedOperations;
 import io.barnabas.api.Handler;
+import io.barnabas.api.LegacyErrors;
 import io.barnabas.api.pipeline.TopicCreator;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.net.Access;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * authorized operations of the cluster; 12 can ask by topic id; 13 has an error for the whole.
  */
 final class MetadataHandler extends Handler<MetadataRequestData> {
+  private static final int FIRST_WITH_ALL_ERRORS = 6;
+
   private final ListenerView.Source views;
   private final NodeSettings settings;
   private final TopicCreator creator;
@@ -81,7 +85,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
                             .setRack(broker.rack().orElse(null))));
     Shown shown = new Shown(view, call.access(), request.includeTopicAuthorizedOperations());
     addTopics(answer.topics(), request, shown, call);
-    LegacyMetadata.adapt(answer, call.version());
+    adaptToOldVersion(answer, call.version());
     call.answer(answer);
   }
 
@@ -210,5 +214,39 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
                   .setOfflineReplicas(partition.offline()));
     }
     return answer;
+  }
+
+  /** Adapts a response for clients of older versions, as Kafka does. */
+  private static void adaptToOldVersion(MetadataResponseData answer, short version) {
+    if (version >= FIRST_WITH_ALL_ERRORS) {
+      return;
+    }
+    for (MetadataResponseTopic topic : answer.topics()) {
+      for (MetadataResponsePartition partition : topic.partitions()) {
+        Errors error = Errors.forCode(partition.errorCode());
+        partition.setErrorCode(LegacyErrors.of(ApiKeys.METADATA, version, error).code());
+        if (version == 0) {
+          leaveOutUnknown(answer, partition);
+        }
+      }
+    }
+  }
+
+  /** A client of version 0 looks up the address of each broker that is named. */
+  private static void leaveOutUnknown(
+      MetadataResponseData answer, MetadataResponsePartition partition) {
+    List<Integer> replicas = known(answer, partition.replicaNodes());
+    List<Integer> isr = known(answer, partition.isrNodes());
+    boolean all =
+        replicas.size() == partition.replicaNodes().size()
+            && isr.size() == partition.isrNodes().size();
+    if (!all && partition.errorCode() == Errors.NONE.code()) {
+      partition.setErrorCode(Errors.REPLICA_NOT_AVAILABLE.code());
+    }
+    partition.setReplicaNodes(replicas).setIsrNodes(isr);
+  }
+
+  private static List<Integer> known(MetadataResponseData answer, List<Integer> brokers) {
+    return brokers.stream().filter(id -> answer.brokers().find(id) != null).toList();
   }
 }

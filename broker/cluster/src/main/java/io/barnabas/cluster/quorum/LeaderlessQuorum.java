@@ -2,9 +2,13 @@ package io.barnabas.cluster.quorum;
 
 import io.barnabas.settings.ClusterSettings.Voter;
 import io.barnabas.world.World;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -13,6 +17,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers DescribeQuorum while no controller is active. The answer has an error, so that clients
@@ -22,9 +27,12 @@ import org.apache.kafka.common.protocol.Errors;
 public final class LeaderlessQuorum {
   private static final int NO_LEADER = -1;
   private static final long UNKNOWN = -1;
+  private static final long CONNECT_NANOS = 300_000_000;
 
   private final World world;
-  private final ReachableVoters reachable;
+  private final int nodeId;
+  private final AtomicReference<@Nullable CompletableFuture<Set<Integer>>> underWay =
+      new AtomicReference<>();
 
   /**
    * This node's view of the quorum.
@@ -42,12 +50,61 @@ public final class LeaderlessQuorum {
   /** For any node, voter or not. */
   public LeaderlessQuorum(World world, int nodeId) {
     this.world = world;
-    reachable = new ReachableVoters(world, nodeId);
+    this.nodeId = nodeId;
   }
 
-  /** Finds out which voters can be reached. */
+  /**
+   * The node ids of the voters that this node can reach, including its own. Requests that come at
+   * the same time get the result of one search, so that many requests make no more connections than
+   * one. Never waits.
+   */
   CompletableFuture<Set<Integer>> reachable(Known known) {
-    return reachable.find(known.voters());
+    CompletableFuture<Set<Integer>> search = new CompletableFuture<>();
+    CompletableFuture<Set<Integer>> other = underWay.compareAndExchange(null, search);
+    if (other != null) {
+      return other;
+    }
+    Set<Integer> found = ConcurrentHashMap.newKeySet();
+    CompletableFuture<?>[] attempts =
+        known.voters().stream()
+            .map(voter -> attempt(voter, found))
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture<Void> _ =
+        CompletableFuture.allOf(attempts)
+            .thenRun(
+                () -> {
+                  underWay.set(null);
+                  search.complete(Set.copyOf(found));
+                });
+    return search;
+  }
+
+  private CompletableFuture<Void> attempt(Voter voter, Set<Integer> found) {
+    if (voter.nodeId() == nodeId) {
+      found.add(nodeId);
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    world
+        .threads()
+        .startVirtual(
+            "reach-voter-" + voter.nodeId(),
+            () -> {
+              if (answers(voter)) {
+                found.add(voter.nodeId());
+              }
+              done.complete(null);
+            });
+    return done;
+  }
+
+  private boolean answers(Voter voter) {
+    InetSocketAddress address = InetSocketAddress.createUnresolved(voter.host(), voter.port());
+    try (var _ = world.network().connect(address, CONNECT_NANOS)) {
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** The answer, once it is known which voters can be reached. */

@@ -34,6 +34,7 @@ public record AlterConfigs(
   /** One result for each resource, in the order in which the request first names it. */
   @Override
   public Decision<List<ResourceResult>> decide(ClusterImage image, long nowMs) {
-    return ConfigAlteration.anew(image, this).decide();
+    ConfigTargets targets = new ConfigTargets(image, topicDefaults, brokerSettings, groupBounds);
+    return new ConfigAlteration(changes, validateOnly, /* anew= */ true, targets).decide();
   }
 }

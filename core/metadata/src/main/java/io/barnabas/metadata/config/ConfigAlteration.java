@@ -41,31 +41,12 @@ final class ConfigAlteration {
   private final ConfigTargets targets;
   private final List<MetadataRecord> records = new ArrayList<>();
 
-  private ConfigAlteration(
-      List<Change> wanted, boolean validateOnly, boolean anew, ConfigTargets targets) {
+  ConfigAlteration(List<Change> wanted, boolean validateOnly, boolean anew, ConfigTargets targets) {
     image = targets.image();
     this.wanted = wanted;
     this.validateOnly = validateOnly;
     this.anew = anew;
     this.targets = targets;
-  }
-
-  static ConfigAlteration incremental(ClusterImage image, IncrementalAlterConfigs command) {
-    return new ConfigAlteration(
-        command.changes(),
-        command.validateOnly(),
-        false,
-        new ConfigTargets(
-            image, command.topicDefaults(), command.brokerSettings(), command.groupBounds()));
-  }
-
-  static ConfigAlteration anew(ClusterImage image, AlterConfigs command) {
-    return new ConfigAlteration(
-        command.changes(),
-        command.validateOnly(),
-        true,
-        new ConfigTargets(
-            image, command.topicDefaults(), command.brokerSettings(), command.groupBounds()));
   }
 
   Decision<List<ResourceResult>> decide() {

@@ -35,7 +35,8 @@ public record IncrementalAlterConfigs(
   /** One result for each resource, in the order in which the request first names it. */
   @Override
   public Decision<List<ResourceResult>> decide(ClusterImage image, long nowMs) {
-    return ConfigAlteration.incremental(image, this).decide();
+    ConfigTargets targets = new ConfigTargets(image, topicDefaults, brokerSettings, groupBounds);
+    return new ConfigAlteration(changes, validateOnly, /* anew= */ false, targets).decide();
   }
 
   /** The changes of one resource; a broker's name is its id, or "" for all brokers. */
