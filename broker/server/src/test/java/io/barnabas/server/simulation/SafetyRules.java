@@ -116,7 +116,7 @@ final class SafetyRules {
                     code ->
                         code.invokevirtual(LOG, "view", MethodTypeDesc.of(VIEW))
                             .invokevirtual(VIEW, "logEndOffset", TO_LONG)))
-            .lastFoundBy(199),
+            .lastFoundBy(227),
         rule(
             "A follower tells its leader only of what is on its disk",
             Moment.FETCH,
@@ -137,7 +137,7 @@ final class SafetyRules {
                 Moment.PROPOSAL,
                 LOSS,
                 Mutation.body(REPLICA + "isr.Role$Leader", "enough", returning(1)))
-            .lastFoundBy(211));
+            .lastFoundBy(624));
   }
 
   private static Mutation followerThatDoesNotForce() {
@@ -194,7 +194,7 @@ final class SafetyRules {
                 Moment.EPOCH,
                 "stale-end|end-back",
                 Mutation.body(REPLICA + "ReplicationState", "isSettled", returning(1)))
-            .lastFoundBy(153),
+            .lastFoundBy(1448),
         new SafetyRule(
             "A deletion of records is answered only once every in-sync replica has made it",
             new SafetyRule.Guard(
@@ -268,7 +268,7 @@ final class SafetyRules {
                     code ->
                         code.pop()
                             .invokeinterface(stream, "findFirst", MethodTypeDesc.of(OPTIONAL))))
-            .lastFoundBy(831));
+            .lastFoundBy(995));
   }
 
   // --- groups
@@ -282,7 +282,7 @@ final class SafetyRules {
                 "groups are settled|lost: |went back|two in one epoch|refused, and there"
                     + "|but since then",
                 coordinatorThatRemembersTooMuch())
-            .lastFoundBy(1683),
+            .lastFoundBy(1711),
         ofGroups(
             "A member commits only in the present generation of its group",
             Moment.NONE,
