@@ -347,9 +347,10 @@ final class SafetyRules {
             "a producer begins|producers commit|have compacted|clients end|holds up|are stable",
             refusedRepetition()),
         ofTransactions(
-            "A transaction begins in a partition only with the word of its coordinator",
-            "holds up|have compacted|" + WRONG_READ,
-            unaskedCoordinator()),
+                "A transaction begins in a partition only with the word of its coordinator",
+                "holds up|have compacted|" + WRONG_READ,
+                unaskedCoordinator())
+            .lastFoundBy(96),
         ofTransactions(
             "The offsets of a committed transaction count",
             "offsets of",
