@@ -633,6 +633,10 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkCount>${test.forks}</forkCount>
           <runOrder>alphabetical</runOrder>
+          <!-- Tests use file names and arguments beyond ASCII, also on a machine without a locale. -->
+          <environmentVariables>
+            <LANG>C.UTF-8</LANG>
+          </environmentVariables>
           <systemPropertyVariables>
             <seeds.scale>${seeds.scale}</seeds.scale>
             <seeds.first>${seeds.first}</seeds.first>
