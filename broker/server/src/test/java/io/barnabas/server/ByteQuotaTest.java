@@ -14,6 +14,7 @@ import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Byte quotas hold for any number of connections and any size of batches. */
 @ExtendWith(NodeLanguage.class)
+@Tag("slow")
 class ByteQuotaTest {
   private static final int BYTES_PER_SECOND = 1_000;
   private static final int SECONDS = 600;

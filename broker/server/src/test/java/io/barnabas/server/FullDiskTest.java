@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Three whole nodes with a partition on each, some without room for more records. acks=all requires
  * two in-sync replicas.
  */
+@Tag("slow")
 class FullDiskTest {
   private static final int NODES = 3;
   private static final long MILLISECOND_NANOS = 1_000_000;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A node starts without the data directory that, by the cluster metadata, has the only in-sync
  * replica. Its files are in another directory by now, or they are lost.
  */
+@Tag("slow")
 class GoneDirectoryTest {
   /** Enough nodes that two can be missing. */
   private static final int NODES = 5;

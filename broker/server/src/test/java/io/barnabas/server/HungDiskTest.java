@@ -16,10 +16,12 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three whole nodes, of which one has a disk that hangs for a while. */
+@Tag("slow")
 class HungDiskTest {
   private static final int NODES = 3;
   private static final int PARTITIONS = 6;
