@@ -1,6 +1,9 @@
 package io.barnabas.net;
 
 import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
@@ -11,6 +14,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * @param remoteAddress the client's address; without a port if another node forwarded the request
  * @param principal the client's proven identity
  * @param software the client's library
+ * @param browser if this is a client of the web console, the address of the browser that it works
+ *     for. The client says so in its id, so this is for people to read, and grants nothing
  */
 public record Client(
     long connectionId,
@@ -18,7 +23,14 @@ public record Client(
     InetSocketAddress localAddress,
     InetSocketAddress remoteAddress,
     KafkaPrincipal principal,
-    ClientSoftware software) {
+    ClientSoftware software,
+    Optional<String> browser) {
+
+  /** The client id of the web console is this, followed by the address of the browser. */
+  public static final String CONSOLE_ID_PREFIX = "barnabas-console@";
+
+  private static final Pattern CONSOLE_ID =
+      Pattern.compile(CONSOLE_ID_PREFIX + "([0-9a-f.:]{1,45})");
 
   /** A client that has not named its library. */
   public Client(
@@ -28,7 +40,13 @@ public record Client(
       InetSocketAddress remoteAddress,
       KafkaPrincipal principal) {
     this(
-        connectionId, listenerName, localAddress, remoteAddress, principal, ClientSoftware.UNKNOWN);
+        connectionId,
+        listenerName,
+        localAddress,
+        remoteAddress,
+        principal,
+        ClientSoftware.UNKNOWN,
+        Optional.empty());
   }
 
   /** A client that has proved no identity. */
@@ -48,10 +66,32 @@ public record Client(
   }
 
   public Client as(KafkaPrincipal proved) {
-    return new Client(connectionId, listenerName, localAddress, remoteAddress, proved, software);
+    return new Client(
+        connectionId, listenerName, localAddress, remoteAddress, proved, software, browser);
   }
 
   public Client with(ClientSoftware named) {
-    return new Client(connectionId, listenerName, localAddress, remoteAddress, principal, named);
+    return new Client(
+        connectionId, listenerName, localAddress, remoteAddress, principal, named, browser);
+  }
+
+  /** The same client after it has given its id. */
+  public Client named(String clientId) {
+    Matcher console = CONSOLE_ID.matcher(clientId);
+    return console.matches()
+        ? new Client(
+            connectionId,
+            listenerName,
+            localAddress,
+            remoteAddress,
+            principal,
+            software,
+            Optional.of(console.group(1)))
+        : this;
+  }
+
+  /** The client's address for log lines. */
+  public String place() {
+    return host() + browser.map(address -> " (console, for " + address + ")").orElse("");
   }
 }

@@ -1,0 +1,15 @@
+package io.barnabas.console.api;
+
+import io.barnabas.console.endpoint.Endpoint;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The list of all endpoints that work on the cluster. */
+public final class Endpoints {
+  private Endpoints() {}
+
+  public static List<Endpoint<?, ?>> all() {
+    List<Endpoint<?, ?>> all = new ArrayList<>();
+    return List.copyOf(all);
+  }
+}

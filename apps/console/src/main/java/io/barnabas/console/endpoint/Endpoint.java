@@ -1,0 +1,130 @@
+package io.barnabas.console.endpoint;
+
+import java.io.IOException;
+
+/**
+ * One operation of the JSON API. Routing, the reading of its input, access checks and the OpenAPI
+ * description are all derived from this declaration.
+ *
+ * <p>The input is one record. A component that the path names, as {@code /topics/{topic}} does,
+ * comes from there. The others come from the query for GET and DELETE, and from the JSON body for
+ * POST and PUT. An {@code Optional}, a {@code List}, a {@code Map} or a {@code boolean} may be left
+ * out. Names of groups, clients and users never go in a path, because browsers and proxies rewrite
+ * segments such as {@code ..} and {@code a%2Fb}.
+ *
+ * @param path below {@code /api/v1}
+ * @param summary one sentence for the OpenAPI description
+ * @param result for an export, the type of each line
+ */
+public record Endpoint<I extends Record, R extends Record>(
+    Method method,
+    String path,
+    Kind kind,
+    String summary,
+    Class<I> input,
+    Class<R> result,
+    Action<I, R> action) {
+
+  public enum Method {
+    GET,
+    POST,
+    PUT,
+    DELETE
+  }
+
+  /** What an endpoint does. Permission for one kind includes those before it. */
+  public enum Kind {
+    /** Reads the state of the cluster. */
+    STATE,
+    /** Reads the keys, values or headers of records. */
+    RECORDS,
+    /** Changes the cluster, or writes records. */
+    CHANGES
+  }
+
+  /** The input of an endpoint that needs none. */
+  public record NoInput() {}
+
+  /** Runs on a platform thread of its own, and may block. It must end within a minute. */
+  public sealed interface Action<I, R> {}
+
+  /** Gives one result. */
+  @FunctionalInterface
+  public non-sealed interface Handler<I, R> extends Action<I, R> {
+    R handle(Caller caller, I input) throws IOException;
+  }
+
+  /**
+   * Gives any number of results, which are sent as JSON lines. A file is not parsed by the browser,
+   * so its 64-bit numbers stay numbers, as in the output of the commands.
+   */
+  @FunctionalInterface
+  public non-sealed interface Exporter<I, R> extends Action<I, R> {
+    /** A failure before the first line is an error response. A later one breaks the download. */
+    void export(Caller caller, I input, Lines<R> lines) throws IOException;
+  }
+
+  /** Takes the lines of an export. */
+  @FunctionalInterface
+  public interface Lines<R> {
+    /**
+     * Waits while the client does not read.
+     *
+     * @throws IOException if the client has gone
+     */
+    void write(R line) throws IOException;
+  }
+
+  public Endpoint {
+    if (method == Method.GET && kind == Kind.CHANGES) {
+      throw new IllegalArgumentException("a GET must not change anything: " + path);
+    }
+  }
+
+  /** A GET that reads the state of the cluster. */
+  public static <I extends Record, R extends Record> Endpoint<I, R> state(
+      String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
+    return new Endpoint<>(Method.GET, path, Kind.STATE, summary, input, result, handler);
+  }
+
+  /** A GET that reads records. */
+  public static <I extends Record, R extends Record> Endpoint<I, R> records(
+      String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
+    return new Endpoint<>(Method.GET, path, Kind.RECORDS, summary, input, result, handler);
+  }
+
+  /** A POST that only reads records, for an input that is too long for a query. */
+  public static <I extends Record, R extends Record> Endpoint<I, R> search(
+      String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
+    return new Endpoint<>(Method.POST, path, Kind.RECORDS, summary, input, result, handler);
+  }
+
+  /** A GET that downloads records. It ends if it writes nothing for five minutes. */
+  public static <I extends Record, R extends Record> Endpoint<I, R> export(
+      String path, String summary, Class<I> input, Class<R> line, Exporter<I, R> exporter) {
+    return new Endpoint<>(Method.GET, path, Kind.RECORDS, summary, input, line, exporter);
+  }
+
+  /** A change whose input is in the path and the body. */
+  public static <I extends Record, R extends Record> Endpoint<I, R> post(
+      String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
+    return new Endpoint<>(Method.POST, path, Kind.CHANGES, summary, input, result, handler);
+  }
+
+  /** A change that can be repeated, whose input is in the path and the body. */
+  public static <I extends Record, R extends Record> Endpoint<I, R> put(
+      String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
+    return new Endpoint<>(Method.PUT, path, Kind.CHANGES, summary, input, result, handler);
+  }
+
+  /** A deletion, whose input is in the path and the query. */
+  public static <I extends Record, R extends Record> Endpoint<I, R> delete(
+      String path, String summary, Class<I> input, Class<R> result, Handler<I, R> handler) {
+    return new Endpoint<>(Method.DELETE, path, Kind.CHANGES, summary, input, result, handler);
+  }
+
+  /** Whether the input that the path does not name is in a JSON body, and not in the query. */
+  public boolean hasBody() {
+    return method == Method.POST || method == Method.PUT;
+  }
+}
