@@ -21,6 +21,7 @@
     <module>core/coordinator</module>
     <module>core/net</module>
     <module>core/control</module>
+    <module>core/reports</module>
     <module>broker/settings</module>
     <module>broker/api</module>
     <module>testing/simulator/api</module>
@@ -29,6 +30,7 @@
     <module>broker/transactions</module>
     <module>broker/cluster</module>
     <module>broker/security</module>
+    <module>broker/diagnostics</module>
     <module>broker/server</module>
     <module>apps/admin</module>
     <module>apps/console</module>
@@ -135,6 +137,11 @@
       </dependency>
       <dependency>
         <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-reports</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
         <artifactId>barnabas-settings</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -171,6 +178,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-security</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-diagnostics</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -11,6 +11,11 @@ public interface Feature {
   /** The APIs that this feature serves. Called once, before {@link #start}. */
   List<Route<?>> routes();
 
+  /** The queries that this feature answers. Called at the node's first query, not at its start. */
+  default List<Reporter<?, ?>> reporters() {
+    return List.of();
+  }
+
   /** The topics of this feature, which are created when they are first needed. */
   default List<InternalTopic> topics() {
     return List.of();

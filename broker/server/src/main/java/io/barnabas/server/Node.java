@@ -23,6 +23,7 @@ import io.barnabas.control.identity.NewIds;
 import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.control.membership.NodeIdentity;
+import io.barnabas.diagnostics.DiagnosticsFeature;
 import io.barnabas.groups.GroupsFeature;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
@@ -159,8 +160,7 @@ public final class Node implements AutoCloseable {
     sessions = watchMembers(self);
     audit = new AuditLog(world.clock(), trail);
     pipeline =
-        new RequestPipeline(
-            world.clock(), controller, security.admission(), quotas, audit, forwarder());
+        new RequestPipeline(world, controller, security.admission(), quotas, audit, forwarder());
     List<Feature> features = startFeatures(server);
     membership = join(self);
     // Must follow the registration: until then the image describes the previous start.
@@ -206,6 +206,7 @@ public final class Node implements AutoCloseable {
             groups,
             new TransactionsFeature(
                 world, settings, controller, replicas, client, coordinators, offsets),
+            new DiagnosticsFeature(),
             new AuditFeature(world, settings, images, client, trail));
     pipeline.install(features);
     features.forEach(feature -> feature.start(lifecycle));

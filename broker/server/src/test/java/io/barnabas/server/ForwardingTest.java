@@ -141,12 +141,7 @@ class ForwardingTest {
       AuditLog audit = new AuditLog(machine.clock(), new AuditTrail(machine, id, false));
       RequestPipeline pipeline =
           new RequestPipeline(
-              machine.clock(),
-              controller,
-              Admission.UNLIMITED,
-              quotas,
-              audit,
-              Optional.of(forwarder));
+              machine, controller, Admission.UNLIMITED, quotas, audit, Optional.of(forwarder));
       InternalClient client = new InternalClient(machine, id, LISTENER, pipeline);
       MetadataWriter writer =
           new MetadataWriter(machine, controller, () -> CompletableFuture.completedFuture(null));

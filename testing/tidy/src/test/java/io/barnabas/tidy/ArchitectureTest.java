@@ -25,13 +25,22 @@ class ArchitectureTest {
   private static final String SIMULATED_QUORUM = "quorum.simulated";
 
   private static final Set<String> CORE =
-      Set.of("world", "log", "metadata", "quorum", "replica", "coordinator", "net", "control");
+      Set.of(
+          "world",
+          "log",
+          "metadata",
+          "quorum",
+          "replica",
+          "coordinator",
+          "net",
+          "control",
+          "reports");
 
   /** A feature uses the core, settings and api, but no other feature. */
   private static final Set<String> BELOW_FEATURES = union(CORE, Set.of("settings", "api"));
 
   private static final Set<String> FEATURES =
-      Set.of("records", "cluster", "groups", "transactions", "security");
+      Set.of("records", "cluster", "groups", "transactions", "security", "diagnostics");
 
   /** Each module that is not a feature, with the modules that it may use. */
   private static final Map<String, Set<String>> MODULES =
@@ -46,10 +55,11 @@ class ArchitectureTest {
           entry("coordinator", Set.of("world", "log", "metadata", "replica")),
           entry("net", Set.of("world")),
           entry("control", Set.of("world", "log", "metadata", "quorum", "net")),
+          entry("reports", Set.of()),
           entry("settings", CORE),
           entry("api", union(CORE, Set.of("settings"))),
           entry("server", union(BELOW_FEATURES, FEATURES)),
-          entry("admin", Set.of("world", "metadata")),
+          entry("admin", Set.of("world", "metadata", "reports")),
           entry("console", union(BELOW_FEATURES, Set.of("server", "admin", "cluster"))),
           entry(
               "cli",
@@ -58,6 +68,7 @@ class ArchitectureTest {
                   "log",
                   "metadata",
                   "control",
+                  "reports",
                   "settings",
                   "api",
                   "cluster",

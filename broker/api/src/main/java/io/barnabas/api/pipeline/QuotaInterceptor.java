@@ -64,7 +64,11 @@ public final class QuotaInterceptor<Q extends ApiMessage> extends Handler<Q> {
     }
     long pauseNanos = quota.get().pause(quota.get().owedNanos());
     long workNanos = workNanos(request, pauseNanos > 0 ? pausing(pausing, pauseNanos) : pausing);
-    long _ = quota.get().take(workNanos * NANOS_TO_PERCENT);
+    charge(quota.get(), workNanos);
+  }
+
+  static void charge(Quota requestQuota, long workNanos) {
+    long _ = requestQuota.take(workNanos * NANOS_TO_PERCENT);
   }
 
   /** Carries out a request, and returns the time that this took without its waits. */

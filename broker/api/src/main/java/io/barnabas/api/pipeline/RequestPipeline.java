@@ -19,7 +19,7 @@ import io.barnabas.net.Admission;
 import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Client;
 import io.barnabas.net.server.EnclosedRequest;
-import io.barnabas.world.Clock;
+import io.barnabas.world.World;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -43,7 +44,7 @@ public final class RequestPipeline {
   private static final Set<ApiKeys> OF_LONE_CONTROLLER =
       Set.of(ApiKeys.DESCRIBE_QUORUM, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
-  private final Clock clock;
+  private final World world;
   private final Controller controller;
   private final Admission admission;
   private final Quotas quotas;
@@ -59,13 +60,13 @@ public final class RequestPipeline {
    * @param forwarder empty on a lone node, which is always the active controller
    */
   public RequestPipeline(
-      Clock clock,
+      World world,
       Controller controller,
       Admission admission,
       Quotas quotas,
       AuditLog audit,
       Optional<Forwarder> forwarder) {
-    this.clock = clock;
+    this.world = world;
     this.controller = controller;
     this.admission = admission;
     this.quotas = quotas;
@@ -82,7 +83,7 @@ public final class RequestPipeline {
     List<Route<?>> all = new ArrayList<>();
     Map<String, InternalTopic> byName = new HashMap<>();
     for (Feature feature : features) {
-      all.addAll(feature.routes());
+      feature.routes().forEach(route -> all.add(withReports(route, features)));
       feature.topics().forEach(topic -> byName.put(topic.name(), topic));
     }
     Map<ApiKeys, Route<?>> byApi = new EnumMap<>(ApiKeys.class);
@@ -95,6 +96,16 @@ public final class RequestPipeline {
     routes = all;
     routesByApi = byApi;
     topics = byName;
+  }
+
+  /** Queries for reports travel in DescribeCluster requests. */
+  @SuppressWarnings("unchecked") // The API determines the type of the request.
+  private Route<?> withReports(Route<?> route, List<Feature> features) {
+    if (route.handler().api() != ApiKeys.DESCRIBE_CLUSTER || route.scope() != Scope.LOCAL) {
+      return route;
+    }
+    return ((Route<DescribeClusterRequestData>) route)
+        .onArrival(next -> new ReportInterceptor(world, quotas, features, next));
   }
 
   /**
@@ -135,7 +146,7 @@ public final class RequestPipeline {
   }
 
   private <Q extends ApiMessage> ApiHandler<Q> metered(ApiHandler<Q> next) {
-    return new QuotaInterceptor<>(clock, quotas, next);
+    return new QuotaInterceptor<>(world.clock(), quotas, next);
   }
 
   private List<ApiHandler<?>> chains(Scope scope) {

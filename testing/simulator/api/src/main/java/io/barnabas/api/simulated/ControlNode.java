@@ -72,7 +72,7 @@ public final class ControlNode {
     AuditLog audit = new AuditLog(world.clock(), new AuditTrail(world, 1, false));
     pipeline =
         new RequestPipeline(
-            world.clock(), controller, Admission.UNLIMITED, quotas, audit, Optional.empty());
+            world, controller, Admission.UNLIMITED, quotas, audit, Optional.empty());
     client = new InternalClient(world, 1, "PLAINTEXT", pipeline);
   }
 

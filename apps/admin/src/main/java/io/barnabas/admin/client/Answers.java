@@ -1,0 +1,65 @@
+package io.barnabas.admin.client;
+
+import io.barnabas.admin.AdminException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The reports of the nodes that were asked.
+ *
+ * @param missing the nodes that gave none, by id
+ */
+public record Answers<R>(SortedMap<Integer, R> byNode, List<MissingNode> missing) {
+  public Answers {
+    byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
+    missing = missing.stream().sorted(Comparator.comparingInt(MissingNode::node)).toList();
+  }
+
+  static <R> Answers<R> of(int node, R report) {
+    return new Answers<>(new TreeMap<>(Map.of(node, report)), List.of());
+  }
+
+  static <R> Answers<R> of(MissingNode node) {
+    return new Answers<>(new TreeMap<>(), List.of(node));
+  }
+
+  static <R> Answers<R> merge(List<Answers<R>> parts) {
+    SortedMap<Integer, R> byNode = new TreeMap<>();
+    parts.forEach(part -> byNode.putAll(part.byNode()));
+    return new Answers<>(byNode, parts.stream().flatMap(part -> part.missing().stream()).toList());
+  }
+
+  /** The report of the node with the lowest id. */
+  public Optional<R> first() {
+    return byNode.values().stream().findFirst();
+  }
+
+  /**
+   * The first report.
+   *
+   * @throws ApiException if there is none, and a node has refused
+   * @throws AdminException if there is none for other reasons
+   */
+  public R orThrow() {
+    return first().orElseThrow(this::failure);
+  }
+
+  private RuntimeException failure() {
+    for (MissingNode node : missing) {
+      if (node.reason() == MissingNode.Reason.REFUSED) {
+        return Errors.valueOf(node.error()).exception(node.message());
+      }
+    }
+    return new AdminException(
+        missing.isEmpty()
+            ? "The cluster has no broker to ask."
+            : missing.stream().map(MissingNode::message).collect(Collectors.joining(" ")));
+  }
+}

@@ -1,0 +1,22 @@
+package io.barnabas.admin.client;
+
+import java.util.OptionalLong;
+
+/**
+ * A node that gave no report.
+ *
+ * @param error Kafka's name for the error of a refusal; otherwise an empty string
+ * @param message one sentence, which names the node
+ * @param lastHeardMs when the node last responded to this client, since 1970
+ */
+public record MissingNode(
+    int node, Reason reason, String error, String message, OptionalLong lastHeardMs) {
+  public enum Reason {
+    /** The node is down, paused or unreachable. */
+    SILENT,
+    /** The node runs a release without this query, or Apache Kafka. */
+    TOO_OLD,
+    /** The node responded with an error, such as for a missing ACL. */
+    REFUSED
+  }
+}

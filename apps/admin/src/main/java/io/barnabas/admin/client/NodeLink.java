@@ -1,0 +1,136 @@
+package io.barnabas.admin.client;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+
+/**
+ * The connections to one address, and what is known of its silence. A node must give a sign of life
+ * quickly. After that it may take its time, so that a busy node is not called silent. Thread-safe.
+ */
+final class NodeLink implements AutoCloseable {
+  private static final int RESPONSE_LIMIT_MS = 5_000;
+  private static final int MAX_IDLE_CLIENTS = 2;
+
+  /** For this long a silent node is not asked again, so that a view waits for it only once. */
+  private static final long SKIP_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
+
+  private final Properties config;
+  private final Node node;
+
+  /** Guarded by this, as are the other mutable fields. */
+  private final Deque<NodeClient> idle = new ArrayDeque<>();
+
+  private boolean isClosed;
+  private OptionalLong lastHeardMs = OptionalLong.empty();
+  private OptionalLong silentAtNanos = OptionalLong.empty();
+
+  NodeLink(Properties config, String host, int port) {
+    this.config = config;
+    node = new Node(0, host, port);
+  }
+
+  synchronized OptionalLong lastHeardMs() {
+    return lastHeardMs;
+  }
+
+  /** Whether the last request got no response. */
+  synchronized boolean wasSilent() {
+    return silentAtNanos.isPresent();
+  }
+
+  /**
+   * Sends a request. It may be sent twice, so it must change nothing.
+   *
+   * @param silenceLimitMs how long to wait for a sign of life
+   * @return empty if the node is silent
+   * @throws ApiException if the node does not serve the request, or does not trust this client
+   */
+  Optional<AbstractResponse> send(AbstractRequest.Builder<?> request, int silenceLimitMs) {
+    if (isSkipped()) {
+      return Optional.empty();
+    }
+    Optional<AbstractResponse> response;
+    try {
+      response = Optional.of(exchange(request, silenceLimitMs));
+    } catch (IOException silent) {
+      response = Optional.empty();
+    }
+    note(response.isPresent());
+    return response;
+  }
+
+  private AbstractResponse exchange(AbstractRequest.Builder<?> request, int silenceLimitMs)
+      throws IOException {
+    Optional<NodeClient> kept = takeIdle();
+    if (kept.isPresent()) {
+      try {
+        return exchange(kept.get(), request, silenceLimitMs);
+      } catch (EOFException closed) {
+        // The node may have closed an idle connection, or restarted.
+      }
+    }
+    return exchange(new NodeClient(config, true), request, silenceLimitMs);
+  }
+
+  private AbstractResponse exchange(
+      NodeClient client, AbstractRequest.Builder<?> request, int silenceLimitMs)
+      throws IOException {
+    boolean isKept = false;
+    try {
+      if (client.hasHeard(node)) {
+        AbstractResponse _ = client.ask(node, new ApiVersionsRequest.Builder(), silenceLimitMs);
+      } else if (client.connect(List.of(node), silenceLimitMs).isEmpty()) {
+        throw new SocketTimeoutException();
+      }
+      AbstractResponse response = client.ask(node, request, RESPONSE_LIMIT_MS);
+      isKept = keep(client);
+      return response;
+    } finally {
+      if (!isKept) {
+        client.close();
+      }
+    }
+  }
+
+  private synchronized boolean isSkipped() {
+    return silentAtNanos.isPresent() && System.nanoTime() - silentAtNanos.getAsLong() < SKIP_NANOS;
+  }
+
+  private synchronized void note(boolean hasResponded) {
+    silentAtNanos = hasResponded ? OptionalLong.empty() : OptionalLong.of(System.nanoTime());
+    if (hasResponded) {
+      lastHeardMs = OptionalLong.of(System.currentTimeMillis());
+    }
+  }
+
+  private synchronized Optional<NodeClient> takeIdle() {
+    return Optional.ofNullable(idle.poll());
+  }
+
+  private synchronized boolean keep(NodeClient client) {
+    return !isClosed && idle.size() < MAX_IDLE_CLIENTS && idle.add(client);
+  }
+
+  /** Requests under way end by themselves, and close their connections then. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      isClosed = true;
+    }
+    for (Optional<NodeClient> each = takeIdle(); each.isPresent(); each = takeIdle()) {
+      each.get().close();
+    }
+  }
+}

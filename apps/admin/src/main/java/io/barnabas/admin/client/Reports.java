@@ -1,0 +1,291 @@
+package io.barnabas.admin.client;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.client.MissingNode.Reason;
+import io.barnabas.reports.Query;
+import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.json.InvalidJsonException;
+import io.barnabas.world.Printable;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
+import org.apache.kafka.common.requests.DescribeClusterResponse;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Sends queries to brokers, and names those that give no report. A silent broker holds a query up
+ * for a second. Needs no active controller. Connects at the first query, and keeps no thread.
+ * Thread-safe.
+ */
+public final class Reports implements AutoCloseable {
+  private static final int SILENCE_LIMIT_MS = 1_000;
+
+  /** A fenced broker is most likely down. It may also have a hung disk, and much to report. */
+  private static final int FENCED_SILENCE_LIMIT_MS = 300;
+
+  /** Without a first response there is nothing to show. */
+  private static final int BOOTSTRAP_SILENCE_LIMIT_MS = 5_000;
+
+  private final Properties config;
+
+  /** By address. */
+  private final Map<String, NodeLink> links = new ConcurrentHashMap<>();
+
+  /** The brokers that the last response named. */
+  private volatile List<Node> known = List.of();
+
+  private volatile boolean isClosed;
+
+  /** Takes the properties of an admin client. */
+  public Reports(Properties config) {
+    this.config = config;
+  }
+
+  /**
+   * The registered brokers by id, with the fenced ones, as of the last response.
+   *
+   * @throws AdminException if no bootstrap server responds
+   */
+  public List<Node> brokers() {
+    if (known.isEmpty()) {
+      bootstrap();
+    }
+    return known;
+  }
+
+  /** Asks all brokers at the same time. */
+  public <R> Answers<R> askAll(Query<R> query) {
+    List<Integer> asked = brokers().stream().map(Node::id).toList();
+    Answers<R> answers = ask(asked, query);
+    List<Integer> joined = known.stream().map(Node::id).filter(id -> !asked.contains(id)).toList();
+    return Answers.merge(List.of(answers, ask(joined, query)));
+  }
+
+  public <R> Answers<R> ask(int node, Query<R> query) {
+    return ask(List.of(node), query);
+  }
+
+  /** Asks these brokers at the same time. */
+  public <R> Answers<R> ask(Collection<Integer> nodes, Query<R> query) {
+    if (nodes.isEmpty()) {
+      return Answers.merge(List.of());
+    }
+    if (!nodes.stream().allMatch(id -> find(id).isPresent())) {
+      refresh();
+    }
+    List<Node> before = known;
+    Answers<R> answers = askAtOnce(nodes, query);
+    if (before.equals(known)
+        && answers.missing().stream().anyMatch(Reports::isSilent)
+        && answers.missing().size() == nodes.size()) {
+      refresh();
+    }
+    // A broker may have come back at another address.
+    List<Integer> moved =
+        answers.missing().stream()
+            .filter(Reports::isSilent)
+            .map(MissingNode::node)
+            .filter(id -> find(id).filter(now -> !before.contains(now)).isPresent())
+            .toList();
+    List<MissingNode> others =
+        answers.missing().stream().filter(each -> !moved.contains(each.node())).toList();
+    return Answers.merge(List.of(new Answers<>(answers.byNode(), others), askAtOnce(moved, query)));
+  }
+
+  /** Asks one broker after the other, the likeliest first, until one gives a report or refuses. */
+  public <R> Answers<R> askAny(Query<R> query) {
+    List<Answers<R>> tried = new ArrayList<>();
+    for (Node node : likeliestFirst(brokers())) {
+      Answers<R> answer = askOne(node.id(), query);
+      tried.add(answer);
+      if (answer.missing().stream().allMatch(each -> each.reason() == Reason.REFUSED)) {
+        break;
+      }
+    }
+    return Answers.merge(tried);
+  }
+
+  private static boolean isSilent(MissingNode node) {
+    return node.reason() == Reason.SILENT;
+  }
+
+  private <R> Answers<R> askAtOnce(Collection<Integer> nodes, Query<R> query) {
+    Executor threads = task -> Thread.ofVirtual().name("barnabas-query").start(task);
+    List<CompletableFuture<Answers<R>>> answers =
+        nodes.stream()
+            .distinct()
+            .map(
+                id ->
+                    CompletableFuture.completedFuture(id)
+                        .thenApplyAsync(_ -> askOne(id, query), threads))
+            .toList();
+    try {
+      return Answers.merge(answers.stream().map(CompletableFuture::join).toList());
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  private <R> Answers<R> askOne(int id, Query<R> query) {
+    Optional<Node> node = find(id);
+    if (node.isEmpty()) {
+      String message = "Node %s is not a broker of this cluster.".formatted(id);
+      return Answers.of(new MissingNode(id, Reason.SILENT, "", message, OptionalLong.empty()));
+    }
+    NodeLink link = link(node.get());
+    try {
+      Optional<DescribeClusterResponseData> response =
+          send(link, Optional.of(query), silenceLimitMs(node.get()));
+      if (response.isEmpty()) {
+        return missing(id, link, Reason.SILENT, "", "Node %s does not respond.".formatted(id));
+      }
+      Errors error = Errors.forCode(response.get().errorCode());
+      if (error != Errors.NONE) {
+        throw error.exception(response.get().errorMessage());
+      }
+      return ReportFields.report(response.get(), query)
+          .map(report -> Answers.of(id, report))
+          .orElseGet(() -> tooOld(id, link));
+    } catch (UnsupportedVersionException e) {
+      return tooOld(id, link);
+    } catch (ApiException e) {
+      String message = ErrorMessages.sentence("Node %s refused: %s".formatted(id, e.getMessage()));
+      Errors error = Errors.forException(e);
+      return missing(id, link, Reason.REFUSED, error.name(), Printable.line(message));
+    } catch (InvalidJsonException e) {
+      String message = "The report of node %s cannot be read. %s".formatted(id, e.getMessage());
+      return missing(id, link, Reason.TOO_OLD, "", Printable.line(message));
+    }
+  }
+
+  private static <R> Answers<R> tooOld(int id, NodeLink link) {
+    String message =
+        "Node %s cannot report this: it runs an older release, or Apache Kafka.".formatted(id);
+    return missing(id, link, Reason.TOO_OLD, "", message);
+  }
+
+  private static <R> Answers<R> missing(
+      int id, NodeLink link, Reason reason, String error, String message) {
+    return Answers.of(new MissingNode(id, reason, error, message, link.lastHeardMs()));
+  }
+
+  private Optional<Node> find(int id) {
+    return known.stream().filter(each -> each.id() == id).findFirst();
+  }
+
+  private List<Node> likeliestFirst(List<Node> nodes) {
+    // Sorted by a copy, because other threads change the links.
+    Map<Node, Integer> doubts = new HashMap<>();
+    nodes.forEach(
+        each -> doubts.put(each, (each.isFenced() ? 2 : 0) + (link(each).wasSilent() ? 1 : 0)));
+    return nodes.stream()
+        .sorted(Comparator.comparingInt(each -> doubts.getOrDefault(each, 0)))
+        .toList();
+  }
+
+  private static int silenceLimitMs(Node node) {
+    return node.isFenced() ? FENCED_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
+  }
+
+  /** Learns the brokers anew, from the first node that responds. */
+  private void refresh() {
+    if (known.isEmpty()) {
+      bootstrap();
+      return;
+    }
+    for (Node node : likeliestFirst(known)) {
+      if (send(link(node), Optional.empty(), silenceLimitMs(node)).isPresent()) {
+        return;
+      }
+    }
+  }
+
+  private void bootstrap() {
+    List<String> servers =
+        new AdminClientConfig(config).getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
+    for (int i = 0; i < servers.size(); i++) {
+      String server = servers.get(i);
+      NodeLink link = link(new Node(0, Utils.getHost(server), Utils.getPort(server)));
+      int limitMs = i == servers.size() - 1 ? BOOTSTRAP_SILENCE_LIMIT_MS : SILENCE_LIMIT_MS;
+      if (send(link, Optional.empty(), limitMs).isPresent()) {
+        return;
+      }
+    }
+    throw new AdminException("No broker responds at %s.".formatted(String.join(", ", servers)));
+  }
+
+  private Optional<DescribeClusterResponseData> send(
+      NodeLink link, Optional<Query<?>> query, int silenceLimitMs) {
+    Optional<DescribeClusterResponseData> response =
+        link.send(new Request(query), silenceLimitMs)
+            .map(each -> ((DescribeClusterResponse) each).data());
+    response.filter(each -> !each.brokers().isEmpty()).ifPresent(this::learn);
+    return response;
+  }
+
+  private void learn(DescribeClusterResponseData response) {
+    known =
+        response.brokers().stream()
+            .map(it -> new Node(it.brokerId(), it.host(), it.port(), it.rack(), it.isFenced()))
+            .sorted(Comparator.comparingInt(Node::id))
+            .toList();
+  }
+
+  private NodeLink link(Node node) {
+    NodeLink link =
+        links.computeIfAbsent(
+            node.host() + ":" + node.port(), _ -> new NodeLink(config, node.host(), node.port()));
+    if (isClosed) {
+      link.close();
+    }
+    return link;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    links.values().forEach(NodeLink::close);
+  }
+
+  /** Asks for the fenced brokers too, where the node's version of the request can. */
+  private static final class Request extends AbstractRequest.Builder<DescribeClusterRequest> {
+    private static final int FIRST_VERSION_WITH_FENCED = 2;
+
+    private final Optional<Query<?>> query;
+
+    Request(Optional<Query<?>> query) {
+      super(ApiKeys.DESCRIBE_CLUSTER);
+      this.query = query;
+    }
+
+    @Override
+    public DescribeClusterRequest build(short version) {
+      DescribeClusterRequestData request =
+          new DescribeClusterRequestData()
+              .setIncludeFencedBrokers(version >= FIRST_VERSION_WITH_FENCED);
+      query.ifPresent(each -> ReportFields.addQuery(request, each));
+      return new DescribeClusterRequest(request, version);
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.barnabas.reports.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A log directory and its disk.
+ *
+ * @param bytes of its replicas
+ * @param growthBytesPerSecond of its replicas, net of deletions, over {@code windowMs}
+ * @param windowMs 5 to 10 minutes, or less after a start; 0 if no growth is known yet
+ * @param untilFullMs at that growth; empty if the replicas do not grow
+ */
+public record DiskReport(
+    String directory,
+    DiskState state,
+    Optional<String> failure,
+    boolean isCordoned,
+    OptionalLong totalBytes,
+    OptionalLong usableBytes,
+    int replicas,
+    long bytes,
+    double growthBytesPerSecond,
+    long windowMs,
+    OptionalLong untilFullMs,
+    List<TopicUsage> largest,
+    List<TopicUsage> fastestGrowing) {
+  public record TopicUsage(String topic, long bytes, double growthBytesPerSecond) {}
+}

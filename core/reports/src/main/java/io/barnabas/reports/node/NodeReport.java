@@ -1,0 +1,36 @@
+package io.barnabas.reports.node;
+
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * The state of a node. It names only the topics that the caller may describe.
+ *
+ * @param busiest the topics with the most bytes in and out here
+ */
+public record NodeReport(
+    long timeMs,
+    long startedMs,
+    Cluster cluster,
+    Rates rates,
+    List<TopicRates> busiest,
+    List<DiskReport> disks) {
+  /**
+   * The cluster, as this node knows it.
+   *
+   * @param metadataVersion of two nodes, that with the higher one has the newer metadata
+   * @param assignments for each node that has replicas
+   */
+  public record Cluster(
+      String id,
+      long metadataVersion,
+      OptionalInt activeController,
+      int topics,
+      PartitionCounts partitions,
+      List<Assignment> assignments) {}
+
+  /** How many partitions a node leads, and how many replicas it is assigned. */
+  public record Assignment(int node, int leads, int replicas) {}
+
+  public record TopicRates(String topic, Rates rates) {}
+}

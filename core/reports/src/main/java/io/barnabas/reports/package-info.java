@@ -1,0 +1,12 @@
+/**
+ * Queries about what only a node knows, and the reports that answer them.
+ *
+ * <p>Owns the records that nodes and administrators exchange, one package for each subject, and
+ * their place in a DescribeCluster request. The components of these records are the keys of their
+ * JSON, and nodes of different releases must understand each other: rename nothing, and make a new
+ * component optional. Start at {@link io.barnabas.reports.Query}.
+ */
+@NullMarked
+package io.barnabas.reports;
+
+import org.jspecify.annotations.NullMarked;

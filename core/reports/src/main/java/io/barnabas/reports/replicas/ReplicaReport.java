@@ -1,0 +1,43 @@
+package io.barnabas.reports.replicas;
+
+import io.barnabas.reports.node.DiskState;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * An open replica, as its own node knows it.
+ *
+ * @param isThrottled whether a replication quota applies to its fetches
+ * @param fetchError why the leader's last response to this follower could not be used
+ * @param followers empty unless it leads
+ */
+public record ReplicaReport(
+    boolean isLeader,
+    int leaderEpoch,
+    long logStartOffset,
+    long lastStableOffset,
+    long highWatermark,
+    long logEndOffset,
+    long bytes,
+    DiskState disk,
+    boolean isThrottled,
+    Optional<String> fetchError,
+    List<Follower> followers) {
+  /**
+   * A follower, as its leader knows it. Its offsets are empty until it has fetched from this
+   * leader.
+   *
+   * @param sinceFetchMs empty if it has not fetched yet, or has all records: the leader does not
+   *     note the fetches of an idle partition
+   * @param sinceCaughtUpMs 0 if it has all records; at most the age of the leadership
+   * @param isRefusing whether it fetches the same records again and again, as with a full disk
+   */
+  public record Follower(
+      int node,
+      OptionalLong logStartOffset,
+      OptionalLong logEndOffset,
+      OptionalLong sinceFetchMs,
+      long sinceCaughtUpMs,
+      boolean isRefusing) {}
+}

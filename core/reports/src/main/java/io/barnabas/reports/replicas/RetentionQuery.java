@@ -1,0 +1,17 @@
+package io.barnabas.reports.replicas;
+
+import io.barnabas.reports.Query;
+import java.util.OptionalInt;
+
+/**
+ * Asks what keeps the oldest records in the partitions of a topic that the node leads. Needs
+ * Describe and DescribeConfigs on the topic.
+ */
+public record RetentionQuery(String topic, OptionalInt partition)
+    implements Query<RetentionReport> {
+
+  @Override
+  public Class<RetentionReport> reportType() {
+    return RetentionReport.class;
+  }
+}
