@@ -2,7 +2,6 @@ package io.barnabas.cli;
 
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.json.Json;
 import io.barnabas.cli.cluster.ClusterCommand;
 import io.barnabas.cli.config.ConfigCommand;
 import io.barnabas.cli.dev.DevCommand;
@@ -18,6 +17,7 @@ import io.barnabas.cli.security.TokensCommand;
 import io.barnabas.cli.security.UsersCommand;
 import io.barnabas.cli.topics.TopicsCommand;
 import io.barnabas.cli.transactions.TransactionsCommand;
+import io.barnabas.reports.json.Json;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Collections;

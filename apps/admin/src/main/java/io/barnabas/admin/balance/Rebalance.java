@@ -1,7 +1,7 @@
 package io.barnabas.admin.balance;
 
-import io.barnabas.admin.json.Json;
 import io.barnabas.metadata.balance.BalancePlan;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.barnabas.admin.balance;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Brokers;
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.topics.PartitionOffsets;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

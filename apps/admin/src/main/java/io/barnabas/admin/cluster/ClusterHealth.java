@@ -1,6 +1,6 @@
 package io.barnabas.admin.cluster;
 
-import io.barnabas.admin.json.Json;
+import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.barnabas.admin.groups;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.topics.OffsetReset;
 import io.barnabas.admin.topics.OffsetTarget;
 import io.barnabas.admin.topics.PartitionChoice;
 import io.barnabas.admin.topics.PartitionOffsets;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.barnabas.admin.security;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.json.Json;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.security.Authorizer;
 import io.barnabas.metadata.security.Authorizer.Subject;
 import io.barnabas.metadata.security.Authorizer.Verdict;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

@@ -2,7 +2,7 @@ package io.barnabas.admin.security;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
-import io.barnabas.admin.json.Json;
+import io.barnabas.reports.json.Json;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

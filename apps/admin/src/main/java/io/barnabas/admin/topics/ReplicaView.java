@@ -1,7 +1,7 @@
 package io.barnabas.admin.topics;
 
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.topics.ReplicaProbe.Progress;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

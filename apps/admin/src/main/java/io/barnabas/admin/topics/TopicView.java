@@ -3,7 +3,7 @@ package io.barnabas.admin.topics;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.config.ResourceSettings;
-import io.barnabas.admin.json.Json;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

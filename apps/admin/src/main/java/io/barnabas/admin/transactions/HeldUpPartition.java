@@ -1,10 +1,10 @@
 package io.barnabas.admin.transactions;
 
 import io.barnabas.admin.Blocking;
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.admin.topics.Topics;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.json.Json;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

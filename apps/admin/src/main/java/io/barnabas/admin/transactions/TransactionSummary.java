@@ -1,7 +1,7 @@
 package io.barnabas.admin.transactions;
 
 import io.barnabas.admin.Blocking;
-import io.barnabas.admin.json.Json;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

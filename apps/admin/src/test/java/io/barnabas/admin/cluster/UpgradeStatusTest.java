@@ -2,8 +2,8 @@ package io.barnabas.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.admin.json.Json;
 import io.barnabas.metadata.cluster.UpgradeProgress;
+import io.barnabas.reports.json.Json;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.barnabas.cli.files;
 
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Bytes;
 import io.barnabas.cli.text.Output;
@@ -8,6 +7,7 @@ import io.barnabas.cli.text.RecordContent;
 import io.barnabas.log.inspect.BatchHeader;
 import io.barnabas.log.inspect.BatchReader;
 import io.barnabas.log.inspect.InternalRecord;
+import io.barnabas.reports.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

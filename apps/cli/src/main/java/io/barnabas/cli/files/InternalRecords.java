@@ -2,9 +2,9 @@ package io.barnabas.cli.files;
 
 import static java.util.stream.Collectors.joining;
 
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.log.inspect.InternalRecord;
+import io.barnabas.reports.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package io.barnabas.cli.records;
 
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.RecordContent;
+import io.barnabas.reports.json.Json;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;

@@ -2,13 +2,13 @@ package io.barnabas.cli.restore;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.api.StartupException;
 import io.barnabas.cli.options.PropertiesFile;
 import io.barnabas.cli.text.Output;
 import io.barnabas.cli.text.Table;
 import io.barnabas.console.ConsoleSettings;
+import io.barnabas.reports.json.Json;
 import io.barnabas.server.ClusterRecovery;
 import io.barnabas.server.ClusterRecovery.Other;
 import io.barnabas.server.ClusterRecovery.Report;

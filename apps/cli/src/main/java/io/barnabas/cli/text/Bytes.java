@@ -1,6 +1,6 @@
 package io.barnabas.cli.text;
 
-import io.barnabas.admin.json.Json;
+import io.barnabas.reports.json.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

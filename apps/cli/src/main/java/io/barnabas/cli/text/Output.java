@@ -1,6 +1,6 @@
 package io.barnabas.cli.text;
 
-import io.barnabas.admin.json.Json;
+import io.barnabas.reports.json.Json;
 import io.barnabas.world.Printable;
 import java.io.BufferedOutputStream;
 import java.io.OutputStream;

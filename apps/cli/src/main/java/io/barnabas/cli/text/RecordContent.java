@@ -1,6 +1,6 @@
 package io.barnabas.cli.text;
 
-import io.barnabas.admin.json.Json;
+import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.barnabas.cli.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.json.Json;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.barnabas.cli.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.barnabas.admin.json.Json;
 import io.barnabas.admin.topics.ReplicaProbe.Progress;
 import io.barnabas.admin.topics.ReplicaView;
 import io.barnabas.admin.topics.TopicView;
+import io.barnabas.reports.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

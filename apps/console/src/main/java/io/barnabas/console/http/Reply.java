@@ -3,7 +3,7 @@ package io.barnabas.console.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.admin.json.Json;
+import io.barnabas.reports.json.Json;
 import io.barnabas.world.Connection;
 import io.barnabas.world.World;
 import java.io.IOException;

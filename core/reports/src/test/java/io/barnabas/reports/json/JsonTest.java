@@ -1,4 +1,4 @@
-package io.barnabas.admin.json;
+package io.barnabas.reports.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
