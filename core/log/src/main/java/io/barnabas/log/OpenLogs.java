@@ -134,7 +134,7 @@ final class OpenLogs {
     try {
       return under(held, opening);
     } catch (NotWrittenException e) {
-      throw new KafkaStorageException("There is no room to open " + id, e);
+      throw new KafkaStorageException("There is no disk space to open " + id, e);
     }
   }
 

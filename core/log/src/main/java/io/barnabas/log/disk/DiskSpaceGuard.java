@@ -160,9 +160,10 @@ public final class DiskSpaceGuard {
     boolean isRefused = free < bytes;
     if (refuses.compareAndSet(!isRefused, isRefused)) {
       if (isRefused) {
-        LOG.error("The disk of {} is full: it takes records again when there is room", directory);
+        LOG.error(
+            "The disk of {} is full: it accepts records again once there is free space", directory);
       } else {
-        LOG.info("The disk of {} has room for records again", directory);
+        LOG.info("The disk of {} has free space for records again", directory);
       }
     }
     if (isRefused) {
