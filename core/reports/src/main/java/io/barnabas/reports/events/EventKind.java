@@ -1,0 +1,40 @@
+package io.barnabas.reports.events;
+
+/** What an {@link Event} changed. */
+public enum EventKind {
+  /** A partition exists, and has its first leader. */
+  PARTITION_CREATED,
+  /** A partition has another leader, or none. */
+  LEADER_CHANGED,
+  /** A replica left the ISR. */
+  ISR_SHRANK,
+  /** A replica joined the ISR. */
+  ISR_EXPANDED,
+  /** A partition has other replicas, or another order of them, or ended a reassignment. */
+  REPLICAS_CHANGED,
+  /** A new replica begins outside the ISR. */
+  REPLICA_ADDED,
+  /** A broker has started. */
+  BROKER_REGISTERED,
+  BROKER_UNFENCED,
+  BROKER_FENCED,
+  /** A broker hands over its leaderships before it stops. */
+  BROKER_SHUTTING_DOWN,
+  BROKER_UNREGISTERED,
+  /** A log directory of a broker has failed, hangs or is full. */
+  DISK_IMPAIRED,
+  /** A log directory of a broker responds again, or has free space again. */
+  DISK_RECOVERED,
+  /** A node has become the active controller. */
+  CONTROLLER_CHANGED,
+  /** A group has begun to rebalance. */
+  GROUP_REBALANCING,
+  /** A group has a new generation or epoch. */
+  GROUP_STABILIZED,
+  /** A member was removed or replaced without a rebalance. */
+  GROUP_MEMBER_CHANGED,
+  /** Committed offsets were reset or deleted, or have expired. */
+  GROUP_OFFSETS_CHANGED,
+  /** A kind that only a newer release knows. */
+  UNKNOWN
+}
