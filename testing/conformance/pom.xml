@@ -22,6 +22,14 @@
       <groupId>io.barnabas</groupId>
       <artifactId>barnabas-cli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-reports</artifactId>
+    </dependency>
     <!-- Gives out ports to the processes of tests. -->
     <dependency>
       <groupId>io.barnabas</groupId>

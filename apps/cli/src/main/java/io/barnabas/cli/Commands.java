@@ -5,6 +5,7 @@ import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.cluster.ClusterCommand;
 import io.barnabas.cli.config.ConfigCommand;
 import io.barnabas.cli.dev.DevCommand;
+import io.barnabas.cli.explain.ExplainCommand;
 import io.barnabas.cli.files.LogCommand;
 import io.barnabas.cli.groups.GroupsCommand;
 import io.barnabas.cli.records.ConsumeCommand;
@@ -42,7 +43,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     name = "barnabas",
     description = "A message log for Apache Kafka's clients.",
     versionProvider = Commands.Version.class)
-final class Commands implements Callable<Integer> {
+public final class Commands implements Callable<Integer> {
   private static final int FAILURE = 1;
   private static final int WRONG_USAGE = 2;
 
@@ -83,6 +84,7 @@ final class Commands implements Callable<Integer> {
     all.put("tokens", TokensCommand::new);
     all.put("transactions", TransactionsCommand::new);
     all.put("cluster", ClusterCommand::new);
+    all.put("explain", ExplainCommand::new);
     all.put("log", LogCommand::new);
     all.put("restore", RestoreCommand::new);
     all.put("strays", StraysCommand::new);
@@ -94,6 +96,11 @@ final class Commands implements Callable<Integer> {
 
   static int run(String... given) {
     String[] arguments = withHelpAsOption(given);
+    return parser(arguments).execute(arguments);
+  }
+
+  /** A parser that knows the command which these arguments name. */
+  public static CommandLine parser(String... arguments) {
     CommandLine root = new CommandLine(new Commands());
     Supplier<?> wanted = arguments.length == 0 ? null : ALL.get(arguments[0]);
     if (wanted == null) {
@@ -103,8 +110,7 @@ final class Commands implements Callable<Integer> {
     }
     return root.setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(Commands::explainUsage)
-        .setExecutionExceptionHandler(Commands::explain)
-        .execute(arguments);
+        .setExecutionExceptionHandler(Commands::explain);
   }
 
   /** The script by which bash completes all commands. */

@@ -19,12 +19,17 @@ final class Await {
    * @throws AssertionError if it takes longer than the limit
    */
   static void until(String what, long limitMs, Condition condition) throws Exception {
+    until(what, limitMs, PAUSE_MS, condition);
+  }
+
+  /** The same for a condition that is costly to test. */
+  static void until(String what, long limitMs, long pauseMs, Condition condition) throws Exception {
     long deadline = System.nanoTime() + limitMs * 1_000_000;
     while (!condition.holds()) {
       if (System.nanoTime() > deadline) {
         throw new AssertionError("not in " + limitMs + " ms: " + what);
       }
-      Thread.sleep(PAUSE_MS);
+      Thread.sleep(pauseMs);
     }
   }
 }

@@ -124,7 +124,7 @@ public final class Voters {
     if (!missed.isEmpty()) {
       throw new AdminException(
           "Without node %s too few controllers would run. First start or remove %s."
-              .formatted(leaving, ClusterAdvice.named(missed)));
+              .formatted(leaving, Amounts.nodes(missed)));
     }
   }
 

@@ -2,6 +2,7 @@ package io.barnabas.admin.units;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 
 /** Amounts as people read them. */
@@ -23,6 +24,19 @@ public final class Amounts {
   /** A count as the subject of a sentence, such as {@code 1 partition is}. */
   public static String countIs(long count, String noun) {
     return count(count, noun) + (count == 1 ? " is" : " are");
+  }
+
+  /** One or more nodes, such as {@code node 1} or {@code nodes 1, 2 and 3}. */
+  public static String nodes(List<Integer> ids) {
+    return (ids.size() == 1 ? "node " : "nodes ") + list(ids);
+  }
+
+  /** One or more items, such as {@code a, b and c}. */
+  public static String list(List<?> items) {
+    List<String> texts = items.stream().map(String::valueOf).toList();
+    return texts.size() == 1
+        ? texts.getFirst()
+        : String.join(", ", texts.subList(0, texts.size() - 1)) + " and " + texts.getLast();
   }
 
   /** A size such as {@code 17 B} or {@code 3.2 MiB}. */
@@ -52,6 +66,11 @@ public final class Amounts {
       return "%s m %s s".formatted(duration.toMinutes(), duration.toSecondsPart());
     }
     return duration.toSeconds() + " s";
+  }
+
+  /** A time to the second, such as {@code 2026-11-21T13:00:00Z}. */
+  public static String second(long millis) {
+    return Instant.ofEpochSecond(Math.floorDiv(millis, 1_000)).toString();
   }
 
   /** A time such as {@code 2026-11-21T13:00:00.125Z}; a dash if there is none. */

@@ -1,5 +1,10 @@
 package io.barnabas.admin.units;
 
+import static java.time.temporal.ChronoUnit.DAYS;
+import static java.time.temporal.ChronoUnit.HOURS;
+import static java.time.temporal.ChronoUnit.MINUTES;
+import static java.time.temporal.ChronoUnit.SECONDS;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -7,6 +12,9 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -32,6 +40,22 @@ public final class Times {
         .or(() -> attempt(text, Duration::parse))
         .filter(Duration::isPositive)
         .filter(duration -> duration.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0);
+  }
+
+  /** A duration in its largest whole unit, such as 7d, 90m or 500 ms. */
+  public static String format(long millis) {
+    for (ChronoUnit unit : List.of(DAYS, HOURS, MINUTES, SECONDS)) {
+      long unitMs = unit.getDuration().toMillis();
+      if (millis > 0 && millis % unitMs == 0) {
+        return millis / unitMs + unit.name().substring(0, 1).toLowerCase(Locale.ROOT);
+      }
+    }
+    return millis + " ms";
+  }
+
+  /** The time on this machine's clock, in milliseconds since 1970. */
+  public static long nowMs() {
+    return System.currentTimeMillis();
   }
 
   private static ZoneId zone() {

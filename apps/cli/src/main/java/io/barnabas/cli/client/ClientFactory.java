@@ -2,7 +2,9 @@ package io.barnabas.cli.client;
 
 import io.barnabas.admin.client.Deadline;
 import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.topics.ReplicaProbe;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -111,6 +113,17 @@ public final class ClientFactory {
   /** A client that asks each node about its replicas, to be closed by the caller. */
   public ReplicaProbe replicaProbe() {
     return new ReplicaProbe(adminConfig());
+  }
+
+  /** A client for the nodes' reports, to be closed by the caller. */
+  public Reports reports() {
+    return new Reports(adminConfig());
+  }
+
+  /** A suggested command with the options by which this command has named the cluster. */
+  public ShellCommand withOptions(ShellCommand command) {
+    ShellCommand addressed = bootstrap == null ? command : command.option("-b", bootstrap);
+    return clientConfig == null ? addressed : addressed.option("--client-config", clientConfig);
   }
 
   private Properties adminConfig() {

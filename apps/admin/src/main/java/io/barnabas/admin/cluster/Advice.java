@@ -1,0 +1,44 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.units.Amounts;
+import java.util.List;
+
+/**
+ * What to do about one problem of a cluster.
+ *
+ * @param nodes the nodes that the problem is about
+ */
+public record Advice(Problem problem, List<Integer> nodes, String sentence) {
+  public enum Problem {
+    NO_ACTIVE_CONTROLLER,
+    BROKER_FENCED,
+    /** Partitions lack a leader or a replica, although no broker is fenced. */
+    PARTITIONS,
+    VOTER_SILENT,
+    NOT_A_VOTER,
+    TOO_FEW_VOTERS,
+    BROKER_UNREGISTERED,
+    NODE_SILENT,
+    DISK_FAILED,
+    DISK_FULL,
+    SINGLE_REPLICA
+  }
+
+  public static Advice onFenced(List<Integer> nodes) {
+    return new Advice(
+        Problem.BROKER_FENCED,
+        nodes,
+        "Start %s again, or see its log output if it runs. A node that lost its disk starts"
+                .formatted(Amounts.nodes(nodes))
+            + " with an empty directory; for one that will not return, run"
+            + " 'barnabas cluster remove-broker NODE'.");
+  }
+
+  /** The advice behind {@link ClusterHealth#toDo}. */
+  public static List<Advice> on(ClusterHealth health) {
+    return health
+        .view()
+        .map(ClusterAdvice::on)
+        .orElseGet(() -> ClusterAdvice.on(health.quorumView()));
+  }
+}

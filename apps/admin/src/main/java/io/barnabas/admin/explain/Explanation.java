@@ -1,0 +1,103 @@
+package io.barnabas.admin.explain;
+
+import io.barnabas.reports.events.Event;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * What is wrong with one subject, since when, why, and what to do.
+ *
+ * @param subject such as {@code Partition orders-3} or {@code The cluster}
+ * @param timeMs when the explanation was made
+ * @param isHealthy whether no finding is an error or a warning
+ * @param findings worst first
+ * @param facts a few sentences on the subject's state, also when all is well
+ * @param events the subject's latest events, oldest first
+ * @param unknowns what could not be found out
+ */
+public record Explanation(
+    String subject,
+    long timeMs,
+    boolean isHealthy,
+    List<Finding> findings,
+    List<String> facts,
+    List<Event> events,
+    List<Unknown> unknowns) {
+  private static final int MAX_EVENTS = 8;
+
+  public Explanation {
+    findings = List.copyOf(findings);
+    facts = List.copyOf(facts);
+    events = List.copyOf(events);
+    unknowns = List.copyOf(unknowns);
+  }
+
+  public static Builder of(String subject, long timeMs) {
+    return new Builder(subject, timeMs);
+  }
+
+  public boolean has(Cause cause) {
+    return findings.stream().anyMatch(finding -> finding.is(cause));
+  }
+
+  /** Collects the parts. Findings of the same severity keep their order: add the cause first. */
+  public static final class Builder {
+    private final String subject;
+    private final long timeMs;
+    private final List<Finding> findings = new ArrayList<>();
+    private final List<String> facts = new ArrayList<>();
+    private final List<Event> events = new ArrayList<>();
+    private final List<Unknown> unknowns = new ArrayList<>();
+
+    private Builder(String subject, long timeMs) {
+      this.subject = subject;
+      this.timeMs = timeMs;
+    }
+
+    public Builder finding(Finding finding) {
+      findings.add(finding);
+      return this;
+    }
+
+    public Builder findings(Collection<Finding> more) {
+      findings.addAll(more);
+      return this;
+    }
+
+    public Builder fact(String sentence) {
+      facts.add(sentence);
+      return this;
+    }
+
+    /** Adds events. Only the latest are kept. */
+    public Builder events(Collection<Event> more) {
+      events.addAll(more);
+      return this;
+    }
+
+    public Builder unknown(Unknown.Reason reason, String sentence) {
+      return unknowns(List.of(new Unknown(reason, sentence)));
+    }
+
+    public Builder unknowns(Collection<Unknown> more) {
+      unknowns.addAll(more);
+      return this;
+    }
+
+    public Explanation build() {
+      return new Explanation(
+          subject,
+          timeMs,
+          findings.stream().noneMatch(Finding::isProblem),
+          findings.stream().distinct().sorted(Comparator.comparing(Finding::severity)).toList(),
+          facts,
+          events.stream()
+              .sorted(Comparator.comparingLong(Event::timeMs))
+              .skip(Math.max(0, events.size() - MAX_EVENTS))
+              .toList(),
+          unknowns.stream().distinct().toList());
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.barnabas.admin.explain;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * One answer of an explanation. All texts are whole sentences, and are never markup.
+ *
+ * @param cause the name of a {@link Cause}
+ * @param what the state now
+ * @param sinceMs when it began; empty if that is unknown
+ * @param why the reason; empty if {@code what} says it all
+ * @param details a few lines of evidence, such as the largest topics
+ * @param steps what to do, best first
+ */
+public record Finding(
+    String cause,
+    Severity severity,
+    String what,
+    OptionalLong sinceMs,
+    Optional<String> why,
+    List<String> details,
+    List<Step> steps) {
+  public Finding {
+    details = List.copyOf(details);
+    steps = List.copyOf(steps);
+  }
+
+  public static Finding of(Cause cause, String what) {
+    return new Finding(
+        cause.name(),
+        cause.severity(),
+        what,
+        OptionalLong.empty(),
+        Optional.empty(),
+        List.of(),
+        List.of());
+  }
+
+  public boolean is(Cause other) {
+    return cause.equals(other.name());
+  }
+
+  /** Whether something is wrong now. */
+  public boolean isProblem() {
+    return severity != Severity.NOTE;
+  }
+
+  public Finding as(Severity other) {
+    return new Finding(cause, other, what, sinceMs, why, details, steps);
+  }
+
+  public Finding since(long timeMs) {
+    return since(OptionalLong.of(timeMs));
+  }
+
+  public Finding since(OptionalLong timeMs) {
+    return new Finding(cause, severity, what, timeMs, why, details, steps);
+  }
+
+  public Finding because(String sentence) {
+    return new Finding(cause, severity, what, sinceMs, Optional.of(sentence), details, steps);
+  }
+
+  public Finding details(List<String> lines) {
+    List<String> all = Stream.concat(details.stream(), lines.stream()).toList();
+    return new Finding(cause, severity, what, sinceMs, why, all, steps);
+  }
+
+  public Finding step(String text) {
+    return steps(List.of(Step.of(text)));
+  }
+
+  public Finding step(String text, ShellCommand command) {
+    return steps(List.of(Step.of(text, command)));
+  }
+
+  public Finding steps(List<Step> more) {
+    List<Step> all = Stream.concat(steps.stream(), more.stream()).toList();
+    return new Finding(cause, severity, what, sinceMs, why, details, all);
+  }
+}

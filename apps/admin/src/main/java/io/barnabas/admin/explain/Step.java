@@ -1,0 +1,22 @@
+package io.barnabas.admin.explain;
+
+import io.barnabas.reports.json.Json;
+import java.util.Optional;
+
+/**
+ * One thing to do about a finding.
+ *
+ * @param text a sentence
+ * @param command a line for the shell that does it
+ * @param words the same command, to which the command line adds its connection options
+ */
+public record Step(
+    String text, Optional<String> command, @Json.Ignore Optional<ShellCommand> words) {
+  public static Step of(String text) {
+    return new Step(text, Optional.empty(), Optional.empty());
+  }
+
+  public static Step of(String text, ShellCommand command) {
+    return new Step(text, Optional.of(command.toString()), Optional.of(command));
+  }
+}

@@ -1,0 +1,93 @@
+package io.barnabas.cli.explain;
+
+import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Step;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.events.Event;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+
+/** An explanation as lines for people. */
+final class ExplanationText {
+  private static final String INDENT = "         ";
+
+  /** Always with milliseconds, so that the lines of events align. */
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  private ExplanationText() {}
+
+  /**
+   * The lines, not yet escaped for the terminal.
+   *
+   * @param connected adds the options that name the cluster to a suggested command
+   */
+  static List<String> lines(Explanation explanation, UnaryOperator<ShellCommand> connected) {
+    List<String> lines = new ArrayList<>(List.of(headline(explanation)));
+    for (Finding finding : explanation.findings()) {
+      paragraph(lines, lines(finding, explanation.timeMs(), connected));
+    }
+    paragraph(lines, explanation.facts());
+    if (!explanation.events().isEmpty()) {
+      paragraph(lines, List.of("Latest events:"));
+      explanation.events().forEach(event -> lines.add("  " + line(event)));
+    }
+    if (!explanation.unknowns().isEmpty()) {
+      paragraph(lines, List.of("This may be incomplete:"));
+      explanation.unknowns().forEach(unknown -> lines.add("  " + unknown.text()));
+    }
+    return lines;
+  }
+
+  static String line(Event event) {
+    return TIME.format(Instant.ofEpochMilli(event.timeMs())) + " " + event.message();
+  }
+
+  private static String headline(Explanation explanation) {
+    long problems = explanation.findings().stream().filter(Finding::isProblem).count();
+    return "%s: %s."
+        .formatted(
+            explanation.subject(),
+            problems == 0 ? "no problem found" : Amounts.count(problems, "problem"));
+  }
+
+  private static void paragraph(List<String> lines, List<String> more) {
+    if (!more.isEmpty()) {
+      lines.add("");
+      lines.addAll(more);
+    }
+  }
+
+  private static List<String> lines(
+      Finding finding, long nowMs, UnaryOperator<ShellCommand> connected) {
+    String label =
+        switch (finding.severity()) {
+          case ERROR -> "Error:   ";
+          case WARNING -> "Warning: ";
+          case NOTE -> "Note:    ";
+        };
+    List<String> lines = new ArrayList<>(List.of(label + finding.what()));
+    finding
+        .sinceMs()
+        .ifPresent(
+            sinceMs ->
+                lines.add(
+                    "  Since: %s, %s ago"
+                        .formatted(Amounts.second(sinceMs), Amounts.duration(nowMs - sinceMs))));
+    finding.why().ifPresent(why -> lines.add("  Why:   " + why));
+    finding.details().forEach(detail -> lines.add(INDENT + "- " + detail));
+    for (Step step : finding.steps()) {
+      lines.add("  To do: " + step.text());
+      step.words().map(connected).ifPresent(command -> lines.add(INDENT + "$ " + command));
+    }
+    return lines;
+  }
+}

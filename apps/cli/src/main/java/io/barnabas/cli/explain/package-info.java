@@ -1,0 +1,8 @@
+/**
+ * The commands that say why: {@code explain} and {@code events}. Start at {@link
+ * io.barnabas.cli.explain.ExplainCommand}.
+ */
+@NullMarked
+package io.barnabas.cli.explain;
+
+import org.jspecify.annotations.NullMarked;

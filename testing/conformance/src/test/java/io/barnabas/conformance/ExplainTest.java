@@ -1,0 +1,13 @@
+package io.barnabas.conformance;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Situations on a real cluster, at least one for each question that {@code barnabas explain}
+ * answers. The tests are in one interface per subject, and run as one class to share its cluster.
+ */
+@Tag("slow")
+class ExplainTest {
+  @RegisterExtension static final Situation.Provider SITUATIONS = new Situation.Provider();
+}
