@@ -1,0 +1,108 @@
+import { html, useMemo, useState } from '../vendor/preact.js';
+import { format } from '../core/format.js';
+import { useQuery } from '../core/router.js';
+import { Button } from './controls.js';
+import { Icon } from './icon.js';
+import { Empty } from './layout.js';
+
+const NAMES = new Intl.Collator('en', { numeric: true });
+
+/**
+ * A table whose order and page are in the address.
+ *
+ * id       tells the tables of one page apart in the address
+ * columns  {key, title, cell(row), sort, numeric, wide}; false ones are left out. `cell` defaults to row[key].
+ *          `sort` is a function of the row, or true for row[key]. A `wide` column takes the spare width.
+ * order    the key to sort by at first, with "-" before it for descending
+ * detail   a function of the row that renders what a click on it unfolds
+ * footer   a Pager for rows that the API pages
+ */
+export function Table({ id, label, rows, rowKey, columns, order, pageSize = 50, empty = 'Nothing to show.', detail, footer }) {
+  const [query, setQuery] = useQuery();
+  const [sortKey, pageKey] = ['sort', 'page'].map((name) => (id ? `${id}.${name}` : name));
+  const shown = columns.filter(Boolean);
+  const sorting = query[sortKey] ?? order ?? '';
+  const sorted = useMemo(() => sort(rows, shown, sorting), [rows, sorting]);
+  if (rows.length === 0) return html`<div class="card"><${Empty}>${empty}<//>${footer}</div>`;
+
+  const page = pageOf(query[pageKey], rows.length, pageSize);
+  const sortBy = (next) => setQuery({ [sortKey]: next, [pageKey]: '' });
+  const keyOf = (row, index) => (typeof rowKey === 'function' ? rowKey(row) : rowKey ? row[rowKey] : index);
+  return html`<div class="card">
+    <div class="scroll">
+      <table class="table" aria-label=${label}>
+        <thead>
+          <tr>
+            ${detail && html`<td class="unfold" />`}
+            ${shown.map((column) => html`<${Heading} key=${column.key} column=${column} sorting=${sorting} sortBy=${sortBy} />`)}
+          </tr>
+        </thead>
+        <tbody>
+          ${sorted
+            .slice((page - 1) * pageSize, page * pageSize)
+            .map((row, index) => html`<${Row} key=${keyOf(row, index)} row=${row} columns=${shown} detail=${detail} />`)}
+        </tbody>
+      </table>
+    </div>
+    <${Pager} page=${page} pageSize=${pageSize} total=${rows.length} onChange=${(next) => setQuery({ [pageKey]: next > 1 && next })} />
+    ${footer}
+  </div>`;
+}
+
+/** The page, from 1, that the address asks for, or the nearest that exists. */
+export function pageOf(text, total, pageSize) {
+  return Math.max(1, Math.min(Number.parseInt(text, 10) || 1, Math.ceil(total / pageSize)));
+}
+
+export function Pager({ page, pageSize, total, onChange }) {
+  if (total <= pageSize && page === 1) return null;
+  const last = Math.min(total, page * pageSize);
+  return html`<nav class="pager" aria-label="Pages">
+    <span>${format.number(Math.min(last, (page - 1) * pageSize + 1))}–${format.number(last)} of ${format.number(total)}</span>
+    <${Button} icon="left" label="Previous page" disabled=${page === 1} onClick=${() => onChange(page - 1)} />
+    <${Button} icon="right" label="Next page" disabled=${last === total} onClick=${() => onChange(page + 1)} />
+  </nav>`;
+}
+
+function sort(rows, columns, sorting) {
+  const column = columns.find((each) => each.sort && each.key === sorting.replace(/^-/, ''));
+  if (!column) return rows;
+  const sign = sorting.startsWith('-') ? -1 : 1;
+  const valueOf = (row) => {
+    const value = (column.sort === true ? row[column.key] : column.sort(row)) ?? null;
+    return column.numeric && typeof value === 'string' ? BigInt(value) : value;
+  };
+  const compare = (a, b) => (typeof a === 'string' ? NAMES.compare(a, b) : a < b ? -1 : Number(a > b));
+  return rows
+    .map((row) => [valueOf(row), row])
+    .sort(([a], [b]) => (a === null || b === null ? (a === null) - (b === null) : sign * compare(a, b)))
+    .map(([, row]) => row);
+}
+
+const classOf = (column) => (column.numeric ? 'numeric' : column.wide ? 'wide' : undefined);
+
+function Heading({ column, sorting, sortBy }) {
+  const { key, title } = column;
+  if (!column.sort) return html`<th scope="col" class=${classOf(column)}>${title}</th>`;
+  const direction = sorting === key ? 'ascending' : sorting === `-${key}` ? 'descending' : undefined;
+  const descends = direction ? direction === 'ascending' : column.numeric;
+  return html`<th scope="col" class=${classOf(column)} aria-sort=${direction}>
+    <button type="button" onClick=${() => sortBy(descends ? `-${key}` : key)}>
+      ${title}${direction && html`<${Icon} name=${direction === 'ascending' ? 'up' : 'down'} />`}
+    </button>
+  </th>`;
+}
+
+function Row({ row, columns, detail }) {
+  const [isOpen, setOpen] = useState(false);
+  const cells = columns.map((column) => html`<td key=${column.key} class=${classOf(column)}>${column.cell ? column.cell(row) : row[column.key]}</td>`);
+  if (!detail) return html`<tr>${cells}</tr>`;
+  const onClick = ({ target }) => target.closest('a, button, input') || !getSelection().isCollapsed || setOpen(!isOpen);
+  return html`<tr class="unfolds" onClick=${onClick}>
+      <td class="unfold">
+        <button type="button" aria-label="Details" aria-expanded=${String(isOpen)} onClick=${() => setOpen(!isOpen)}><${Icon} name="right" /></button>
+      </td>
+      ${cells}
+    </tr>
+    ${isOpen && html`<tr class="detail"><td colspan=${columns.length + 1}>${detail(row)}</td></tr>`}`;
+}

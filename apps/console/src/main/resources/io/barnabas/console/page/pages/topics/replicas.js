@@ -1,0 +1,119 @@
+// Each replica as a bar, from its log start offset over its high watermark to its log end offset.
+import { Ago, Badge, NodeLink, PartitionLink, Status, format, html, useMemo, useRef } from '../../kit.js';
+import { hasStub, place, track } from './replica-scale.js';
+
+const percent = (fraction) => `${(fraction * 100).toFixed(2)}%`;
+
+/** `page` is the API's PartitionPage. */
+export function Replicas({ page: { partitions, timeMs, topic }, footer }) {
+  const firstRate = topic ? topic.rates.recordsInPerSecond / topic.partitions.total : 0;
+  return html`<div class="card">
+    <div class="scroll">
+      <table class="replicas" aria-label="Replicas">
+        <thead>
+          <tr>
+            <th scope="col" colspan="2">Replica</th>
+            <th scope="col" class="log"><${Legend} /></th>
+            ${['Log start', 'High watermark', 'Log end', 'Behind'].map((title) => html`<th scope="col" class="numeric">${title}</th>`)}
+          </tr>
+        </thead>
+        ${partitions.map((each) => html`<${Partition} key="${each.topic}-${each.partition}" partition=${each} timeMs=${Number(timeMs)} firstRate=${firstRate} />`)}
+      </table>
+    </div>
+    ${footer}
+  </div>`;
+}
+
+const Legend = () => html`<ul class="legend">
+  <li><i class="swatch committed" />Committed</li>
+  <li><i class="swatch uncommitted" />Above the high watermark</li>
+  <li><i class="swatch missing" />Missing</li>
+</ul>`;
+
+export function PartitionBadge({ partition: { leader, isr, minIsr, replicas }, healthy }) {
+  if (leader === null) return html`<${Badge} tone="bad">Offline<//>`;
+  if (isr.length < minIsr) return html`<${Badge} tone="bad">Under min ISR<//>`;
+  if (replicas.some((each) => each.adding || each.removing)) return html`<${Badge} tone="info">Reassigning<//>`;
+  if (isr.length < replicas.length) return html`<${Badge} tone="warn">Under-replicated<//>`;
+  return healthy && html`<${Badge} tone="ok">In sync<//>`;
+}
+
+function Partition({ partition, timeMs, firstRate }) {
+  const last = useRef();
+  const drawn = useMemo(() => (last.current = track(last.current, partition, timeMs, firstRate)), [partition]);
+  const { topic, isr, minIsr, leaderEpoch, replicas } = partition;
+  const summary = [`ISR ${isr.length} of ${replicas.length}, min ${minIsr}`, `epoch ${leaderEpoch}`, drawn.rate > 0 && format.rate(Math.round(drawn.rate * 10) / 10)];
+  return html`<tbody data-partition="${topic}-${partition.partition}">
+    <tr class="partition">
+      <th scope="rowgroup" colspan="2"><${PartitionLink} topic=${topic} partition=${partition.partition} /> <${PartitionBadge} partition=${partition} /></th>
+      <td>${drawn.scale && html`<${Axis} scale=${drawn.scale} />`}</td>
+      <td colspan="4" class="numeric muted">${summary.filter(Boolean).join(' · ')}</td>
+    </tr>
+    ${replicas.map((replica) => html`<${Replica} key=${replica.node} replica=${replica} partition=${partition} drawn=${drawn} />`)}
+  </tbody>`;
+}
+
+function Axis({ scale }) {
+  const ticks = [scale.from, scale.from + scale.span / 2n, scale.from + scale.span];
+  return html`<div class="axis" aria-hidden="true">
+    ${ticks.map((offset) => html`<span style=${{ left: percent(place(scale, offset)) }}>${format.number(offset)}</span>`)}
+  </div>`;
+}
+
+function roleOf({ node, leader, inSync, adding, source }, { elr }) {
+  if (leader) return { name: 'Leader', icon: 'leader', tone: source === 'OWN' ? 'info' : 'warn' };
+  if (inSync) return source === 'OWN' ? { name: 'In sync', tone: 'ok' } : { name: 'In ISR', tone: 'warn' };
+  if (adding) return { name: 'Being added', icon: 'plus', tone: 'info' };
+  return { name: elr.includes(node) ? 'Eligible' : 'Out of ISR', tone: 'warn' };
+}
+
+/** Sentences on why a replica is not where it should be. */
+function troublesOf({ source, offlineReason, disk, refusing, throttled, fetchError, removing }, position) {
+  return [
+    source !== 'OWN' && !offlineReason && `The node does not report${position ? '; this is its last known position' : ''}.`,
+    offlineReason,
+    disk && disk !== 'OK' && `Its disk is ${format.words(disk).toLowerCase()}.`,
+    refusing && 'It fetches the same records again and again.',
+    fetchError,
+    throttled && 'A replication quota throttles it.',
+    removing && 'A reassignment removes it.',
+  ].filter(Boolean);
+}
+
+function Replica({ replica, partition, drawn }) {
+  const { node, leader, inSync, outOfSyncEvent: event } = replica;
+  const position = drawn.positions.get(node);
+  const goal = drawn.positions.get(partition.leader);
+  const behind = position && goal && !leader ? (goal.end > position.end ? goal.end - position.end : 0n) : null;
+  const { name, ...look } = roleOf(replica, partition);
+  const troubles = troublesOf(replica, position);
+  const classes = [leader && 'leader', !inSync && 'out', !position?.isCurrent && 'silent'].filter(Boolean).join(' ');
+  return html`<tr class="replica ${classes}" data-node=${node}>
+      <th scope="row"><${NodeLink} node=${node} /></th>
+      <td class="role"><${Status} ...${look}>${name}<//></td>
+      <td><${Bar} position=${position} goal=${goal} scale=${drawn.scale} /></td>
+      ${[position?.start, position?.highWatermark, position?.end].map((offset) => html`<td class="numeric offset">${format.number(offset)}</td>`)}
+      <td class="numeric behind">${leader ? '' : format.number(behind)}</td>
+    </tr>
+    ${(troubles.length > 0 || (event && !inSync)) &&
+    html`<tr class="cause">
+      <td colspan="2" />
+      <td colspan="5">${event && !inSync && html`Out of the ISR for <${Ago} ms=${event.timeMs} suffix="" />, because ${event.reason}. `}${troubles.join(' ')}</td>
+    </tr>`}`;
+}
+
+/** `goal` is the leader's position. The cells beside the bar have the same numbers, so it is hidden from screen readers. */
+function Bar({ position, goal, scale }) {
+  if (!position) return html`<div class="bar unknown" aria-hidden="true" />`;
+  const { end } = position;
+  const start = position.start ?? scale.start;
+  const highWatermark = position.highWatermark ?? goal?.highWatermark ?? end;
+  const committed = highWatermark < end ? highWatermark : end;
+  const stretch = (name, from, to) =>
+    html`<i class=${name} style=${{ left: percent(place(scale, from)), right: percent(1 - place(scale, to > from ? to : from)) }} />`;
+  return html`<div class="bar" aria-hidden="true">
+    ${stretch('missing', end, goal?.end ?? end)} ${stretch('uncommitted', committed, end)} ${stretch('committed', start, committed)}
+    <b class="watermark" style=${{ left: percent(place(scale, committed)) }} />
+    ${hasStub(scale) && html`<b class="break" />`}
+  </div>`;
+}

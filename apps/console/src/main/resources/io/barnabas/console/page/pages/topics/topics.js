@@ -1,0 +1,48 @@
+import {
+  Badge, CheckField, Filter, Loaded, MissingNodes, Page, Pager, Segments, Status, Table, Toolbar, TopicLink, format, html, pageOf, useApi, useQuery,
+} from '../../kit.js';
+import { PartitionStates } from './counts.js';
+
+const PAGE_SIZE = 50;
+const ORDERS = [['name', 'By name'], ['problems', 'Problems'], ['traffic', 'Traffic'], ['bytes', 'Size'], ['partitions', 'Partitions']];
+
+const numeric = (title, cell) => ({ key: title, title, numeric: true, cell });
+const COLUMNS = [
+  { key: 'topic', title: 'Topic', cell: ({ topic, internal }) => html`<${TopicLink} topic=${topic} /> ${internal && html`<${Badge}>Internal<//>`}` },
+  { key: 'state', title: 'State', cell: ({ partitions }) => html`<${PartitionStates} counts=${partitions} as=${Status} />` },
+  numeric('Partitions', ({ partitions }) => format.number(partitions.total)),
+  numeric('Replication factor', ({ replicationFactor }) => replicationFactor),
+  numeric('Records in', ({ rates }) => format.rate(rates.recordsInPerSecond)),
+  numeric('Bytes in', ({ rates }) => format.byteRate(rates.bytesInPerSecond)),
+  numeric('Bytes out', ({ rates }) => format.byteRate(rates.bytesOutPerSecond)),
+  numeric('Offsets', ({ offsets }) => format.number(offsets)),
+  numeric('Size of all replicas', ({ bytes }) => format.bytes(bytes)),
+];
+
+/** The API filters, sorts and pages the topics. */
+export function TopicsPage({ actions }) {
+  const [query, setQuery] = useQuery();
+  const [sort] = ORDERS.find(([key]) => key === query.sort) ?? ORDERS[0];
+  const page = pageOf(query.page, Infinity, PAGE_SIZE);
+  const internal = query.internal === 'true';
+  const list = useApi('topics', { contains: query.q, internal, sort: sort.toUpperCase(), from: (page - 1) * PAGE_SIZE, limit: PAGE_SIZE }, { keep: true });
+  return html`<${Page} title="Topics" actions=${actions.map((action) => html`<${action} />`)}>
+    <${Toolbar}>
+      <${Filter} label="Filter topics" />
+      <${Segments} label="Order" value=${sort} options=${ORDERS} onChange=${(next) => setQuery({ sort: next, page: '' })} />
+      <${CheckField} label="Show internal topics" value=${internal} onChange=${(next) => setQuery({ internal: next, page: '' })} />
+    <//>
+    <${Loaded} from=${list}>
+      ${({ topics, total, missing }) => html`<${MissingNodes} nodes=${missing} />
+        <${Table}
+          id="topics"
+          label="Topics"
+          rows=${topics}
+          rowKey="topic"
+          columns=${COLUMNS}
+          empty=${total > 0 ? 'This page is past the last topic.' : query.q ? 'No topic matches the filter.' : 'There are no topics that you may see.'}
+          footer=${html`<${Pager} page=${page} pageSize=${PAGE_SIZE} total=${total} onChange=${(next) => setQuery({ page: next > 1 && next })} />`}
+        />`}
+    <//>
+  <//>`;
+}

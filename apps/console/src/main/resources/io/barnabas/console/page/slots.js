@@ -1,0 +1,44 @@
+// Where each page has its place: its address, its entry in the navigation, and what it adds to other pages.
+import { ClusterPage } from './pages/cluster/cluster.js';
+import { NodePage } from './pages/cluster/node.js';
+import { EventsPage } from './pages/events/events.js';
+import { GroupPage } from './pages/groups/group.js';
+import { GroupsPage, TopicGroups } from './pages/groups/groups.js';
+import { PartitionPage } from './pages/topics/partition.js';
+import { ProblemPartitionsPage, TopicPage } from './pages/topics/topic.js';
+import { TopicsPage } from './pages/topics/topics.js';
+import { html } from './kit.js';
+
+/** The tabs of a topic after "Partitions", at topics/NAME/PATH. Each component gets {topic}. */
+const topicTabs = [
+  { path: 'groups', label: 'Groups', component: TopicGroups },
+];
+
+/** Components at the top right of the list of topics, of a topic (with {topic}), and of a group (with {group}). */
+const topicsActions = [];
+const topicActions = [];
+const groupActions = [];
+
+const topicPage = (params) => html`<${TopicPage} ...${params} tabs=${topicTabs} actions=${topicActions} />`;
+
+/** The pages by address. Each gets the segments that begin with a colon as properties. */
+export const routes = {
+  '': ClusterPage,
+  'nodes/:node': NodePage,
+  topics: () => html`<${TopicsPage} actions=${topicsActions} />`,
+  'topics/:topic': topicPage,
+  'topics/:topic/:tab': topicPage,
+  'topics/:topic/partitions/:partition': PartitionPage,
+  partitions: ProblemPartitionsPage,
+  groups: GroupsPage,
+  'groups/:group': (params) => html`<${GroupPage} ...${params} actions=${groupActions} />`,
+  events: EventsPage,
+};
+
+/** `icon` names one of components/icon.js. An entry is also current at the paths in `also`. */
+export const navigation = [
+  { path: '', label: 'Cluster', icon: 'cluster', also: ['nodes', 'partitions'] },
+  { path: 'topics', label: 'Topics', icon: 'topics' },
+  { path: 'groups', label: 'Groups', icon: 'groups' },
+  { path: 'events', label: 'Events', icon: 'events' },
+];
