@@ -51,10 +51,14 @@
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
     <picocli.version>4.7.7</picocli.version>
+    <!-- The console's files name these two versions, too. -->
+    <htm.version>3.1.1</htm.version>
+    <uplot.version>1.6.30</uplot.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
+    <selenium.version>4.53.0</selenium.version>
     <archunit.version>1.5.0</archunit.version>
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.48.0</errorprone.version>

@@ -11,15 +11,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A Kafka client in another language, which has to be installed. Where it is missing, its tests are
- * skipped and say what to install. With {@code -Dforeign.clients=required}, as in {@code .ci/run},
- * they fail instead.
+ * A Kafka client in another language, or a browser, which has to be installed. Where it is missing,
+ * its tests are skipped and say what to install. With {@code -Dforeign.clients=required}, as in
+ * {@code .ci/run}, they fail instead.
  */
 enum ForeignClient {
   KCAT("Debian's kcat"),
   CONFLUENT_PYTHON("Debian's python3-confluent-kafka"),
   KAFKA_PYTHON("Debian's python3-kafka"),
   KAFKAJS("Node.js, and run 'npm install' in testing/conformance/src/test/javascript"),
+  BROWSER("Debian's chromium and chromium-driver"),
 
   /** Kafka's Java clients before 3.9.1 log in only with a JDK of their time. */
   OLD_JAVA("Debian's openjdk-17-jdk-headless");
@@ -65,6 +66,7 @@ enum ForeignClient {
       case KAFKA_PYTHON -> List.of(PYTHON, "-c", "import kafka");
       case KAFKAJS ->
           List.of("node", "-e", "require('./src/test/javascript/node_modules/kafkajs')");
+      case BROWSER -> List.of("sh", "-c", "command -v chromium && command -v chromedriver");
       case OLD_JAVA -> List.of(oldJava(), "-version");
     };
   }
