@@ -3,6 +3,7 @@ package io.barnabas.api;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
+import io.barnabas.net.ClientActivity;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -43,6 +44,11 @@ public record InterceptedCall(Call call, Consumer<ApiMessage> completing, LongCo
   @Override
   public Access access() {
     return call.access();
+  }
+
+  @Override
+  public ClientActivity activity() {
+    return call.activity();
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.diagnostics.DiagnosticsFeature;
+import io.barnabas.diagnostics.clients.ClientsFeature;
 import io.barnabas.groups.GroupsFeature;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
@@ -207,6 +208,7 @@ public final class Node implements AutoCloseable {
             new TransactionsFeature(
                 world, settings, controller, replicas, client, coordinators, offsets),
             new DiagnosticsFeature(),
+            new ClientsFeature(world.clock(), nodeId(), images, server.table()),
             new AuditFeature(world, settings, images, client, trail));
     pipeline.install(features);
     features.forEach(feature -> feature.start(lifecycle));

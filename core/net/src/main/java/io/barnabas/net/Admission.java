@@ -25,12 +25,22 @@ public interface Admission {
   /** The error that refuses the whole request; NONE admits it. */
   Errors admit(Client client, String clientId, ApiKeys api);
 
+  /** As the other {@code admit}. Notes why the ACLs deny the request. */
+  default Errors admit(Client client, String clientId, ApiKeys api, ClientActivity activity) {
+    return admit(client, clientId, api);
+  }
+
   /**
    * The client's rights under the current access rules.
    *
    * @param api of the request that needs them
    */
   Access access(Client client, ApiKeys api);
+
+  /** As the other {@code access}. Notes why the ACLs deny an operation. */
+  default Access access(Client client, ApiKeys api, ClientActivity activity) {
+    return access(client, api);
+  }
 
   /** Called after a client could not log in, or has sent another request before its login. */
   default void loginFailed(Client client, String reason) {}

@@ -19,6 +19,11 @@ public interface Call {
   /** The client's rights on the resources that the request names. */
   Access access();
 
+  /** Takes notes about the client, if it has a connection to this node. */
+  default ClientActivity activity() {
+    return ClientActivity.NONE;
+  }
+
   /**
    * Answers the call. The connection owns the message from now on: it closes the {@link
    * StoredRecords} in it after sending or dropping them.

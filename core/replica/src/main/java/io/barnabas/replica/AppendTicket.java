@@ -39,8 +39,13 @@ public final class AppendTicket {
   public void whenAcknowledged(AppendListener callback) {
     switch (acks) {
       case NONE -> callback.accept(Errors.NONE);
-      case LEADER -> replication.whenFlushed(appended.lastOffset() + 1, leaderEpoch, callback);
+      case LEADER -> whenFlushed(callback);
       case ALL -> replication.whenReplicated(appended.lastOffset() + 1, leaderEpoch, callback);
     }
+  }
+
+  /** As {@link #whenAcknowledged} with acks=1: calls back when the leader's own disk is done. */
+  public void whenFlushed(AppendListener callback) {
+    replication.whenFlushed(appended.lastOffset() + 1, leaderEpoch, callback);
   }
 }

@@ -20,6 +20,8 @@ public enum HeapShare {
   FETCH_SESSIONS(3),
   /** The metrics that clients push. */
   CLIENT_METRICS(1),
+  /** The table of clients and of failed connections. */
+  CLIENTS(1),
   /** The sequences and open transactions of producers, in all logs. */
   PRODUCERS(10),
   /** The segments of all logs, without their index entries. */

@@ -53,7 +53,7 @@ class ArchitectureTest {
           entry(SIMULATED_QUORUM, Set.of("world", SIMULATED_WORLD, "quorum")),
           entry("replica", Set.of("world", "log", "metadata")),
           entry("coordinator", Set.of("world", "log", "metadata", "replica")),
-          entry("net", Set.of("world")),
+          entry("net", Set.of("world", "reports")),
           entry("control", Set.of("world", "log", "metadata", "quorum", "net")),
           entry("reports", Set.of()),
           entry("settings", CORE),
@@ -128,10 +128,11 @@ class ArchitectureTest {
           entry("control.identity", Set.of()),
           entry("control.membership", Set.of("control")),
           entry("net", Set.of()),
+          entry("net.clients", Set.of("net")),
           entry("net.memory", Set.of("net")),
           entry("net.peers", Set.of("net.sasl")),
           entry("net.sasl", Set.of()),
-          entry("net.server", Set.of("net", "net.memory", "net.sasl", "net.tls")),
+          entry("net.server", Set.of("net", "net.clients", "net.memory", "net.sasl", "net.tls")),
           entry("net.tls", Set.of()));
 
   /** The types of log that other modules use; cli also uses all of log.inspect. */

@@ -1,5 +1,6 @@
 package io.barnabas.api.quotas;
 
+import io.barnabas.net.ClientActivity;
 import io.barnabas.world.Clock;
 import io.barnabas.world.TokenBucket;
 
@@ -10,13 +11,21 @@ public final class Quota {
   private final TokenBucket bucket;
   private final double perSecond;
   private final FetchTurns turns;
+  private final ClientActivity client;
 
-  Quota(Clock clock, QuotaKind kind, TokenBucket bucket, double perSecond, FetchTurns turns) {
+  Quota(
+      Clock clock,
+      QuotaKind kind,
+      TokenBucket bucket,
+      double perSecond,
+      FetchTurns turns,
+      ClientActivity client) {
     this.clock = clock;
     this.kind = kind;
     this.bucket = bucket;
     this.perSecond = perSecond;
     this.turns = turns;
+    this.client = client;
   }
 
   /** How much the client may take in a second. */
@@ -65,6 +74,7 @@ public final class Quota {
     long pauseNanos = Math.min(owedNanos, kind.maxPauseNanos());
     if (pauseNanos > 0) {
       bucket.paused(clock.nanoTime(), pauseNanos);
+      client.throttled(kind.key(), perSecond, pauseNanos);
     }
     return pauseNanos;
   }

@@ -94,7 +94,15 @@ public final class Quotas {
     }
     return limits
         .get(security, new Question(kind, call.client().principal().getName(), call.clientId()))
-        .map(limit -> new Quota(clock, kind, buckets.of(limit.holder()), limit.perSecond(), turns));
+        .map(
+            limit ->
+                new Quota(
+                    clock,
+                    kind,
+                    buckets.of(limit.holder()),
+                    limit.perSecond(),
+                    turns,
+                    call.activity()));
   }
 
   private static Optional<Limit> search(SecurityImage security, Question asked) {

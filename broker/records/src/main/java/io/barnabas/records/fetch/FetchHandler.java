@@ -139,6 +139,9 @@ public final class FetchHandler extends Handler<FetchRequestData> {
     Consumer<FetchResult> answer =
         result -> {
           result.sent(replicas.traffic(), follower);
+          if (!follower) {
+            result.noteIn(call.activity());
+          }
           answer(
               call,
               context,

@@ -2,12 +2,15 @@ package io.barnabas.records.fetch;
 
 import io.barnabas.api.fetch.FetchSource;
 import io.barnabas.log.segment.LogSlice;
+import io.barnabas.net.ClientActivity;
+import io.barnabas.net.RefusedRequest;
 import io.barnabas.replica.ReadLimit;
 import io.barnabas.replica.Replica;
 import io.barnabas.replica.ReplicaRead;
 import io.barnabas.replica.TrafficCounters;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
@@ -198,6 +201,28 @@ final class FetchResult implements FetchSource.Result {
         } else {
           traffic.add(topic, TrafficCounters.Kind.BYTES_OUT, sentBytes);
         }
+      }
+    }
+  }
+
+  /** Notes a consumer's reads and errors in the table of clients. */
+  void noteIn(ClientActivity client) {
+    for (int i = 0; i < reads.length; i++) {
+      FetchedPartition partition = partitions.get(i);
+      int index = partition.key().partition();
+      long offset = partition.fetchOffset();
+      Replica replica = replicas[i];
+      ReplicaRead read = reads[i];
+      if (replica != null && read != null) {
+        int sentBytes = read.records().sizeBytes();
+        client.fetched(
+            replica.id().topic(), index, offset, sentBytes, offset >= read.readableEnd());
+      } else {
+        client.refused(
+            RefusedRequest.of(ApiKeys.FETCH, error(i))
+                .on(partition.topic(), index)
+                .at(offset)
+                .saying(error(i) == Errors.OFFSET_OUT_OF_RANGE ? partition.foundRange() : null));
       }
     }
   }

@@ -79,6 +79,10 @@ final class FetchedPartition {
     return key;
   }
 
+  long fetchOffset() {
+    return fetchOffset;
+  }
+
   /** The limit for the records, 0 or more. */
   int maxBytes() {
     return maxBytes;
@@ -138,6 +142,15 @@ final class FetchedPartition {
   long foundLogStart() {
     Replica known = replica;
     return known == null ? -1 : known.view().logStartOffset();
+  }
+
+  /** A sentence about the offsets of the replica that was found last. */
+  String foundRange() {
+    Replica known = replica;
+    return known == null
+        ? "This node has no replica"
+        : "The log start offset was %s, and the log end offset %s"
+            .formatted(known.view().logStartOffset(), known.view().logEndOffset());
   }
 
   /** The order for a read, limited to the room that is left in the answer. */

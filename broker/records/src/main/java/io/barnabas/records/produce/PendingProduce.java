@@ -39,6 +39,9 @@ final class PendingProduce {
   private final List<Awaited> awaited = new ArrayList<>(1);
   private final Countdown countdown = new Countdown(this::send);
 
+  /** Null for most requests. Set before the countdown starts. */
+  private @Nullable WaitSample sample;
+
   PendingProduce(Call call, CurrentLeaders leaders, @Nullable Acks acks, int topics) {
     this.call = call;
     this.leaders = leaders;
@@ -70,8 +73,8 @@ final class PendingProduce {
   }
 
   /** The answer has to wait until an append is acknowledged. */
-  void await(PartitionProduceResponse partition, AppendTicket ticket) {
-    Awaited wait = new Awaited(partition, ticket);
+  void await(String topic, PartitionProduceResponse partition, AppendTicket ticket) {
+    Awaited wait = new Awaited(topic, partition, ticket);
     awaited.add(wait);
     countdown.add();
     ticket.whenAcknowledged(wait);
@@ -88,12 +91,19 @@ final class PendingProduce {
    * Sends the answer as soon as all appends are acknowledged. The handler must have filled it in.
    */
   void start(Clock clock, int timeoutMs) {
+    if (acks == Acks.ALL && !awaited.isEmpty() && call.activity().claimSample()) {
+      sample = new WaitSample(clock);
+      awaited.getLast().ticket.whenFlushed(sample);
+    }
     countdown.start(clock, timeoutMs);
   }
 
   private void send() {
     for (int i = 0; i < awaited.size(); i++) {
       awaited.get(i).settle();
+    }
+    if (sample != null) {
+      sample.end(call.activity());
     }
     Errors failed = firstError();
     if (acks == Acks.NONE) {
@@ -165,11 +175,13 @@ final class PendingProduce {
 
   /** One append that the answer waits for. Any thread may set its outcome. */
   private final class Awaited implements AppendListener {
+    private final String topic;
     private final PartitionProduceResponse partition;
     private final AppendTicket ticket;
     private volatile Errors outcome = Errors.REQUEST_TIMED_OUT;
 
-    Awaited(PartitionProduceResponse partition, AppendTicket ticket) {
+    Awaited(String topic, PartitionProduceResponse partition, AppendTicket ticket) {
+      this.topic = topic;
       this.partition = partition;
       this.ticket = ticket;
     }
@@ -186,7 +198,11 @@ final class PendingProduce {
     }
 
     void settle() {
-      partition.setErrorCode(outcome.code());
+      Errors error = outcome;
+      partition.setErrorCode(error.code());
+      if (error != Errors.NONE) {
+        call.activity().refused(RefusedWrites.afterAppend(topic, partition.index(), error));
+      }
     }
   }
 }

@@ -247,13 +247,15 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
       int sizeBytes = batches.remaining();
       AppendTicket ticket = replica.appendPart(batches, conditions.acks(), guard);
       count(replica, sizeBytes, ticket.appended());
+      answer.call().activity().produced(replica.id().topic(), sizeBytes);
       response
           .setBaseOffset(ticket.appended().firstOffset())
           .setLogAppendTimeMs(ticket.appended().logAppendTimeMs())
           .setLogStartOffset(ticket.appended().logStartOffset());
-      answer.await(response, ticket);
+      answer.await(replica.id().topic(), response, ticket);
     } catch (RefusedRecordsException e) {
       refuse(response, e.error(), e, replica);
+      note(answer.call(), topic, response, e);
       for (RefusedRecordsException.RecordError record : e.records()) {
         response
             .recordErrors()
@@ -265,7 +267,21 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
     } catch (ApiException e) {
       refused.note(topic, data, e);
       refuse(response, Errors.forException(e), e, replica);
+      note(answer.call(), topic, response, e);
     }
+  }
+
+  private void note(
+      Call call, TopicProduceData topic, PartitionProduceResponse refusal, ApiException reason) {
+    Errors error = Errors.forCode(refusal.errorCode());
+    call.activity().refused(RefusedWrites.of(name(topic, call), refusal.index(), error, reason));
+  }
+
+  /** Empty if the request has an unknown topic id. */
+  private Optional<String> name(TopicProduceData topic, Call call) {
+    return call.version() >= FIRST_WITH_TOPIC_IDS
+        ? images.get().topicById(topic.topicId()).map(TopicImage::name)
+        : Optional.of(topic.name());
   }
 
   /** Only a leader's log is asked: a node with a hung disk must refuse without the log's lock. */
@@ -275,10 +291,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
 
   private Replica replica(TopicProduceData topic, int partition, Call call) {
     boolean byId = call.version() >= FIRST_WITH_TOPIC_IDS;
-    Optional<String> asked =
-        byId
-            ? images.get().topicById(topic.topicId()).map(TopicImage::name)
-            : Optional.of(topic.name());
+    Optional<String> asked = name(topic, call);
     asked.ifPresent(name -> AccessChecks.require(call.access(), AclOperation.WRITE, name));
     Replica replica =
         byId

@@ -11,6 +11,7 @@ import io.barnabas.metadata.security.Authorizer.Verdict;
 import io.barnabas.net.Access;
 import io.barnabas.net.Admission;
 import io.barnabas.net.Client;
+import io.barnabas.net.ClientActivity;
 import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.Memo;
@@ -37,7 +38,7 @@ public final class AclAdmission implements Admission {
   /** Operators configure this logger by its name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.server.AclAdmission");
 
-  /** This client may look after the ACLs also where they are not enforced. */
+  /** This client and the console may look after the ACLs also where they are not enforced. */
   private static final String OWN_TOOL = "barnabas-acls";
 
   private static final Set<ApiKeys> OF_ACLS =
@@ -88,13 +89,22 @@ public final class AclAdmission implements Admission {
 
   @Override
   public Errors admit(Client client, String clientId, ApiKeys api) {
-    if (!enforces && OF_ACLS.contains(api) && !clientId.equals(OWN_TOOL) && !hasAcls()) {
+    return admit(client, clientId, api, ClientActivity.NONE);
+  }
+
+  @Override
+  public Errors admit(Client client, String clientId, ApiKeys api, ClientActivity activity) {
+    if (!enforces && OF_ACLS.contains(api) && !isOwnTool(client, clientId) && !hasAcls()) {
       return Errors.SECURITY_DISABLED;
     }
     Optional<AclOperation> needed = ClusterOperations.neededFor(api);
-    return needed.isEmpty() || allows(access(client, api), needed.get())
+    return needed.isEmpty() || allows(access(client, api, activity), needed.get())
         ? Errors.NONE
         : Errors.CLUSTER_AUTHORIZATION_FAILED;
+  }
+
+  private static boolean isOwnTool(Client client, String clientId) {
+    return clientId.equals(OWN_TOOL) || client.browser().isPresent();
   }
 
   /** Programs that manage the ACLs of a cluster go on working without an authorizer. */
@@ -110,11 +120,16 @@ public final class AclAdmission implements Admission {
 
   @Override
   public Access access(Client client, ApiKeys api) {
+    return access(client, api, ClientActivity.NONE);
+  }
+
+  @Override
+  public Access access(Client client, ApiKeys api, ClientActivity activity) {
     SecurityImage security = image.get().security();
     if (!enforces && security.acls().isEmpty()) {
       return Access.UNLIMITED;
     }
-    return new ClientAccess(security, client, api);
+    return new ClientAccess(security, client, api, activity);
   }
 
   @Override
@@ -135,8 +150,10 @@ public final class AclAdmission implements Admission {
     private final Client client;
     private final ApiKeys api;
     private final String host;
+    private final ClientActivity activity;
 
-    ClientAccess(SecurityImage security, Client client, ApiKeys api) {
+    ClientAccess(SecurityImage security, Client client, ApiKeys api, ClientActivity activity) {
+      this.activity = activity;
       this.security = security;
       this.client = client;
       this.api = api;
@@ -181,6 +198,9 @@ public final class AclAdmission implements Admission {
 
     private void refused(AclOperation operation, ResourceType type, String name, Verdict verdict) {
       refusals.line(subject(), operation, type, name, verdict).ifPresent(LOG::info);
+      if (enforces) {
+        activity.refused(Denials.of(api, operation, type, name, verdict));
+      }
       if (enforces && audit.isOn()) {
         audit.refused(record(operation, type, name, verdict));
       }

@@ -5,6 +5,7 @@ import io.barnabas.net.sasl.Delegation;
 import io.barnabas.net.sasl.RefusedLoginException;
 import io.barnabas.net.sasl.SaslExchange;
 import io.barnabas.net.sasl.SaslServers;
+import io.barnabas.reports.clients.FailedConnection.Cause;
 import io.barnabas.world.World;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -69,6 +70,11 @@ final class Authentication {
     return Optional.ofNullable(principal);
   }
 
+  /** Whether the client has proved its identity. For any thread. */
+  boolean isComplete() {
+    return principal != null;
+  }
+
   /** Whether the next frame is a token without a request around it. */
   boolean takesBareToken() {
     return bare;
@@ -107,15 +113,17 @@ final class Authentication {
     }
     if (principal == null && api != ApiKeys.API_VERSIONS.id) {
       throw new MalformedRequestException(
+          Cause.NOT_AUTHENTICATED,
           "it has not authenticated, and this listener requires SASL with "
               + String.join(" or ", servers.mechanisms()));
     }
     if (principal != null && expires && world.clock().nanoTime() - expiresNanos > 0) {
       throw new MalformedRequestException(
-          "its session has expired, and it has not re-authenticated");
+          Cause.AUTHENTICATION_FAILED, "its session has expired, and it has not re-authenticated");
     }
     if (delegation.isPresent() && delegation.get().leftMs().getAsLong() <= 0) {
-      throw new MalformedRequestException("its delegation token has ended");
+      throw new MalformedRequestException(
+          Cause.AUTHENTICATION_FAILED, "its delegation token has ended");
     }
   }
 

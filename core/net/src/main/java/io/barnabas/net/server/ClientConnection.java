@@ -5,11 +5,13 @@ import io.barnabas.net.ClientSoftware;
 import io.barnabas.net.ErrorResponses;
 import io.barnabas.net.MalformedRequestException;
 import io.barnabas.net.NodeConnection;
+import io.barnabas.net.clients.ConnectionTracker;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.NoMemoryException;
 import io.barnabas.net.memory.WaitingMemory;
 import io.barnabas.net.tls.TlsConnection;
 import io.barnabas.net.tls.TlsException;
+import io.barnabas.reports.clients.FailedConnection.Cause;
 import io.barnabas.world.Connection;
 import java.io.EOFException;
 import java.io.IOException;
@@ -31,6 +33,9 @@ final class ClientConnection {
   /** Operators configure the logger by this name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.barnabas.net.ClientConnection");
 
+  private static final String NODE_IS_FULL =
+      "the node has as many connections as max.connections and its limit of open files allow";
+
   private final ServerResources shared;
   private final ListenerApis serving;
   private final Connection connection;
@@ -39,6 +44,7 @@ final class ClientConnection {
   private final ResponseQueue answers;
   private final ReadPauses holds;
   private final WaitingMemory.Account memory;
+  private final ConnectionTracker tracker;
 
   /** Null if the listener expects no login. */
   private final @Nullable Authentication login;
@@ -68,7 +74,8 @@ final class ClientConnection {
     answers = new ResponseQueue(shared.world().threads().newMonitor(), writer, new Answering());
     holds = new ReadPauses(shared.world());
     memory = shared.waiting().open(() -> end("it has waited longest, and the heap is scarce"));
-    login = serving.newLogin(shared, this::loginFailed).orElse(null);
+    tracker = shared.clients().track();
+    login = serving.newLogin(shared, this::credentialsRefused).orElse(null);
     session = new Session(client, answers, holds, shared.admission(), shared.counters());
     frames =
         new FrameReader(
@@ -98,6 +105,7 @@ final class ClientConnection {
   }
 
   private void refuse(String why) {
+    tracker.failed(client(), Cause.CONNECTION_LIMIT, why);
     shared.failedHandshakes().line(client(), why).ifPresent(LOG::info);
     end();
   }
@@ -132,6 +140,7 @@ final class ClientConnection {
     if (threads.decrementAndGet() == 0) {
       frames.close();
       writer.release();
+      tracker.close();
       shared.whenGone().accept(this);
     }
   }
@@ -177,6 +186,17 @@ final class ClientConnection {
     end();
   }
 
+  /** Ends a connection beyond the limit, because another one needs its spare place. */
+  void endAsSurplus() {
+    tracker.failed(client(), Cause.CONNECTION_LIMIT, NODE_IS_FULL);
+    end();
+  }
+
+  private void credentialsRefused(String reason) {
+    tracker.failed(client(), Cause.AUTHENTICATION_FAILED, reason);
+    loginFailed(reason);
+  }
+
   private void loginFailed(String reason) {
     logEnd(reason);
     shared.admission().loginFailed(client(), reason);
@@ -188,7 +208,7 @@ final class ClientConnection {
 
   /** Whether the client has proved its identity, if the listener expects that. */
   boolean isLoggedIn() {
-    return login == null || login.principal().isPresent();
+    return login == null || login.isComplete();
   }
 
   /** Ends the connection because no byte has moved for too long. */
@@ -280,6 +300,9 @@ final class ClientConnection {
         finishAnswers();
       }
     } catch (MalformedRequestException e) {
+      if (login == null || !login.hasFailed()) {
+        tracker.failed(client(), e.kind(), e.reason());
+      }
       // The requests before the malformed one are answered, as if the client had sent them one at a
       // time.
       finishAnswers();
@@ -317,7 +340,9 @@ final class ClientConnection {
       incoming.call().enter(memory, share.waitedNanos());
       if (incoming.request() instanceof ApiVersionsRequestData about) {
         ClientSoftware.of(about).ifPresent(software -> session = session.with(software));
+        session = session.named(incoming.call().clientId());
       }
+      track(incoming.call(), receivedNanos);
       handled =
           isServed(incoming) && (isOfLogin(incoming) || isRefused(incoming) || handle(incoming));
     }
@@ -336,6 +361,14 @@ final class ClientConnection {
       beforeWaiting();
       holds.awaitBytes();
       frames.handled();
+    }
+  }
+
+  private void track(PendingCall call, long receivedNanos) {
+    if (isLoggedIn()) {
+      call.trackIn(tracker.received(client(), call.clientId(), call.api(), receivedNanos));
+    } else {
+      tracker.receivedEarly(call.clientId());
     }
   }
 
@@ -382,13 +415,17 @@ final class ClientConnection {
   }
 
   private boolean isServed(RequestDispatcher.Incoming incoming) {
-    return !spare || shared.places().serves(this, incoming.request());
+    if (!spare || shared.places().serves(this, incoming.request())) {
+      return true;
+    }
+    tracker.failed(client(), Cause.CONNECTION_LIMIT, NODE_IS_FULL);
+    return false;
   }
 
   /** Refuses a request that the client may not send at all. */
   private boolean isRefused(RequestDispatcher.Incoming incoming) {
     PendingCall call = incoming.call();
-    Errors error = shared.admission().admit(client(), call.clientId(), call.api());
+    Errors error = shared.admission().admit(client(), call.clientId(), call.api(), call.activity());
     if (error == Errors.NONE) {
       return false;
     }
@@ -458,11 +495,12 @@ final class ClientConnection {
       return;
     }
     switch (e) {
-      case TlsException why ->
-          shared
-              .failedHandshakes()
-              .line(client(), String.valueOf(why.getMessage()))
-              .ifPresent(LOG::info);
+      case TlsException why -> {
+        String reason = String.valueOf(why.getMessage());
+        Cause cause = why.isPlaintext() ? Cause.PLAINTEXT_ON_TLS_LISTENER : Cause.TLS_FAILED;
+        tracker.failed(client(), cause, reason);
+        shared.failedHandshakes().line(client(), reason).ifPresent(LOG::info);
+      }
       case NoMemoryException lack ->
           LOG.warn(
               "Closing the connection of {}: {}.", client().remoteAddress(), lack.getMessage());

@@ -5,6 +5,7 @@ import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Client;
 import io.barnabas.net.ConnectionLimits;
 import io.barnabas.net.ConnectionRateLimits;
+import io.barnabas.net.clients.ClientTable;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.RequestMemory;
 import io.barnabas.net.memory.SlabPool;
@@ -106,6 +107,7 @@ public final class ClientServer implements Closeable {
             places,
             admission,
             new RequestCounters(world),
+            new ClientTable(world.clock(), HeapShare.CLIENTS.bytes()),
             this::gone);
     ListenerApis.Early first =
         new ListenerApis.Early(
@@ -226,6 +228,11 @@ public final class ClientServer implements Closeable {
     return counts;
   }
 
+  /** The clients of the last hour, with their activity. */
+  public ClientTable table() {
+    return shared.clients();
+  }
+
   public List<Client> clients() {
     return open().stream().map(ClientConnection::client).toList();
   }
@@ -285,7 +292,7 @@ public final class ClientServer implements Closeable {
       added = add(listenerName, serving, connection);
       if (added != null) {
         added.start(arrivals.enter(listenerName, added.client().host()));
-        places.surplus().forEach(ClientConnection::end);
+        places.surplus().forEach(ClientConnection::endAsSurplus);
       }
     } catch (RuntimeException e) {
       LOG.error("A defect: a connection to the listener {} cannot be served.", listenerName, e);

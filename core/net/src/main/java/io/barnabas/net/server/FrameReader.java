@@ -107,10 +107,11 @@ final class FrameReader {
     }
     int length = bytes.getInt(bytes.position());
     if (length < minFrameBytes || length > maxFrameBytes) {
-      Optional<String> other = frames == 1 ? OtherProtocols.recognise(length) : Optional.empty();
-      throw new MalformedRequestException(
-          other.orElseGet(
-              () ->
+      Optional<MalformedRequestException> other =
+          frames == 1 ? OtherProtocols.recognise(length) : Optional.empty();
+      throw other.orElseGet(
+          () ->
+              new MalformedRequestException(
                   "it sent a request of %s bytes, where %s to %s are allowed"
                       .formatted(length, minFrameBytes, maxFrameBytes)));
     }

@@ -1,5 +1,7 @@
 package io.barnabas.net.server;
 
+import io.barnabas.net.MalformedRequestException;
+import io.barnabas.reports.clients.FailedConnection.Cause;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -20,17 +22,22 @@ final class OtherProtocols {
   private OtherProtocols() {}
 
   /**
-   * The client's mistake, as a sentence for the log; empty if the protocol is unknown.
+   * The client's mistake; empty if the protocol is unknown.
    *
    * @param first the client's first four bytes
    */
-  static Optional<String> recognise(int first) {
+  static Optional<MalformedRequestException> recognise(int first) {
     if (first >>> Short.SIZE == TLS_HANDSHAKE) {
-      return Optional.of("it began with TLS, and this listener takes connections without it");
+      return Optional.of(
+          new MalformedRequestException(
+              Cause.TLS_ON_PLAINTEXT_LISTENER,
+              "it began with TLS, and this listener takes connections without it"));
     }
     byte[] text = ByteBuffer.allocate(Integer.BYTES).putInt(first).array();
     return METHODS.contains(new String(text, StandardCharsets.ISO_8859_1))
-        ? Optional.of("it sent an HTTP request, and this listener takes Kafka's protocol")
+        ? Optional.of(
+            new MalformedRequestException(
+                "it sent an HTTP request, and this listener takes Kafka's protocol"))
         : Optional.empty();
   }
 }

@@ -3,6 +3,8 @@ package io.barnabas.net.server;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
+import io.barnabas.net.ClientActivity;
+import io.barnabas.net.clients.TrackedClient;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.WaitingMemory;
 import java.io.IOException;
@@ -73,6 +75,12 @@ final class PendingCall implements Call {
 
   private volatile boolean hasLeft;
 
+  /** Null if the client has not authenticated. Set before the handler runs. */
+  private @Nullable TrackedClient tracked;
+
+  /** The longest pause that a quota has asked for. Set before the call is answered. */
+  private long throttleNanos;
+
   PendingCall(
       Session session,
       ApiKeys api,
@@ -103,6 +111,11 @@ final class PendingCall implements Call {
     if (api == ApiKeys.FETCH) {
       hold(requestBytes);
     }
+  }
+
+  /** Counts the call in a row of the table of clients. Called before its handler runs. */
+  void trackIn(TrackedClient row) {
+    tracked = row;
   }
 
   boolean hasRoomToWait() {
@@ -252,7 +265,8 @@ final class PendingCall implements Call {
 
   /** Writes the response, if there is one, and releases its stored records. */
   void writeTo(ResponseWriter writer) throws IOException {
-    answered();
+    long beganNanos = answered();
+    long writesBefore = writer.writesSeen();
     try {
       if (response != null) {
         writer.write(this, response);
@@ -260,6 +274,26 @@ final class PendingCall implements Call {
     } finally {
       releaseRecords();
     }
+    // A response that stays in the buffer takes no time worth a reading of the clock.
+    track(
+        beganNanos,
+        writer.writesSeen() == writesBefore ? beganNanos : session.counters().nanoTime());
+  }
+
+  /** The wait behind earlier responses counts as a wait for what those have waited for. */
+  private void track(long beganNanos, long sentNanos) {
+    if (tracked == null) {
+      return;
+    }
+    if (api != ApiKeys.PRODUCE && (api != ApiKeys.FETCH || isOfFollower)) {
+      tracked.answered();
+      return;
+    }
+    long workNanos = readyNanos - receivedNanos;
+    long handlerNanos = handledNanos - receivedNanos;
+    long localNanos = handlerNanos == 0 ? workNanos : Math.min(handlerNanos, workNanos);
+    long waitNanos = beganNanos - receivedNanos - localNanos;
+    tracked.answered(api, localNanos, waitNanos, sentNanos - beganNanos, throttleNanos);
   }
 
   void releaseRecords() {
@@ -276,12 +310,16 @@ final class PendingCall implements Call {
 
   /**
    * Counts the request's time and the answer's errors; called right before the answer is written.
+   *
+   * @return the time
    */
-  private void answered() {
-    session.counters().answered(api, isOfFollower, receivedNanos, handledNanos, readyNanos);
+  private long answered() {
+    long nowNanos =
+        session.counters().answered(api, isOfFollower, receivedNanos, handledNanos, readyNanos);
     if (response != null) {
-      session.counters().countErrors(api, response);
+      session.counters().countErrors(api, response, activity());
     }
+    return nowNanos;
   }
 
   /** Begins to measure how long the answer takes to send. Returns null if no sample is due. */
@@ -314,7 +352,12 @@ final class PendingCall implements Call {
 
   @Override
   public Access access() {
-    return session.admission().access(session.client(), api);
+    return session.admission().access(session.client(), api, activity());
+  }
+
+  @Override
+  public ClientActivity activity() {
+    return tracked == null ? ClientActivity.NONE : tracked;
   }
 
   @Override
@@ -324,6 +367,7 @@ final class PendingCall implements Call {
 
   @Override
   public void holdFor(long nanos) {
+    throttleNanos = Math.max(throttleNanos, nanos);
     session.holds().forNanos(nanos);
   }
 

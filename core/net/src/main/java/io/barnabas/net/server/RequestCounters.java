@@ -1,5 +1,6 @@
 package io.barnabas.net.server;
 
+import io.barnabas.net.ClientActivity;
 import io.barnabas.world.Counters;
 import io.barnabas.world.Durations;
 import io.barnabas.world.World;
@@ -103,8 +104,8 @@ final class RequestCounters {
     of(api).refused.increment();
   }
 
-  void countErrors(ApiKeys api, ApiMessage answer) {
-    of(api).errors.count(answer);
+  void countErrors(ApiKeys api, ApiMessage answer, ClientActivity client) {
+    of(api).errors.count(answer, client);
   }
 
   long nanoTime() {
@@ -116,8 +117,9 @@ final class RequestCounters {
    *
    * @param handledNanos when the handler returned; {@code receivedNanos} if it has not yet
    * @param readyNanos when the handler gave the answer
+   * @return the time
    */
-  void answered(
+  long answered(
       ApiKeys api, boolean isOfFollower, long receivedNanos, long handledNanos, long readyNanos) {
     long now = nanoTime();
     long nanos = now - receivedNanos;
@@ -128,5 +130,6 @@ final class RequestCounters {
     if (api == ApiKeys.FETCH) {
       (isOfFollower ? ofFollowers : ofConsumers).add(nanos, localNanos, queuedNanos);
     }
+    return now;
   }
 }

@@ -1,13 +1,19 @@
 package io.barnabas.net.server;
 
+import io.barnabas.net.ClientActivity;
+import io.barnabas.net.RefusedRequest;
+import io.barnabas.reports.clients.Refusal.Resource;
 import io.barnabas.world.Counters;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -16,13 +22,19 @@ import org.apache.kafka.common.protocol.Message;
 
 /**
  * Counts the error codes in answers as {@code request-errors[API, error]}. An answer has a code for
- * each of its parts, such as partitions. NONE is not counted. Thread-safe.
+ * each of its parts, such as partitions. NONE is not counted. Also notes the errors as the client's
+ * refusals, except those of Produce and Fetch, whose handlers know more. Thread-safe.
  *
  * <p>Kafka's messages have no common method for their codes, so reflection finds the fields. The
  * answers to Produce and Fetch are read directly, because they are frequent.
  */
 final class ResponseErrors {
   private static final Set<String> CODES = Set.of("errorCode", "partitionErrorCode");
+
+  /** Steps of the protocol, which healthy clients get, too. */
+  private static final Set<Errors> ROUTINE =
+      Set.of(
+          Errors.MEMBER_ID_REQUIRED, Errors.REBALANCE_IN_PROGRESS, Errors.CONCURRENT_TRANSACTIONS);
 
   private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
@@ -40,13 +52,13 @@ final class ResponseErrors {
     this.api = api;
   }
 
-  void count(ApiMessage answer) {
+  void count(ApiMessage answer, ClientActivity client) {
     if (api == ApiKeys.PRODUCE && answer instanceof ProduceResponseData produce) {
       countOfProduce(produce);
     } else if (api == ApiKeys.FETCH && answer instanceof FetchResponseData fetch) {
       countOfFetch(fetch);
     } else {
-      countWithin(answer);
+      countWithin(answer, api == ApiKeys.API_VERSIONS ? ClientActivity.NONE : client);
     }
   }
 
@@ -69,13 +81,15 @@ final class ResponseErrors {
     }
   }
 
-  private void countWithin(Message message) {
+  private void countWithin(Message message, ClientActivity client) {
     try {
       for (Field field : FIELDS.get(message.getClass())) {
         if (field.getType() == short.class) {
-          countCode(field.getShort(message));
+          short code = field.getShort(message);
+          countCode(code);
+          note(code, message, client);
         } else if (field.get(message) instanceof Collection<?> parts) {
-          countOfParts(parts);
+          countOfParts(parts, client);
         }
       }
     } catch (IllegalAccessException e) {
@@ -83,13 +97,40 @@ final class ResponseErrors {
     }
   }
 
-  private void countOfParts(Collection<?> parts) {
+  private void countOfParts(Collection<?> parts, ClientActivity client) {
     for (Object each : parts) {
       if (!(each instanceof Message part)) {
         // A list of numbers or texts has no codes.
         return;
       }
-      countWithin(part);
+      countWithin(part, client);
+    }
+  }
+
+  private void note(short code, Message part, ClientActivity client) {
+    if (part instanceof MetadataResponseTopic topic) {
+      noteTopic(topic, client);
+    } else if (code != 0
+        && !(part instanceof MetadataResponsePartition)
+        && !ROUTINE.contains(Errors.forCode(code))) {
+      client.refused(RefusedRequest.of(api, Errors.forCode(code)));
+    }
+  }
+
+  /** Notes the topic's own error, or the first one of its partitions. */
+  private void noteTopic(MetadataResponseTopic topic, ClientActivity client) {
+    if (topic.errorCode() != 0) {
+      RefusedRequest refused = RefusedRequest.of(api, Errors.forCode(topic.errorCode()));
+      client.refused(topic.name() == null ? refused : refused.on(Resource.topic(topic.name())));
+      return;
+    }
+    for (MetadataResponsePartition partition : topic.partitions()) {
+      if (partition.errorCode() != 0) {
+        client.refused(
+            RefusedRequest.of(api, Errors.forCode(partition.errorCode()))
+                .on(Optional.ofNullable(topic.name()), partition.partitionIndex()));
+        return;
+      }
     }
   }
 

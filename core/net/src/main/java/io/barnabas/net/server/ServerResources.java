@@ -2,6 +2,7 @@ package io.barnabas.net.server;
 
 import io.barnabas.net.Admission;
 import io.barnabas.net.ConnectionLimits;
+import io.barnabas.net.clients.ClientTable;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.RequestMemory;
 import io.barnabas.net.memory.SlabPool;
@@ -30,4 +31,5 @@ record ServerResources(
     ConnectionSlots places,
     Admission admission,
     RequestCounters counters,
+    ClientTable clients,
     Consumer<ClientConnection> whenGone) {}

@@ -23,6 +23,11 @@ record Session(
     return new Session(client.as(principal), answers, holds, admission, counters);
   }
 
+  /** The same session after the client has given its id. */
+  Session named(String clientId) {
+    return new Session(client.named(clientId), answers, holds, admission, counters);
+  }
+
   /** The same session after the client has named its library. */
   Session with(ClientSoftware software) {
     return new Session(client.with(software), answers, holds, admission, counters);

@@ -47,7 +47,7 @@ final class Handshake {
     } catch (SSLException e) {
       sayWhy();
       if (all.end(stream)) {
-        throw new TlsException("no TLS with it: " + e.getMessage(), e);
+        throw new TlsException("no TLS with it: " + e.getMessage(), e, reader.beganWithZero());
       }
     } catch (IOException e) {
       // Otherwise the time limit closed the connection, which is reported below.

@@ -32,6 +32,7 @@ final class PacketReader {
   private int lastBytes;
 
   private boolean untouched = true;
+  private boolean beganWithZero;
 
   PacketReader(Connection stream, SSLEngine engine) {
     this.stream = stream;
@@ -41,6 +42,11 @@ final class PacketReader {
   /** Whether no byte has ever arrived. */
   boolean isUntouched() {
     return untouched;
+  }
+
+  /** Whether the first byte was 0, as in the length of a Kafka request and in no TLS packet. */
+  boolean beganWithZero() {
+    return beganWithZero;
   }
 
   /**
@@ -171,6 +177,7 @@ final class PacketReader {
     } finally {
       packets.flip();
     }
+    beganWithZero |= untouched && lastBytes > 0 && packets.get(0) == 0;
     untouched &= lastBytes <= 0;
     return lastBytes > 0;
   }

@@ -7,6 +7,7 @@ import io.barnabas.net.Call;
 import io.barnabas.net.Client;
 import io.barnabas.net.ConnectionLimits;
 import io.barnabas.net.StoredRecords;
+import io.barnabas.net.clients.ClientTable;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.RequestMemory;
 import io.barnabas.net.memory.SlabPool;
@@ -79,6 +80,7 @@ class ConnectionEndsTest {
             new ConnectionSlots(world, limits.maxConnections(), 0, Optional.empty()),
             Admission.UNLIMITED,
             new RequestCounters(world),
+            new ClientTable(world.clock(), 1 << 20),
             gone::complete);
     Client client = new Client(1, "PLAINTEXT", script.localAddress(), script.remoteAddress());
     return new ClientConnection(

@@ -1,0 +1,76 @@
+package io.barnabas.diagnostics.clients;
+
+import io.barnabas.api.AccessChecks;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import io.barnabas.reports.clients.ClientKey;
+import io.barnabas.reports.clients.ClientReport;
+import io.barnabas.reports.clients.Refusal;
+import io.barnabas.reports.clients.Refusal.Denial;
+import io.barnabas.reports.clients.TopicTraffic;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * What one caller may see of the table of clients. Names need Describe on their resource, also for
+ * the caller's own clients: a client that asks by topic id has not given the name.
+ *
+ * @param seesCluster whether it has Describe on the cluster, which also allows to describe ACLs
+ */
+record Visibility(String principal, Access access, boolean seesCluster) {
+  static Visibility of(Call call) {
+    Access access = call.access();
+    return new Visibility(
+        call.client().principal().toString(),
+        access,
+        access.shows(AclOperation.DESCRIBE, ResourceType.CLUSTER, Resource.CLUSTER_NAME));
+  }
+
+  boolean sees(ClientKey client) {
+    return seesCluster || client.principal().equals(principal);
+  }
+
+  ClientReport visiblePart(ClientReport client) {
+    return client.with(
+        visible(client.produced()),
+        visible(client.fetched()),
+        client.refusals().stream().map(this::visiblePart).toList());
+  }
+
+  private List<TopicTraffic> visible(List<TopicTraffic> topics) {
+    return topics.stream().filter(each -> AccessChecks.showsTopic(access, each.topic())).toList();
+  }
+
+  /** The message may repeat the name of the resource. */
+  private Refusal visiblePart(Refusal refusal) {
+    boolean isShown = refusal.resource().filter(this::sees).isPresent();
+    return new Refusal(
+        refusal.api(),
+        refusal.error(),
+        refusal.resource().filter(_ -> isShown),
+        isShown ? refusal.partition() : OptionalInt.empty(),
+        isShown ? refusal.offset() : OptionalLong.empty(),
+        refusal.message().filter(_ -> isShown),
+        refusal.denial().map(this::visiblePart),
+        refusal.count(),
+        refusal.firstMs(),
+        refusal.lastMs());
+  }
+
+  private boolean sees(Refusal.Resource resource) {
+    ResourceType type = ResourceType.valueOf(resource.type());
+    return type == ResourceType.CLUSTER
+        || access.shows(AclOperation.DESCRIBE, type, resource.name());
+  }
+
+  private Denial visiblePart(Denial denial) {
+    return seesCluster
+        ? denial
+        : new Denial(denial.operation(), Refusal.Reason.UNKNOWN, Optional.empty());
+  }
+}

@@ -1,0 +1,159 @@
+package io.barnabas.net.clients;
+
+import io.barnabas.net.Client;
+import io.barnabas.net.clients.TrackedClient.Usage;
+import io.barnabas.reports.clients.ClientKey;
+import io.barnabas.reports.clients.ClientReport;
+import io.barnabas.reports.clients.FailedConnection;
+import io.barnabas.world.Clock;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+
+/**
+ * The clients of one node. When the table is full, each principal keeps an equal share, and within
+ * that each host. A host loses its closed clients first, then those that only bootstrapped, then
+ * those that have been quiet longest. Thread-safe. A row's lock may be taken under the table's, but
+ * not the reverse.
+ */
+public final class ClientTable {
+  /** Bounds the work of a report and of an eviction on a large heap. */
+  private static final long MAX_BYTES = 16L << 20;
+
+  /** One client's report must fit into a response, and takes five times its heap as JSON. */
+  private static final long MAX_TOPIC_BYTES = 256L << 10;
+
+  private static final long KEEP_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private static final Comparator<ClientKey> KEY_ORDER =
+      Comparator.comparing(ClientKey::clientId)
+          .thenComparing(ClientKey::principal)
+          .thenComparing(ClientKey::host)
+          .thenComparing(ClientKey::listener);
+
+  private final Clock clock;
+  private final long maxRowsBytes;
+  private final FailedConnections failures;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Sorted, because clients choose their ids and so their hash codes. */
+  private final Map<ClientKey, TrackedClient> rows = new TreeMap<>(KEY_ORDER);
+
+  private long rowsBytes;
+
+  /**
+   * An empty table.
+   *
+   * @param heapBytes the most heap that it may take
+   */
+  public ClientTable(Clock clock, long heapBytes) {
+    this.clock = clock;
+    long maxBytes = Math.min(heapBytes, MAX_BYTES);
+    failures = new FailedConnections(maxBytes / 8);
+    maxRowsBytes = maxBytes - maxBytes / 8;
+  }
+
+  /** Begins to follow a new connection. */
+  public ConnectionTracker track() {
+    return new ConnectionTracker(this);
+  }
+
+  /** Counts a connection in the client's row, which may be new. */
+  TrackedClient connect(Client client, String clientId, long nowNanos) {
+    ClientKey key =
+        new ClientKey(
+            clientId, client.principal().toString(), client.host(), client.listenerName());
+    long topicBytes = Math.min(MAX_TOPIC_BYTES, maxRowsBytes / 8);
+    lock.lock();
+    try {
+      TrackedClient row =
+          rows.computeIfAbsent(
+              key, _ -> new TrackedClient(key, client, nowNanos, topicBytes, this::resized));
+      row.connected(client);
+      return row;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void failed(
+      Client client, Optional<String> clientId, FailedConnection.Cause cause, String message) {
+    failures.add(client, clientId, cause, message, clock.nanoTime());
+  }
+
+  private void resized(long moreBytes) {
+    lock.lock();
+    try {
+      rowsBytes += moreBytes;
+      if (moreBytes > 0 && rowsBytes > maxRowsBytes) {
+        trim();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void trim() {
+    long nowNanos = clock.nanoTime();
+    List<Usage> best =
+        expire(nowNanos).stream()
+            .sorted(
+                Comparator.comparing((Usage each) -> !each.isOpen())
+                    .thenComparing(each -> !each.hasArrived())
+                    .thenComparingLong(each -> nowNanos - each.lastNanos()))
+            .toList();
+    List<Usage> byHost =
+        FairShare.order(
+            best,
+            each -> List.of(each.client().key().principal(), each.client().key().host()),
+            Usage::bytes);
+    List<Usage> byPrincipal =
+        FairShare.order(byHost, each -> each.client().key().principal(), Usage::bytes);
+    FairShare.surplus(byPrincipal, Usage::bytes, maxRowsBytes).forEach(this::evict);
+  }
+
+  /** Evicts the clients that left long ago, and returns the others. */
+  private List<Usage> expire(long nowNanos) {
+    List<Usage> all = rows.values().stream().map(TrackedClient::usage).toList();
+    all.stream()
+        .filter(each -> !each.isOpen() && nowNanos - each.lastNanos() > KEEP_NANOS)
+        .forEach(this::evict);
+    return all.stream().filter(each -> !each.client().isEvicted()).toList();
+  }
+
+  private void evict(Usage usage) {
+    rows.remove(usage.client().key());
+    usage.client().evict();
+  }
+
+  /**
+   * Reports some clients, in the order of their ids.
+   *
+   * @param withPartitions whether to list the partitions that they fetch
+   */
+  public List<ClientReport> clients(Predicate<ClientKey> which, boolean withPartitions) {
+    List<Usage> all;
+    lock.lock();
+    try {
+      all = expire(clock.nanoTime());
+    } finally {
+      lock.unlock();
+    }
+    return all.stream()
+        .map(Usage::client)
+        .filter(row -> which.test(row.key()))
+        .map(row -> row.report(Now.of(clock), withPartitions))
+        .toList();
+  }
+
+  /** The failed connections of the last hour, the newest first. */
+  public List<FailedConnection> failedConnections() {
+    Now now = Now.of(clock);
+    return failures.report(now, now.nanos() - KEEP_NANOS);
+  }
+}

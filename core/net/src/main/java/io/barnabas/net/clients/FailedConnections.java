@@ -1,0 +1,110 @@
+package io.barnabas.net.clients;
+
+import io.barnabas.net.Client;
+import io.barnabas.reports.clients.FailedConnection;
+import io.barnabas.reports.clients.FailedConnection.Cause;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.Printable;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The connections that failed lately. They have their own limit in bytes, because anyone can cause
+ * them. Thread-safe.
+ */
+final class FailedConnections {
+  private static final int ENTRY_BYTES = 400;
+  private static final int MAX_MESSAGE_CHARACTERS = 300;
+
+  private final long maxBytes;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** The oldest first. */
+  private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>();
+
+  private long bytes;
+
+  private record Key(String host, String listener, Optional<String> clientId, Cause cause)
+      implements Comparable<Key> {
+    /** Clients choose their ids. A map stays quick with equal hash codes if it can sort them. */
+    @Override
+    public int compareTo(Key other) {
+      return clientId.orElse("").compareTo(other.clientId.orElse(""));
+    }
+  }
+
+  private record Entry(Key key, String message, Occurrences times) {
+    long bytes() {
+      return ENTRY_BYTES
+          + HeapShare.bytesOf(key.clientId().orElse(""))
+          + HeapShare.bytesOf(message);
+    }
+
+    FailedConnection report(Now now) {
+      return new FailedConnection(
+          key.host(),
+          key.listener(),
+          key.clientId(),
+          key.cause(),
+          message,
+          times.count(),
+          now.wallMsOf(times.firstNanos()),
+          now.wallMsOf(times.lastNanos()));
+    }
+  }
+
+  FailedConnections(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  void add(Client client, Optional<String> clientId, Cause cause, String message, long nowNanos) {
+    Key key = new Key(client.host(), client.listenerName(), clientId, cause);
+    lock.lock();
+    try {
+      Occurrences times =
+          remove(key).map(old -> old.times().again(nowNanos)).orElse(Occurrences.first(nowNanos));
+      Entry entry = new Entry(key, Printable.shortened(message, MAX_MESSAGE_CHARACTERS), times);
+      entries.put(key, entry);
+      bytes += entry.bytes();
+      if (bytes > maxBytes) {
+        trim();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Optional<Entry> remove(Key key) {
+    Optional<Entry> removed = Optional.ofNullable(entries.remove(key));
+    bytes -= removed.map(Entry::bytes).orElse(0L);
+    return removed;
+  }
+
+  /** Each host keeps its share, and within that each cause. Among equals the newest stay. */
+  private void trim() {
+    List<Entry> byCause =
+        FairShare.order(
+            newestFirst(), each -> List.of(each.key().host(), each.key().cause()), Entry::bytes);
+    List<Entry> byHost = FairShare.order(byCause, each -> each.key().host(), Entry::bytes);
+    FairShare.surplus(byHost, Entry::bytes, maxBytes).forEach(each -> remove(each.key()));
+  }
+
+  private List<Entry> newestFirst() {
+    return List.copyOf(entries.sequencedValues().reversed());
+  }
+
+  /** The failures since a time, the newest first. Forgets the others. */
+  List<FailedConnection> report(Now now, long sinceNanos) {
+    lock.lock();
+    try {
+      newestFirst().stream()
+          .filter(entry -> entry.times().lastNanos() - sinceNanos < 0)
+          .forEach(entry -> remove(entry.key()));
+      return newestFirst().stream().map(entry -> entry.report(now)).toList();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

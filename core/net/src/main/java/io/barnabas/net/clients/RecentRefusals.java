@@ -1,0 +1,128 @@
+package io.barnabas.net.clients;
+
+import io.barnabas.net.RefusedRequest;
+import io.barnabas.reports.clients.Refusal;
+import io.barnabas.reports.clients.Throttling;
+import io.barnabas.world.HeapShare;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** The last refusals and pauses of one client. For one thread at a time. */
+final class RecentRefusals {
+  private static final int MAX_REFUSALS = 16;
+  private static final int REFUSAL_BYTES = 400;
+
+  /** The newest first. */
+  private final List<Entry> refusals = new ArrayList<>(0);
+
+  /** By the name of the quota, of which there are few. */
+  private final Map<String, Pauses> pauses = new TreeMap<>();
+
+  private long bytes;
+
+  private record Entry(RefusedRequest last, Occurrences times) {
+    /**
+     * The ACLs note a denial with its resource. The error in the response is then the same refusal.
+     */
+    boolean explains(RefusedRequest other) {
+      return last.denial().isPresent() && other.denial().isEmpty() && hasErrorOf(other);
+    }
+
+    boolean isRepeatedBy(RefusedRequest other) {
+      return hasErrorOf(other) && last.resource().equals(other.resource());
+    }
+
+    private boolean hasErrorOf(RefusedRequest other) {
+      return last.api() == other.api() && last.error() == other.error();
+    }
+
+    /** The texts of a denying ACL belong to the metadata image. */
+    long bytes() {
+      return REFUSAL_BYTES
+          + last.resource().map(each -> HeapShare.bytesOf(each.name())).orElse(0L)
+          + last.message().map(HeapShare::bytesOf).orElse(0L);
+    }
+  }
+
+  private record Pauses(double limit, long nanos, Occurrences times) {}
+
+  void add(RefusedRequest request, long nowNanos) {
+    if (refusals.stream().anyMatch(entry -> entry.explains(request))) {
+      return;
+    }
+    Occurrences times = Occurrences.first(nowNanos);
+    for (int i = 0; i < refusals.size(); i++) {
+      if (refusals.get(i).isRepeatedBy(request)) {
+        times = remove(i).times().again(nowNanos);
+        break;
+      }
+    }
+    if (refusals.size() == MAX_REFUSALS) {
+      remove(MAX_REFUSALS - 1);
+    }
+    Entry entry = new Entry(request, times);
+    refusals.addFirst(entry);
+    bytes += entry.bytes();
+  }
+
+  private Entry remove(int index) {
+    Entry removed = refusals.remove(index);
+    bytes -= removed.bytes();
+    return removed;
+  }
+
+  void addPause(String quota, double limit, long pauseNanos, long nowNanos) {
+    Pauses before = pauses.get(quota);
+    Occurrences times =
+        before == null ? Occurrences.first(nowNanos) : before.times().again(nowNanos);
+    long earlierNanos = before == null || times.count() == 1 ? 0 : before.nanos();
+    pauses.put(quota, new Pauses(limit, earlierNanos + pauseNanos, times));
+  }
+
+  /** The heap that the refusals take. */
+  long bytes() {
+    return bytes;
+  }
+
+  void clear() {
+    refusals.clear();
+    pauses.clear();
+    bytes = 0;
+  }
+
+  List<Refusal> refusals(Now now) {
+    return refusals.stream().map(entry -> report(entry.last(), entry.times(), now)).toList();
+  }
+
+  private static Refusal report(RefusedRequest last, Occurrences times, Now now) {
+    return new Refusal(
+        last.api().name,
+        last.error().name(),
+        last.resource(),
+        last.partition(),
+        last.offset(),
+        last.message(),
+        last.denial(),
+        times.count(),
+        now.wallMsOf(times.firstNanos()),
+        now.wallMsOf(times.lastNanos()));
+  }
+
+  List<Throttling> throttling(Now now) {
+    List<Throttling> all = new ArrayList<>();
+    pauses.forEach(
+        (quota, each) ->
+            all.add(
+                new Throttling(
+                    quota,
+                    each.limit(),
+                    each.times().count(),
+                    TimeUnit.NANOSECONDS.toMillis(each.nanos()),
+                    now.wallMsOf(each.times().firstNanos()),
+                    now.wallMsOf(each.times().lastNanos()))));
+    return all;
+  }
+}

@@ -1,0 +1,305 @@
+package io.barnabas.net.clients;
+
+import io.barnabas.net.Client;
+import io.barnabas.net.ClientActivity;
+import io.barnabas.net.ClientSoftware;
+import io.barnabas.net.RefusedRequest;
+import io.barnabas.reports.clients.ClientKey;
+import io.barnabas.reports.clients.ClientReport;
+import io.barnabas.reports.clients.ClientsReport;
+import io.barnabas.reports.clients.Rates;
+import io.barnabas.world.HeapShare;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One row of the {@link ClientTable}. The client's connections hold it, so a request needs no
+ * lookup in the table. Thread-safe: its lock is held only for a few assignments, and for a report.
+ */
+public final class TrackedClient implements ClientActivity {
+  /** The row without its texts, topics and refusals. */
+  private static final int FIXED_BYTES = 1_600;
+
+  private static final long SAMPLE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final int REQUESTS = 0;
+  private static final int BYTES_IN = 1;
+  private static final int BYTES_OUT = 2;
+
+  private final ClientKey key;
+  private final long firstSeenNanos;
+  private final long keyBytes;
+
+  /** Hears of each change of {@link #bytes}, without the lock. */
+  private final LongConsumer resized;
+
+  private volatile long lastRequestNanos;
+  private volatile long sampleDueNanos;
+  private volatile boolean hasAskedForMetadata;
+  private volatile boolean hasArrived;
+  private volatile boolean isEvicted;
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final RecentSums traffic;
+  private final UsedTopics produced;
+  private final UsedTopics fetched;
+  private final RecentRefusals refusals = new RecentRefusals();
+  private @Nullable RecentTimes produceTimes;
+  private @Nullable RecentTimes fetchTimes;
+  private ClientSoftware software = ClientSoftware.UNKNOWN;
+  private InetSocketAddress localAddress;
+  private int connections;
+
+  /** The size that the table has heard of. */
+  private long bytes;
+
+  /**
+   * What eviction needs to know of a row.
+   *
+   * @param hasArrived whether the client did more than to bootstrap
+   */
+  record Usage(
+      TrackedClient client, long bytes, boolean isOpen, boolean hasArrived, long lastNanos) {}
+
+  /**
+   * Has no connection yet.
+   *
+   * @param topicBytes the limit for the produced topics, and that for the fetched ones
+   */
+  TrackedClient(
+      ClientKey key, Client client, long nowNanos, long topicBytes, LongConsumer resized) {
+    this.key = key;
+    this.resized = resized;
+    localAddress = client.localAddress();
+    firstSeenNanos = nowNanos;
+    lastRequestNanos = nowNanos;
+    sampleDueNanos = nowNanos;
+    keyBytes = HeapShare.bytesOf(key.clientId()) + HeapShare.bytesOf(key.principal());
+    traffic = new RecentSums(BYTES_OUT + 1, nowNanos);
+    produced = new UsedTopics(topicBytes, nowNanos);
+    fetched = new UsedTopics(topicBytes, nowNanos);
+  }
+
+  ClientKey key() {
+    return key;
+  }
+
+  /** Releases the lock, and tells the table if the row's size has changed. */
+  private void unlock() {
+    long nowBytes =
+        isEvicted
+            ? 0
+            : FIXED_BYTES + keyBytes + produced.bytes() + fetched.bytes() + refusals.bytes();
+    long moreBytes = nowBytes - bytes;
+    bytes = nowBytes;
+    if (isEvicted) {
+      // Connections may still refer to this row.
+      produced.clear();
+      fetched.clear();
+      refusals.clear();
+    }
+    lock.unlock();
+    if (moreBytes != 0) {
+      resized.accept(moreBytes);
+    }
+  }
+
+  // --- connections
+
+  void connected(Client client) {
+    lock.lock();
+    try {
+      connections++;
+      localAddress = client.localAddress();
+      if (!client.software().equals(ClientSoftware.UNKNOWN)) {
+        software = client.software();
+      }
+    } finally {
+      unlock();
+    }
+  }
+
+  void disconnected() {
+    lock.lock();
+    try {
+      connections--;
+    } finally {
+      unlock();
+    }
+  }
+
+  void received(ApiKeys api, long nowNanos) {
+    lastRequestNanos = nowNanos;
+    if (!hasArrived) {
+      switch (api) {
+        case METADATA -> hasAskedForMetadata = true;
+        // Clients send these to any broker, also to their bootstrap server.
+        case API_VERSIONS,
+            SASL_HANDSHAKE,
+            SASL_AUTHENTICATE,
+            FIND_COORDINATOR,
+            INIT_PRODUCER_ID,
+            GET_TELEMETRY_SUBSCRIPTIONS,
+            PUSH_TELEMETRY -> {}
+        default -> hasArrived = true;
+      }
+    }
+  }
+
+  /** Counts a request that is neither a Produce nor a consumer's Fetch. */
+  public void answered() {
+    lock.lock();
+    try {
+      traffic.add(lastRequestNanos, REQUESTS, 1);
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Counts a Produce or a consumer's Fetch, with the parts of its time. */
+  public void answered(
+      ApiKeys api, long localNanos, long waitNanos, long sendNanos, long throttleNanos) {
+    lock.lock();
+    try {
+      long nowNanos = lastRequestNanos;
+      traffic.add(nowNanos, REQUESTS, 1);
+      timesOf(api).add(nowNanos, localNanos, waitNanos, sendNanos, throttleNanos);
+    } finally {
+      unlock();
+    }
+  }
+
+  private RecentTimes timesOf(ApiKeys api) {
+    if (api == ApiKeys.PRODUCE) {
+      produceTimes = produceTimes == null ? new RecentTimes(lastRequestNanos) : produceTimes;
+      return produceTimes;
+    }
+    fetchTimes = fetchTimes == null ? new RecentTimes(lastRequestNanos) : fetchTimes;
+    return fetchTimes;
+  }
+
+  // --- handlers
+
+  @Override
+  public void produced(String topic, int batchBytes) {
+    lock.lock();
+    try {
+      long nowNanos = lastRequestNanos;
+      traffic.add(nowNanos, BYTES_IN, batchBytes);
+      produced.produced(topic, batchBytes, nowNanos);
+    } finally {
+      unlock();
+    }
+  }
+
+  @Override
+  public void fetched(String topic, int partition, long offset, int batchBytes, boolean isAtEnd) {
+    lock.lock();
+    try {
+      long nowNanos = lastRequestNanos;
+      traffic.add(nowNanos, BYTES_OUT, batchBytes);
+      fetched.fetched(topic, partition, offset, batchBytes, isAtEnd, nowNanos);
+    } finally {
+      unlock();
+    }
+  }
+
+  @Override
+  public void refused(RefusedRequest request) {
+    lock.lock();
+    try {
+      refusals.add(request, lastRequestNanos);
+    } finally {
+      unlock();
+    }
+  }
+
+  @Override
+  public void throttled(String quota, double limit, long pauseNanos) {
+    lock.lock();
+    try {
+      refusals.addPause(quota, limit, pauseNanos, lastRequestNanos);
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Two connections may both find that a sample is due, and take two. */
+  @Override
+  public boolean claimSample() {
+    long nowNanos = lastRequestNanos;
+    boolean isDue = nowNanos - sampleDueNanos >= 0;
+    if (isDue) {
+      sampleDueNanos = nowNanos + SAMPLE_PAUSE_NANOS;
+    }
+    return isDue;
+  }
+
+  @Override
+  public void waited(long diskNanos, long replicasNanos) {
+    lock.lock();
+    try {
+      timesOf(ApiKeys.PRODUCE).addSample(lastRequestNanos, diskNanos, replicasNanos);
+    } finally {
+      unlock();
+    }
+  }
+
+  // --- the table
+
+  Usage usage() {
+    lock.lock();
+    try {
+      return new Usage(this, bytes, connections > 0, hasArrived, lastRequestNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void evict() {
+    lock.lock();
+    isEvicted = true;
+    unlock();
+  }
+
+  boolean isEvicted() {
+    return isEvicted;
+  }
+
+  ClientReport report(Now now, boolean withPartitions) {
+    lock.lock();
+    try {
+      var fetches = Optional.ofNullable(fetchTimes).map(times -> times.ofFetches(now));
+      return new ClientReport(
+          key,
+          Optional.of(software)
+              .filter(named -> !named.equals(ClientSoftware.UNKNOWN))
+              .map(named -> named.name() + " " + named.version()),
+          ClientsReport.address(localAddress.getHostString(), localAddress.getPort()),
+          connections,
+          now.wallMsOf(firstSeenNanos),
+          now.wallMsOf(lastRequestNanos),
+          fetches.map(times -> OptionalLong.of(times.lastMs())).orElse(OptionalLong.empty()),
+          hasAskedForMetadata && !hasArrived,
+          new Rates(
+              traffic.perSecond(now.nanos(), REQUESTS),
+              traffic.perSecond(now.nanos(), BYTES_IN),
+              traffic.perSecond(now.nanos(), BYTES_OUT)),
+          produced.report(now, false),
+          fetched.report(now, withPartitions),
+          Optional.ofNullable(produceTimes).map(times -> times.ofWrites(now)),
+          fetches,
+          refusals.refusals(now),
+          refusals.throttling(now),
+          produced.isIncomplete() || fetched.isIncomplete());
+    } finally {
+      lock.unlock();
+    }
+  }
+}
