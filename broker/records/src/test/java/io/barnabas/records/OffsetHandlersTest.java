@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.api.simulated.Wire;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.world.simulated.DelayRange;
@@ -223,7 +224,10 @@ class OffsetHandlersTest {
               .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
           Uuid id = node.topic("t", 1, Map.of());
           node.append(id, 0, "a", "b");
-          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, DataNode.led(1, 4))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      id, 0, DataNode.led(1, 4), Causes.UNRECORDED)));
           node.append(id, 0, "c");
           int[][] asked = {{0, 0, 2}, {2, 0, 2}, {4, 4, 3}, {5, -1, -1}};
           for (int[] one : asked) {
@@ -307,11 +311,11 @@ class OffsetHandlersTest {
           node.append(id, 0, "a");
           // The other one in sync has yet to say how far it is.
           PartitionImage both = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, both)));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, both, Causes.UNRECORDED)));
           ProduceRequestData more = Wire.produce(id, 0, Wire.batch("b")).setAcks((short) 1);
           assertThat(Wire.only(node.produce(more, DataNode.PRODUCE)).errorCode()).isZero();
           PartitionImage anew = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 1, 2);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, anew)));
+          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, anew, Causes.UNRECORDED)));
           for (int version = 1; version <= 11; version++) {
             assertThat(error(list(node, version, asked(0, -1)).getFirst().errorCode()))
                 .as("version %s", version)

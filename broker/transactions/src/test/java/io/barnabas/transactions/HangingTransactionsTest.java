@@ -7,6 +7,7 @@ import io.barnabas.api.simulated.DataNode;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.TransactionEnd;
 import io.barnabas.log.producer.TransactionStart;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.replica.Acks;
@@ -133,12 +134,16 @@ class HangingTransactionsTest {
         (node, replica) -> {
           var topic = replica.id().topicId();
           PartitionImage both = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 0, both)));
+          node.apply(
+              List.of(new MetadataRecord.PartitionChanged(topic, 0, both, Causes.UNRECORDED)));
           CompletableFuture<?> abort =
               TransactionsFeature.write(replica, new TransactionEnd(5, (short) 0, 0, false, 1));
           node.world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
           assertThat(abort).isNotDone();
-          node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 0, DataNode.led(2, 2))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      topic, 0, DataNode.led(2, 2), Causes.UNRECORDED)));
           assertThatThrownBy(abort::join).hasCauseInstanceOf(NotLeaderOrFollowerException.class);
         });
   }
@@ -187,7 +192,9 @@ class HangingTransactionsTest {
           var topic = node.image().topicByName("__transaction_state").orElseThrow().id();
           for (int epoch = 1; epoch < 5; epoch++) {
             node.apply(
-                List.of(new MetadataRecord.PartitionChanged(topic, 1, DataNode.led(1, epoch))));
+                List.of(
+                    new MetadataRecord.PartitionChanged(
+                        topic, 1, DataNode.led(1, epoch), Causes.UNRECORDED)));
             sleepMinutes(node, 1);
           }
           assertThat(replica.lastStableOffset()).isZero();

@@ -1,21 +1,27 @@
 package io.barnabas.control;
 
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.ImageCodec;
+import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.UnreadableMetadataException;
+import io.barnabas.metadata.history.ClusterEvent;
+import io.barnabas.metadata.history.ClusterHistory;
+import io.barnabas.metadata.history.DecisionEvents;
+import io.barnabas.metadata.history.MetadataSnapshot;
 import io.barnabas.quorum.CommitListener;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.world.Monitor;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The image that all committed entries lead to. Its version is the index of the last entry. Each
- * change wakes the threads that wait on the monitor. An entry that cannot be applied is a permanent
- * failure.
+ * The image and the history that all committed entries lead to. The image's version is the index of
+ * the last entry. Each change wakes the threads that wait on the monitor. An entry that cannot be
+ * applied is a permanent failure.
  */
 final class CommittedState implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(CommittedState.class);
@@ -36,26 +42,52 @@ final class CommittedState implements CommitListener {
     private final long index;
     private final byte[] entry;
 
-    Expected(long index, byte[] entry) {
+    /** As they were decided: with their causes, even where the entry has none. */
+    private final List<MetadataRecord> records;
+
+    Expected(long index, byte[] entry, List<MetadataRecord> records) {
       this.index = index;
       this.entry = entry;
+      this.records = records;
     }
   }
 
+  /** Is told the events of each committed entry. Must neither wait nor throw. */
+  interface EventListener {
+    /**
+     * Takes the events of one entry.
+     *
+     * @param isOwn whether this process decided them
+     */
+    void happened(List<ClusterEvent> events, boolean isOwn);
+  }
+
   private final Monitor monitor;
+  private final EventListener listener;
   private volatile ClusterImage image;
+  private volatile Supplier<ClusterHistory> history = () -> ClusterHistory.EMPTY;
   private volatile Leadership leadership = Leadership.NONE;
   private volatile Optional<IOException> failure = Optional.empty();
   private volatile Optional<Expected> expected = Optional.empty();
   private volatile Fate fate = Fate.OPEN;
 
   CommittedState(Monitor monitor, ClusterImage image) {
+    this(monitor, image, (_, _) -> {});
+  }
+
+  CommittedState(Monitor monitor, ClusterImage image, EventListener listener) {
     this.monitor = monitor;
+    this.listener = listener;
     this.image = image;
   }
 
   ClusterImage image() {
     return image;
+  }
+
+  /** Has all events up to the image that was read before. */
+  ClusterHistory history() {
+    return history.get();
   }
 
   /** The permanent failure of the quorum or the image, if there is one. */
@@ -75,9 +107,9 @@ final class CommittedState implements CommitListener {
   }
 
   /** Makes {@link #fate} report the outcome of this entry, which is about to be proposed. */
-  void expect(long index, byte[] entry) {
+  void expect(long index, byte[] entry, List<MetadataRecord> records) {
     fate = Fate.OPEN;
-    expected = Optional.of(new Expected(index, entry));
+    expected = Optional.of(new Expected(index, entry, records));
   }
 
   /** The outcome of the entry that was proposed last. */
@@ -91,12 +123,14 @@ final class CommittedState implements CommitListener {
       return;
     }
     try {
-      ClusterImage loaded = ImageCodec.decode(snapshot);
+      MetadataSnapshot decoded = MetadataSnapshot.decode(snapshot);
+      ClusterImage loaded = decoded.image();
       if (loaded.version() != index) {
         throw new IllegalStateException(
             "The snapshot of entry %s is of version %s".formatted(index, loaded.version()));
       }
       expected.filter(one -> one.index <= index).ifPresent(one -> seen(Fate.UNKNOWN));
+      history = decoded::history;
       change(loaded);
     } catch (UnreadableMetadataException | IllegalStateException e) {
       failed(e);
@@ -124,11 +158,15 @@ final class CommittedState implements CommitListener {
             decoded.epoch(),
             image.activeController().epoch());
       }
-      expected
-          .filter(one -> one.index == index)
-          .ifPresent(
-              one -> seen(takenIn && Arrays.equals(one.entry, entry) ? Fate.COMMITTED : Fate.LOST));
-      change(changed);
+      Optional<Expected> awaited = expected.filter(one -> one.index == index);
+      Optional<Expected> own = awaited.filter(one -> takenIn && Arrays.equals(one.entry, entry));
+      awaited.ifPresent(_ -> seen(own.isPresent() ? Fate.COMMITTED : Fate.LOST));
+      if (takenIn) {
+        List<MetadataRecord> records = own.map(one -> one.records).orElse(decoded.records());
+        change(changed, records, decoded.timeMs(), own.isPresent());
+      } else {
+        change(changed);
+      }
     } catch (UnreadableMetadataException | IllegalStateException e) {
       failed(e);
     }
@@ -137,6 +175,28 @@ final class CommittedState implements CommitListener {
   private void seen(Fate newFate) {
     expected = Optional.empty();
     fate = newFate;
+  }
+
+  /**
+   * Publishes the image first, so that a failover does not wait for its history. A reader that
+   * comes in between computes the same history for itself.
+   */
+  private void change(
+      ClusterImage after, List<MetadataRecord> records, long timeMs, boolean isOwn) {
+    ClusterImage before = image;
+    ClusterHistory earlier = history.get();
+    history = () -> earlier.plus(DecisionEvents.of(before, records, timeMs), after);
+    change(after);
+    try {
+      DecisionEvents events = DecisionEvents.of(before, records, timeMs);
+      ClusterHistory later = earlier.plus(events, after);
+      history = () -> later;
+      listener.happened(events.events(), isOwn);
+    } catch (RuntimeException e) {
+      // Every node would fail at the same entry, and no cluster should stop for its history.
+      history = () -> earlier;
+      LOG.error("A defect: the history lacks entry {} of the metadata log", after.version(), e);
+    }
   }
 
   private void change(ClusterImage newImage) {
@@ -149,8 +209,9 @@ final class CommittedState implements CommitListener {
   }
 
   /**
-   * Encodes the image. Refuses after a failure: the image lacks the entry that could not be
-   * applied, and a snapshot would replace that entry, which a later release may be able to apply.
+   * Encodes the image and the history. Refuses after a failure: the image lacks the entry that
+   * could not be applied, and a snapshot would replace that entry, which a later release may be
+   * able to apply.
    *
    * @throws IllegalStateException after a failure
    */
@@ -160,7 +221,7 @@ final class CommittedState implements CommitListener {
     if (cause.isPresent()) {
       throw new IllegalStateException(cause.get().getMessage(), cause.get());
     }
-    return ImageCodec.encode(image);
+    return new MetadataSnapshot(image, history()).encode();
   }
 
   @Override

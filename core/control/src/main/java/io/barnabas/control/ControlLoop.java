@@ -346,8 +346,8 @@ final class ControlLoop {
       List<MetadataRecord> records,
       List<ControllerRequest<?>> requests,
       Runnable respond) {
-    byte[] entry = MetadataEntry.encoded(base, epoch, records);
-    state.expect(base.version() + 1, entry);
+    byte[] entry = MetadataEntry.encoded(base, epoch, world.clock().wallTimeMillis(), records);
+    state.expect(base.version() + 1, entry, records);
     long now = world.clock().nanoTime();
     propose(
         new PendingWrite(new Decided(base.version(), epoch, requests, respond, now), entry, false));

@@ -3,6 +3,7 @@ package io.barnabas.control;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.history.ClusterHistory;
 import io.barnabas.quorum.Leadership;
 import io.barnabas.quorum.Quorum;
 import io.barnabas.quorum.QuorumMember;
@@ -39,6 +40,7 @@ public final class Controller implements AutoCloseable {
   private final World world;
   private final Quorum quorum;
   private final CommittedState state;
+  private final StateChangeLog changeLog;
   private final ImageListeners listeners;
   private final ControlLoop loop;
   private final WorldThread thread;
@@ -49,11 +51,13 @@ public final class Controller implements AutoCloseable {
       Quorum quorum,
       Monitor monitor,
       CommittedState state,
+      StateChangeLog changeLog,
       Function<ClusterImage, List<MetadataRecord>> first,
       Consumer<IOException> onFailure) {
     this.world = world;
     this.quorum = quorum;
     this.state = state;
+    this.changeLog = changeLog;
     listeners = new ImageListeners(monitor, state.image());
     listeners.onLeadership(new ElectionTimes(world));
     loop = new ControlLoop(world, quorum, monitor, state, first, listeners, onFailure);
@@ -87,7 +91,8 @@ public final class Controller implements AutoCloseable {
       Consumer<IOException> onFailure)
       throws IOException {
     Monitor monitor = world.threads().newMonitor();
-    CommittedState state = new CommittedState(monitor, ClusterImage.empty(clusterId));
+    StateChangeLog changeLog = new StateChangeLog(world.threads());
+    CommittedState state = new CommittedState(monitor, ClusterImage.empty(clusterId), changeLog);
     try {
       quorum.start(state);
       state.checkReplayed(clusterId);
@@ -95,12 +100,25 @@ public final class Controller implements AutoCloseable {
       quorum.close();
       throw e;
     }
-    return new Controller(world, quorum, monitor, state, first, onFailure);
+    return new Controller(world, quorum, monitor, state, changeLog, first, onFailure);
   }
 
   /** The newest committed image. Never waits. */
   public ClusterImage image() {
     return state.image();
+  }
+
+  /** The events up to the newest committed image. Never waits. */
+  public ClusterHistory history() {
+    return state.history();
+  }
+
+  /**
+   * From now on logs the events of all nodes, and those of this node's replicas. Until then only
+   * this controller's own decisions are logged, so that a replay repeats no line.
+   */
+  public void logEventsFor(int nodeId) {
+    changeLog.follow(nodeId);
   }
 
   /** Whether this node is the active controller, as far as it knows, and has announced that. */
@@ -219,6 +237,10 @@ public final class Controller implements AutoCloseable {
     upgrade.close();
     loop.stop();
     thread.join();
-    quorum.close();
+    try {
+      quorum.close();
+    } finally {
+      changeLog.drain();
+    }
   }
 }

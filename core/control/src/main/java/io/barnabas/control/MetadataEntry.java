@@ -4,6 +4,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.RecordCodec;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.UnreadableMetadataException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,33 +18,41 @@ import java.util.Locale;
  * @param version of the image
  * @param digestFormat how the controller's release computes digests
  * @param digest of the image
+ * @param timeMs of the decision; stored from {@link ReleaseLevels#HISTORY} on, and read as 0 below
  */
 record MetadataEntry(
-    int epoch, long version, byte digestFormat, long digest, List<MetadataRecord> records) {
+    int epoch,
+    long version,
+    byte digestFormat,
+    long digest,
+    long timeMs,
+    List<MetadataRecord> records) {
   private static final byte FORMAT = 3;
-  static final int HEAD_BYTES = 2 + Integer.BYTES + 2 * Long.BYTES;
-
-  /** An entry with metadata records that were decided on this image. */
-  static MetadataEntry on(ClusterImage image, int epoch, List<MetadataRecord> records) {
-    return new MetadataEntry(
-        epoch, image.version(), ClusterImage.DIGEST_FORMAT, image.digest(), records);
-  }
+  private static final byte FORMAT_WITH_TIME = 4;
+  private static final int SHORT_HEAD_BYTES = 2 + Integer.BYTES + 2 * Long.BYTES;
+  static final int HEAD_BYTES = SHORT_HEAD_BYTES + Long.BYTES;
 
   /** Encodes an entry so that all nodes of the cluster's release level can read it. */
-  static byte[] encoded(ClusterImage image, int epoch, List<MetadataRecord> records) {
-    return on(image, epoch, records).encode(Features.release(image, records));
+  static byte[] encoded(ClusterImage image, int epoch, long timeMs, List<MetadataRecord> records) {
+    return new MetadataEntry(
+            epoch, image.version(), ClusterImage.DIGEST_FORMAT, image.digest(), timeMs, records)
+        .encode(Features.release(image, records));
   }
 
   byte[] encode(short level) {
     byte[] encoded = RecordCodec.encode(records, level);
-    return ByteBuffer.allocate(HEAD_BYTES + encoded.length)
-        .put(FORMAT)
-        .putInt(epoch)
-        .putLong(version)
-        .put(digestFormat)
-        .putLong(digest)
-        .put(encoded)
-        .array();
+    boolean hasTime = level >= ReleaseLevels.HISTORY;
+    ByteBuffer out =
+        ByteBuffer.allocate((hasTime ? HEAD_BYTES : SHORT_HEAD_BYTES) + encoded.length)
+            .put(hasTime ? FORMAT_WITH_TIME : FORMAT)
+            .putInt(epoch)
+            .putLong(version)
+            .put(digestFormat)
+            .putLong(digest);
+    if (hasTime) {
+      out.putLong(timeMs);
+    }
+    return out.put(encoded).array();
   }
 
   /**
@@ -53,23 +62,26 @@ record MetadataEntry(
    */
   static MetadataEntry decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
-    if (in.remaining() < HEAD_BYTES) {
+    boolean hasTime = bytes.length > 0 && bytes[0] == FORMAT_WITH_TIME;
+    if (in.remaining() < (hasTime ? HEAD_BYTES : SHORT_HEAD_BYTES)) {
       throw new UnreadableMetadataException(
           "An entry of the metadata log has %s bytes".formatted(in.remaining()));
     }
     byte format = in.get();
-    if (format != FORMAT) {
+    if (format != FORMAT && !hasTime) {
       throw new UnreadableMetadataException(
-          "An entry of the metadata log is in format %s; this release reads format %s"
-              .formatted(format, FORMAT));
+          "An entry of the metadata log is in format %s; this release reads formats %s and %s"
+              .formatted(format, FORMAT, FORMAT_WITH_TIME));
     }
     int epoch = in.getInt();
     long version = in.getLong();
     byte digestFormat = in.get();
     long digest = in.getLong();
+    long timeMs = hasTime ? in.getLong() : 0;
     byte[] records = new byte[in.remaining()];
     in.get(records);
-    return new MetadataEntry(epoch, version, digestFormat, digest, RecordCodec.decode(records));
+    return new MetadataEntry(
+        epoch, version, digestFormat, digest, timeMs, RecordCodec.decode(records));
   }
 
   /**

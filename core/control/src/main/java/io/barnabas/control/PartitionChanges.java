@@ -4,6 +4,7 @@ import io.barnabas.metadata.partition.AlterPartition;
 import io.barnabas.metadata.partition.AlterPartition.Change;
 import io.barnabas.metadata.partition.AlterPartition.Member;
 import io.barnabas.metadata.partition.AlterPartition.Result;
+import io.barnabas.metadata.partition.IsrCausesField;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +44,8 @@ final class PartitionChanges {
         partition.leaderEpoch(),
         partition.partitionEpoch(),
         isr,
-        partition.leaderRecoveryState() != RECOVERED);
+        partition.leaderRecoveryState() != RECOVERED,
+        IsrCausesField.in(partition));
   }
 
   static AlterPartitionResponseData answer(List<Result> results) {

@@ -2,11 +2,11 @@ package io.barnabas.control;
 
 import io.barnabas.control.identity.DirectoryIdentity;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.ImageCodec;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.cluster.RebootstrappedBrokers;
 import io.barnabas.metadata.cluster.RecoveredTopic;
 import io.barnabas.metadata.cluster.SkippedEpochsAndIds;
+import io.barnabas.metadata.history.MetadataSnapshot;
 import io.barnabas.metadata.partition.RestoredMetadata;
 import io.barnabas.quorum.InitialState;
 import io.barnabas.quorum.QuorumMember;
@@ -34,11 +34,16 @@ public final class StoredMetadata {
    */
   public static ClusterImage read(World world, String clusterId, StoredEntries stored)
       throws IOException {
+    return replay(world, clusterId, stored).image();
+  }
+
+  private static MetadataSnapshot replay(World world, String clusterId, StoredEntries stored)
+      throws IOException {
     CommittedState state =
         new CommittedState(world.threads().newMonitor(), ClusterImage.empty(clusterId));
     stored.replay(state);
     state.checkReplayed(clusterId);
-    return state.image();
+    return new MetadataSnapshot(state.image(), state.history());
   }
 
   /**
@@ -60,7 +65,10 @@ public final class StoredMetadata {
         ClusterImage image = state.image();
         byte[] entry =
             MetadataEntry.encoded(
-                image, image.activeController().epoch(), topic.records(image, node.nodeId()));
+                image,
+                image.activeController().epoch(),
+                world.clock().wallTimeMillis(),
+                topic.records(image, node.nodeId()));
         quorum.propose(image.version(), entry).join();
         if (state.failure().isPresent()) {
           throw state.failure().get();
@@ -78,7 +86,8 @@ public final class StoredMetadata {
    */
   public static InitialState ofNodeAlone(World world, String clusterId, StoredEntries stored)
       throws IOException {
-    ClusterImage alone = read(world, clusterId, stored);
+    MetadataSnapshot replayed = replay(world, clusterId, stored);
+    ClusterImage alone = replayed.image();
     // A lone node begins an epoch with each start and writes at least one entry in it, so no epoch
     // is above this.
     int lastEpoch = Math.toIntExact(alone.version() + 1);
@@ -90,7 +99,8 @@ public final class StoredMetadata {
             broker ->
                 records.add(new MetadataRecord.BrokerUnregistered(broker.id(), broker.epoch())));
     ClusterImage image = alone.apply(records);
-    return new InitialState(image.version(), lastEpoch, ImageCodec.encode(image));
+    return new InitialState(
+        image.version(), lastEpoch, new MetadataSnapshot(image, replayed.history()).encode());
   }
 
   /**
@@ -103,13 +113,14 @@ public final class StoredMetadata {
   public static InitialState perhapsIncomplete(
       World world, String clusterId, StoredEntries stored, Set<Integer> givenUp, boolean restored)
       throws IOException {
-    ClusterImage image = read(world, clusterId, stored);
-    ClusterImage numbered = image.apply(SkippedEpochsAndIds.after(image));
-    ClusterImage later = numbered.apply(RebootstrappedBrokers.records(numbered, givenUp));
+    long nowMs = world.clock().wallTimeMillis();
+    MetadataSnapshot later = replay(world, clusterId, stored);
+    later = later.apply(SkippedEpochsAndIds.after(later.image()), nowMs);
+    later = later.apply(RebootstrappedBrokers.records(later.image(), givenUp), nowMs);
     if (restored) {
-      later = later.apply(RestoredMetadata.records(later));
+      later = later.apply(RestoredMetadata.records(later.image()), nowMs);
     }
     return new InitialState(
-        later.version(), later.activeController().epoch(), ImageCodec.encode(later));
+        later.image().version(), later.image().activeController().epoch(), later.encode());
   }
 }

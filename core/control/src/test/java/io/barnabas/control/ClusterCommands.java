@@ -1,5 +1,6 @@
 package io.barnabas.control;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.MetadataRecord;
@@ -153,7 +154,8 @@ final class ClusterCommands {
     List<FenceBrokers.Incarnation> gone = new ArrayList<>();
     for (int i = 0; i <= below(2); i++) {
       int id = broker();
-      gone.add(new FenceBrokers.Incarnation(id, epoch(image, id)));
+      gone.add(
+          new FenceBrokers.Incarnation(epoch(image, id), Cause.of(Cause.Type.CONNECTION_LOST, id)));
     }
     return new FenceBrokers(gone);
   }
@@ -249,7 +251,8 @@ final class ClusterCommands {
         partition.leaderEpoch(),
         partition.partitionEpoch() - (oneIn(20) ? 1 : 0),
         isr,
-        false);
+        false,
+        List.of());
   }
 
   private long epoch(ClusterImage image, int id) {

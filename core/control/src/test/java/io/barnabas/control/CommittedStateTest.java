@@ -19,22 +19,22 @@ class CommittedStateTest {
     state.committed(
         1,
         MetadataEntry.encoded(
-            state.image(), 3, List.of(new MetadataRecord.ControllerActivated(1, 3))));
+            state.image(), 3, 0, List.of(new MetadataRecord.ControllerActivated(1, 3))));
     state.committed(
         2,
         MetadataEntry.encoded(
-            state.image(), 5, List.of(new MetadataRecord.ControllerActivated(2, 5))));
+            state.image(), 5, 0, List.of(new MetadataRecord.ControllerActivated(2, 5))));
     for (int epoch : new int[] {3, 4, 6}) {
       ClusterImage before = state.image();
-      byte[] entry = MetadataEntry.encoded(before, epoch, List.of(late));
-      state.expect(before.version() + 1, entry);
+      byte[] entry = MetadataEntry.encoded(before, epoch, 0, List.of(late));
+      state.expect(before.version() + 1, entry, List.of());
       state.committed(before.version() + 1, entry);
       assertThat(state.image().version()).isEqualTo(before.version() + 1);
       assertThat(state.image().digest()).isEqualTo(before.digest());
       assertThat(state.fate()).isEqualTo(CommittedState.Fate.LOST);
     }
-    byte[] entry = MetadataEntry.encoded(state.image(), 5, List.of(late));
-    state.expect(6, entry);
+    byte[] entry = MetadataEntry.encoded(state.image(), 5, 0, List.of(late));
+    state.expect(6, entry, List.of());
     state.committed(6, entry);
     assertThat(state.image().nextProducerId()).isEqualTo(500);
     assertThat(state.fate()).isEqualTo(CommittedState.Fate.COMMITTED);

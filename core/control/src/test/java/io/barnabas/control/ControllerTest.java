@@ -363,7 +363,7 @@ class ControllerTest {
           List<MetadataRecord> facts = List.of(new MetadataRecord.ProducerIdsAllocated(7));
           quorum.commitBroken(
               new MetadataEntry(
-                      1, here.version(), ClusterImage.DIGEST_FORMAT, here.digest() + 1, facts)
+                      1, here.version(), ClusterImage.DIGEST_FORMAT, here.digest() + 1, 0, facts)
                   .encode((short) 0));
           world.threads().sleep(1_000_000_000);
           assertThat(controller.image()).isEqualTo(here);
@@ -387,7 +387,7 @@ class ControllerTest {
           byte other = (byte) (ClusterImage.DIGEST_FORMAT + 1);
           List<MetadataRecord> facts = List.of(new MetadataRecord.ProducerIdsAllocated(7));
           quorum.commitBroken(
-              new MetadataEntry(1, here.version(), other, here.digest() + 1, facts)
+              new MetadataEntry(1, here.version(), other, here.digest() + 1, 0, facts)
                   .encode((short) 0));
           world.threads().sleep(1_000_000_000);
           assertThat(controller.image().nextProducerId()).isEqualTo(7);

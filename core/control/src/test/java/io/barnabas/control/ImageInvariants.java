@@ -77,9 +77,12 @@ final class ImageInvariants {
       case MetadataRecord.BrokerRegistered _ -> checkBrokers(before, after);
       case MetadataRecord.PartitionAdded(Uuid topic, int number, PartitionImage _) ->
           checkReign(after, topic, number);
-      case MetadataRecord.PartitionChanged(Uuid topic, int number, PartitionImage _) ->
+      case MetadataRecord.PartitionChanged(Uuid topic, int number, PartitionImage _, _) ->
           checkChange(before, after, topic, number);
-      case MetadataRecord.LeadersChanged(Uuid topic, List<MetadataRecord.LeaderAndIsr> changes) ->
+      case MetadataRecord.LeadersChanged(
+              Uuid topic,
+              List<MetadataRecord.LeaderAndIsr> changes,
+              _) ->
           changes.forEach(each -> checkChange(before, after, topic, each.partition()));
       default -> {}
     }

@@ -2,6 +2,7 @@ package io.barnabas.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
@@ -94,6 +95,6 @@ class PreferredLeadersTest {
 
   private static MetadataRecord broken() {
     return new MetadataRecord.PartitionChanged(
-        TOPIC, 3, new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 100, 100));
+        TOPIC, 3, new PartitionImage(List.of(1, 2), List.of(1, 2), 2, 100, 100), Causes.UNRECORDED);
   }
 }

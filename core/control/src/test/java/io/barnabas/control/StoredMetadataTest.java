@@ -7,6 +7,7 @@ import io.barnabas.metadata.ImageCodec;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.history.MetadataSnapshot;
 import io.barnabas.quorum.InitialState;
 import io.barnabas.world.real.RealWorld;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ class StoredMetadataTest {
             listener -> listener.loadSnapshot(image.version(), ImageCodec.encode(image)),
             Set.of(2, 3),
             false);
-    ClusterImage founded = ImageCodec.decode(origin.state());
+    ClusterImage founded = MetadataSnapshot.decode(origin.state()).image();
     assertThat(founded.brokers().values()).hasSize(3).allMatch(BrokerImage::fenced);
     PartitionImage partition = founded.partition(TOPIC, 0).orElseThrow();
     assertThat(partition.leader()).isEqualTo(PartitionImage.NO_LEADER);

@@ -125,7 +125,7 @@ final class TwinQuorum implements Quorum {
   }
 
   private byte[] ofAnother(MetadataRecord fact) {
-    return MetadataEntry.encoded(image, image.activeController().epoch(), List.of(fact));
+    return MetadataEntry.encoded(image, image.activeController().epoch(), 0, List.of(fact));
   }
 
   /** Makes the next proposal fail without changing the quorum. */

@@ -2,6 +2,7 @@ package io.barnabas.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.Features;
@@ -82,7 +83,7 @@ class UpgradeClockTest {
   }
 
   private static MetadataRecord fenced(long epoch, boolean fenced) {
-    return new MetadataRecord.BrokerChanged(2, epoch, fenced, false, false);
+    return new MetadataRecord.BrokerChanged(2, epoch, fenced, false, false, Cause.UNRECORDED);
   }
 
   @Test

@@ -67,7 +67,7 @@ final class ImageChange {
       case MetadataRecord.LeadersChanged changed -> change(changed);
       case MetadataRecord.TopicDeleted deleted -> delete(deleted);
       case MetadataRecord.ConfigChanged changed -> configure(changed);
-      case MetadataRecord.BrokerRegistered(MetadataRecord.BrokerImage broker) -> register(broker);
+      case MetadataRecord.BrokerRegistered registered -> register(registered.broker());
       case MetadataRecord.BrokerChanged changed -> change(changed);
       case MetadataRecord.BrokerUnregistered(int id, long epoch) -> {
         digest.replace(new MetadataRecord.BrokerRegistered(existingBroker(id, epoch)), null);

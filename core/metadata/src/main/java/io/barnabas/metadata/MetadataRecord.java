@@ -17,7 +17,7 @@ public sealed interface MetadataRecord {
       implements MetadataRecord {}
 
   /** An existing partition is like this from now on. */
-  record PartitionChanged(Uuid topicId, int partition, PartitionImage state)
+  record PartitionChanged(Uuid topicId, int partition, PartitionImage state, Causes causes)
       implements MetadataRecord {}
 
   /**
@@ -25,7 +25,8 @@ public sealed interface MetadataRecord {
    * form is short, because a broker that comes or goes may change a hundred thousand partitions at
    * once.
    */
-  record LeadersChanged(Uuid topicId, List<LeaderAndIsr> partitions) implements MetadataRecord {
+  record LeadersChanged(Uuid topicId, List<LeaderAndIsr> partitions, Causes causes)
+      implements MetadataRecord {
     public LeadersChanged {
       partitions = List.copyOf(partitions);
     }
@@ -38,8 +39,17 @@ public sealed interface MetadataRecord {
   record ConfigChanged(ConfigResource resource, String name, Optional<String> value)
       implements MetadataRecord {}
 
-  /** A broker has joined, or joined again with a higher epoch. */
-  record BrokerRegistered(BrokerImage broker) implements MetadataRecord {}
+  /**
+   * A broker has joined, or joined again with a higher epoch, or its log directories have changed.
+   *
+   * @param cause of a new epoch, or of the fencing
+   */
+  record BrokerRegistered(BrokerImage broker, Cause cause) implements MetadataRecord {
+    /** A broker in a snapshot, or one whose epoch and part in the cluster stay as they are. */
+    public BrokerRegistered(BrokerImage broker) {
+      this(broker, Cause.UNRECORDED);
+    }
+  }
 
   /**
    * A broker's part in the cluster has changed.
@@ -47,7 +57,7 @@ public sealed interface MetadataRecord {
    * @param epoch the broker's own, which does not change
    */
   record BrokerChanged(
-      int id, long epoch, boolean fenced, boolean inControlledShutdown, boolean hangs)
+      int id, long epoch, boolean fenced, boolean inControlledShutdown, boolean hangs, Cause cause)
       implements MetadataRecord {}
 
   /** A broker is no member any longer. */

@@ -91,7 +91,7 @@ public record PartitionImage(
   }
 
   /** The same, led in this way. */
-  PartitionImage led(MetadataRecord.LeaderAndIsr state) {
+  public PartitionImage led(MetadataRecord.LeaderAndIsr state) {
     return new PartitionImage(
         replicas,
         directories,

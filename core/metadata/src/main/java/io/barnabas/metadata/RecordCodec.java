@@ -43,7 +43,7 @@ public final class RecordCodec {
   static final int BROKER_REGISTERED = 5;
   private static final int FEATURE_LEVEL_SET = 6;
   private static final int PRODUCER_IDS_ALLOCATED = 7;
-  private static final int PARTITION_CHANGED = 8;
+  static final int PARTITION_CHANGED = 8;
   static final int BROKER_CHANGED = 9;
   private static final int BROKER_UNREGISTERED = 10;
   private static final int CONTROLLER_REGISTERED = 11;
@@ -53,7 +53,7 @@ public final class RecordCodec {
   private static final int ACL_REMOVED = 15;
   private static final int QUOTA_CHANGED = 16;
   private static final int SCRAM_CREDENTIAL_CHANGED = 17;
-  private static final int LEADERS_CHANGED = 18;
+  static final int LEADERS_CHANGED = 18;
   private static final int BROKER_EPOCHS_USED = 19;
   static final int DELEGATION_TOKEN_CHANGED = 20;
   static final int DELEGATION_TOKENS_USED = 21;
@@ -132,27 +132,30 @@ public final class RecordCodec {
         writePartition(body, topicId, partition, state);
         yield PARTITION_ADDED;
       }
-      case MetadataRecord.PartitionChanged(Uuid topicId, int partition, PartitionImage state) -> {
-        writePartition(body, topicId, partition, state);
+      case MetadataRecord.PartitionChanged changed -> {
+        writePartition(body, changed.topicId(), changed.partition(), changed.state());
+        if (layouts.applyAsInt(PARTITION_CHANGED) > 0) {
+          changed.causes().write(body);
+        }
         yield PARTITION_CHANGED;
       }
-      case MetadataRecord.LeadersChanged(Uuid topicId, List<LeaderAndIsr> partitions) -> {
-        body.uuid(topicId);
-        body.list(partitions, RecordCodec::writeLeaderAndIsr);
+      case MetadataRecord.LeadersChanged changed -> {
+        body.uuid(changed.topicId());
+        body.list(changed.partitions(), RecordCodec::writeLeaderAndIsr);
+        if (layouts.applyAsInt(LEADERS_CHANGED) > 0) {
+          changed.causes().write(body);
+        }
         yield LEADERS_CHANGED;
       }
       case MetadataRecord.TopicDeleted(Uuid id) -> {
         body.uuid(id);
         yield TOPIC_DELETED;
       }
-      case MetadataRecord.ConfigChanged(
-              ConfigResource resource,
-              String name,
-              Optional<String> value) -> {
-        body.count(resource.type().id());
-        body.string(resource.name());
-        body.string(name);
-        body.optionalString(value);
+      case MetadataRecord.ConfigChanged changed -> {
+        body.count(changed.resource().type().id());
+        body.string(changed.resource().name());
+        body.string(changed.name());
+        body.optionalString(changed.value());
         yield CONFIG_CHANGED;
       }
       case MetadataRecord.FeatureLevelSet(String feature, short level) -> {
@@ -184,8 +187,11 @@ public final class RecordCodec {
 
   private static int writeNode(RecordOutput body, MetadataRecord record, IntUnaryOperator layouts) {
     return switch (record) {
-      case MetadataRecord.BrokerRegistered(BrokerImage broker) -> {
+      case MetadataRecord.BrokerRegistered(BrokerImage broker, Cause cause) -> {
         writeBroker(body, broker, layouts.applyAsInt(BROKER_REGISTERED));
+        if (layouts.applyAsInt(BROKER_REGISTERED) > 3) {
+          cause.write(body);
+        }
         yield BROKER_REGISTERED;
       }
       case MetadataRecord.BrokerChanged changed -> {
@@ -195,6 +201,9 @@ public final class RecordCodec {
         body.bool(changed.inControlledShutdown());
         if (layouts.applyAsInt(BROKER_CHANGED) > 0) {
           body.bool(changed.hangs());
+        }
+        if (layouts.applyAsInt(BROKER_CHANGED) > 1) {
+          changed.cause().write(body);
         }
         yield BROKER_CHANGED;
       }
@@ -279,16 +288,30 @@ public final class RecordCodec {
       case PARTITION_ADDED ->
           new MetadataRecord.PartitionAdded(in.uuid(), in.int32(), readPartition(in));
       case PARTITION_CHANGED ->
-          new MetadataRecord.PartitionChanged(in.uuid(), in.int32(), readPartition(in));
+          new MetadataRecord.PartitionChanged(
+              in.uuid(),
+              in.int32(),
+              readPartition(in),
+              layout > 0 ? Causes.read(in) : Causes.UNRECORDED);
       case LEADERS_CHANGED ->
-          new MetadataRecord.LeadersChanged(in.uuid(), in.list(RecordCodec::readLeaderAndIsr));
+          new MetadataRecord.LeadersChanged(
+              in.uuid(),
+              in.list(RecordCodec::readLeaderAndIsr),
+              layout > 0 ? Causes.read(in) : Causes.UNRECORDED);
       case TOPIC_DELETED -> new MetadataRecord.TopicDeleted(in.uuid());
       case CONFIG_CHANGED ->
           new MetadataRecord.ConfigChanged(readResource(in), in.string(), in.optionalString());
-      case BROKER_REGISTERED -> new MetadataRecord.BrokerRegistered(readBroker(in, layout));
+      case BROKER_REGISTERED ->
+          new MetadataRecord.BrokerRegistered(
+              readBroker(in, layout), layout > 3 ? Cause.read(in) : Cause.UNRECORDED);
       case BROKER_CHANGED ->
           new MetadataRecord.BrokerChanged(
-              in.int32(), in.int64(), in.bool(), in.bool(), layout > 0 && in.bool());
+              in.int32(),
+              in.int64(),
+              in.bool(),
+              in.bool(),
+              layout > 0 && in.bool(),
+              layout > 1 ? Cause.read(in) : Cause.UNRECORDED);
       case BROKER_UNREGISTERED -> new MetadataRecord.BrokerUnregistered(in.int32(), in.int64());
       case BROKER_EPOCHS_USED -> new MetadataRecord.BrokerEpochsUsed(in.int64());
       case CONTROLLER_REGISTERED -> new MetadataRecord.ControllerRegistered(readController(in));

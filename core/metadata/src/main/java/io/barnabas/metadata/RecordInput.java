@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
 /** Reads the format of {@link RecordOutput}. Allocates no more than the input's bytes can fill. */
-final class RecordInput {
+public final class RecordInput {
   private final ByteBuffer bytes;
 
   RecordInput(byte[] bytes) {
@@ -22,7 +22,7 @@ final class RecordInput {
    *
    * @throws UnreadableMetadataException if they end too early or too late
    */
-  static <T> T readAll(byte[] bytes, String what, Function<RecordInput, T> body) {
+  public static <T> T readAll(byte[] bytes, String what, Function<RecordInput, T> body) {
     RecordInput in = new RecordInput(bytes);
     try {
       T read = body.apply(in);
@@ -37,7 +37,7 @@ final class RecordInput {
   }
 
   /** A number from 0 to the greatest int. */
-  int count() {
+  public int count() {
     long value = 0;
     for (int shift = 0; shift < 35; shift += 7) {
       int next = bytes.get();
@@ -52,20 +52,29 @@ final class RecordInput {
     throw new IllegalArgumentException("A count beyond 2147483647");
   }
 
+  /** The constant whose ordinal was written as a count. */
+  public <E extends Enum<E>> E constant(List<E> constants) {
+    int ordinal = count();
+    if (ordinal >= constants.size()) {
+      throw new IllegalArgumentException("A constant that this release does not know");
+    }
+    return constants.get(ordinal);
+  }
+
   int int32() {
     return bytes.getInt();
   }
 
-  long int64() {
+  public long int64() {
     return bytes.getLong();
   }
 
-  Uuid uuid() {
+  public Uuid uuid() {
     long most = int64();
     return new Uuid(most, int64());
   }
 
-  byte[] blob() {
+  public byte[] blob() {
     int length = count();
     if (length > bytes.remaining()) {
       throw new BufferUnderflowException();
@@ -75,7 +84,7 @@ final class RecordInput {
     return value;
   }
 
-  String string() {
+  public String string() {
     return new String(blob(), StandardCharsets.UTF_8);
   }
 
@@ -87,7 +96,7 @@ final class RecordInput {
     return bool() ? Optional.of(value.apply(this)) : Optional.empty();
   }
 
-  boolean bool() {
+  public boolean bool() {
     return switch (count()) {
       case 0 -> false;
       case 1 -> true;
@@ -95,7 +104,7 @@ final class RecordInput {
     };
   }
 
-  <T> List<T> list(Function<RecordInput, T> each) {
+  public <T> List<T> list(Function<RecordInput, T> each) {
     int count = count();
     List<T> values = new ArrayList<>(Math.min(count, bytes.remaining()));
     for (int i = 0; i < count; i++) {

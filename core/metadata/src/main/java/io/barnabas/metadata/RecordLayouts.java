@@ -23,7 +23,12 @@ record RecordLayouts(List<Since> newer) {
       new RecordLayouts(
           List.of(
               new Since(RecordCodec.DELEGATION_TOKEN_CHANGED, 0, ReleaseLevels.DELEGATION_TOKENS),
-              new Since(RecordCodec.DELEGATION_TOKENS_USED, 0, ReleaseLevels.DELEGATION_TOKENS)));
+              new Since(RecordCodec.DELEGATION_TOKENS_USED, 0, ReleaseLevels.DELEGATION_TOKENS),
+              // These layouts end with the causes of the change.
+              new Since(RecordCodec.PARTITION_CHANGED, 1, ReleaseLevels.HISTORY),
+              new Since(RecordCodec.LEADERS_CHANGED, 1, ReleaseLevels.HISTORY),
+              new Since(RecordCodec.BROKER_REGISTERED, 4, ReleaseLevels.HISTORY),
+              new Since(RecordCodec.BROKER_CHANGED, 2, ReleaseLevels.HISTORY)));
 
   /** A layout of a kind of records may be written from a level on. */
   record Since(int kind, int layout, short level) {}
@@ -59,12 +64,14 @@ record RecordLayouts(List<Since> newer) {
   }
 
   /**
-   * Whether logs may have records that nodes of a level cannot read, if they were above it once.
-   * The records of delegation tokens do not count, because the image says whether a cluster had
-   * any.
+   * Whether logs may have records that nodes of a level cannot read, when the cluster has reached
+   * another level. The records of delegation tokens do not count, because the image says whether a
+   * cluster had any.
    */
-  boolean hasNewerThan(short level) {
-    return newer.stream().anyMatch(each -> each.level() > level && !isOfTokens(each.kind()));
+  boolean hasNewerThan(short level, short reached) {
+    return newer.stream()
+        .anyMatch(
+            each -> each.level() > level && each.level() <= reached && !isOfTokens(each.kind()));
   }
 
   private static boolean isOfTokens(int kind) {

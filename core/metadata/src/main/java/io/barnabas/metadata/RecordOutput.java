@@ -8,13 +8,13 @@ import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
 
 /** Builds the bytes of records. Numbers are big-endian; counts and lengths are unsigned varints. */
-final class RecordOutput {
+public final class RecordOutput {
   private static final int FIRST_SIZE = 128;
 
   private byte[] bytes = new byte[FIRST_SIZE];
   private int length;
 
-  byte[] toByteArray() {
+  public byte[] toByteArray() {
     return Arrays.copyOf(bytes, length);
   }
 
@@ -42,7 +42,7 @@ final class RecordOutput {
     length += count;
   }
 
-  void count(int value) {
+  public void count(int value) {
     int rest = value;
     while ((rest & ~0x7f) != 0) {
       write((rest & 0x7f) | 0x80);
@@ -57,17 +57,17 @@ final class RecordOutput {
     }
   }
 
-  void int64(long value) {
+  public void int64(long value) {
     int32((int) (value >>> 32));
     int32((int) value);
   }
 
-  void uuid(Uuid id) {
+  public void uuid(Uuid id) {
     int64(id.getMostSignificantBits());
     int64(id.getLeastSignificantBits());
   }
 
-  void blob(byte[] value) {
+  public void blob(byte[] value) {
     count(value.length);
     writeAll(value, value.length);
   }
@@ -78,7 +78,7 @@ final class RecordOutput {
     writeAll(value.bytes, value.length);
   }
 
-  void string(String value) {
+  public void string(String value) {
     blob(value.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -91,11 +91,11 @@ final class RecordOutput {
     value.ifPresent(there -> each.accept(this, there));
   }
 
-  void bool(boolean value) {
+  public void bool(boolean value) {
     count(value ? 1 : 0);
   }
 
-  <T> void list(List<T> values, BiConsumer<RecordOutput, T> each) {
+  public <T> void list(List<T> values, BiConsumer<RecordOutput, T> each) {
     count(values.size());
     values.forEach(value -> each.accept(this, value));
   }

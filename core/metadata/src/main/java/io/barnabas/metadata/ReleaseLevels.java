@@ -15,6 +15,9 @@ public final class ReleaseLevels {
   /** The level from which on a cluster may have delegation tokens. */
   public static final short DELEGATION_TOKENS = 1;
 
+  /** The level from which on times and causes are stored, and the cluster keeps a history. */
+  public static final short HISTORY = 2;
+
   /**
    * Settings of topics since level 1. Each has one value, its default, so nothing is lost if it is
    * not stored. Controllers of the first release refuse every change of a topic that has one.
@@ -44,7 +47,7 @@ public final class ReleaseLevels {
 
   /** Why a cluster cannot go back to a level, as a sentence for the operator. */
   public static Optional<String> obstacleBelow(ClusterImage image, short level) {
-    if (RecordLayouts.ALL.hasNewerThan(level)) {
+    if (RecordLayouts.ALL.hasNewerThan(level, Features.release(image))) {
       return Optional.of(
           "The cluster's metadata may have records that nodes of level %s cannot read."
               .formatted(level));

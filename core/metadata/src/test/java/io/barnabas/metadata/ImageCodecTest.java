@@ -162,7 +162,8 @@ class ImageCodecTest {
                         -1,
                         before.leaderEpoch() + 1,
                         before.partitionEpoch() + 1,
-                        random.nextBoolean())))
+                        random.nextBoolean()),
+                    Causes.UNRECORDED))
         .orElseGet(
             () -> new MetadataRecord.PartitionAdded(topic, partition, randomPartition(random)));
   }

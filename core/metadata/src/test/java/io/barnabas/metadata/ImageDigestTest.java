@@ -142,28 +142,36 @@ class ImageDigestTest {
         new MetadataRecord.PartitionAdded(ID, 1, STATE),
         new MetadataRecord.LeadersChanged(
             ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 2, List.of(1), List.of(2), 3, 5, false))),
+            List.of(new MetadataRecord.LeaderAndIsr(0, 2, List.of(1), List.of(2), 3, 5, false)),
+            Causes.UNRECORDED),
         new MetadataRecord.LeadersChanged(
             ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(2), List.of(2), 3, 5, false))),
-        new MetadataRecord.LeadersChanged(
-            ID, List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(), 3, 5, false))),
-        new MetadataRecord.LeadersChanged(
-            ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 4, 5, false))),
+            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(2), List.of(2), 3, 5, false)),
+            Causes.UNRECORDED),
         new MetadataRecord.LeadersChanged(
             ID,
-            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 6, false))),
+            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(), 3, 5, false)),
+            Causes.UNRECORDED),
         new MetadataRecord.LeadersChanged(
-            ID, List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 5, true))),
+            ID,
+            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 4, 5, false)),
+            Causes.UNRECORDED),
+        new MetadataRecord.LeadersChanged(
+            ID,
+            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 6, false)),
+            Causes.UNRECORDED),
+        new MetadataRecord.LeadersChanged(
+            ID,
+            List.of(new MetadataRecord.LeaderAndIsr(0, 1, List.of(1), List.of(2), 3, 5, true)),
+            Causes.UNRECORDED),
         new MetadataRecord.ConfigChanged(topic, "a", Optional.of("2")),
         new MetadataRecord.ConfigChanged(topic, "a", Optional.empty()),
         new MetadataRecord.ConfigChanged(topic, "b", Optional.of("1")),
         new MetadataRecord.BrokerRegistered(Clusters.broker(1, Optional.of("s"))),
         new MetadataRecord.BrokerRegistered(Clusters.broker(2, Optional.of("r"))),
-        new MetadataRecord.BrokerChanged(1, 1, true, false, false),
-        new MetadataRecord.BrokerChanged(1, 1, false, true, false),
-        new MetadataRecord.BrokerChanged(1, 1, false, false, true),
+        new MetadataRecord.BrokerChanged(1, 1, true, false, false, Cause.UNRECORDED),
+        new MetadataRecord.BrokerChanged(1, 1, false, true, false, Cause.UNRECORDED),
+        new MetadataRecord.BrokerChanged(1, 1, false, false, true, Cause.UNRECORDED),
         new MetadataRecord.BrokerUnregistered(1, 1),
         new MetadataRecord.ControllerRegistered(
             new MetadataRecord.ControllerImage(1, ID, List.of(), List.of())),

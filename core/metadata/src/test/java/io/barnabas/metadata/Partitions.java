@@ -30,7 +30,9 @@ public final class Partitions {
     for (int id = 1; id <= BROKERS; id++) {
       char state = brokers.charAt(id - 1);
       facts.add(new MetadataRecord.BrokerRegistered(Clusters.broker(id, Optional.empty())));
-      facts.add(new MetadataRecord.BrokerChanged(id, 1, state == 'f', state == 's', state == 'h'));
+      facts.add(
+          new MetadataRecord.BrokerChanged(
+              id, 1, state == 'f', state == 's', state == 'h', Cause.UNRECORDED));
     }
     facts.add(new MetadataRecord.TopicCreated("words", TOPIC));
     facts.add(new MetadataRecord.PartitionAdded(TOPIC, 0, read(partition)));

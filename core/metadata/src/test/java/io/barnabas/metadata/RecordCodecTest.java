@@ -48,13 +48,15 @@ class RecordCodecTest {
                   0,
                   1,
                   2,
-                  true)),
+                  true),
+              Causes.UNRECORDED),
           new MetadataRecord.LeadersChanged(
               ID,
               List.of(
                   new MetadataRecord.LeaderAndIsr(0, -1, List.of(300), List.of(0, 2), 0, 1, true),
                   new MetadataRecord.LeaderAndIsr(
-                      128, 7, List.of(7), List.of(), Integer.MAX_VALUE, Integer.MAX_VALUE, false))),
+                      128, 7, List.of(7), List.of(), Integer.MAX_VALUE, Integer.MAX_VALUE, false)),
+              Causes.UNRECORDED),
           new MetadataRecord.TopicDeleted(ID),
           new MetadataRecord.ConfigChanged(
               new ConfigResource(ConfigResource.Type.TOPIC, "t"), "retention.ms", Optional.of("5")),
@@ -94,9 +96,9 @@ class RecordCodecTest {
                   true,
                   List.of(ID),
                   List.of(ID, new Uuid(8, 9)))),
-          new MetadataRecord.BrokerChanged(3, 7, true, false, false),
-          new MetadataRecord.BrokerChanged(3, 7, false, true, false),
-          new MetadataRecord.BrokerChanged(3, 7, false, false, true),
+          new MetadataRecord.BrokerChanged(3, 7, true, false, false, Cause.UNRECORDED),
+          new MetadataRecord.BrokerChanged(3, 7, false, true, false, Cause.UNRECORDED),
+          new MetadataRecord.BrokerChanged(3, 7, false, false, true, Cause.UNRECORDED),
           new MetadataRecord.BrokerUnregistered(3, -1),
           new MetadataRecord.BrokerEpochsUsed(1L << 50),
           new MetadataRecord.ControllerRegistered(
@@ -181,7 +183,8 @@ class RecordCodecTest {
   void brokersAreReadAsTheyWereWrittenBeforeTheirDisksWereTold() {
     byte[] changed = {2, 1, 9, 0, 14, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 7, 0, 1};
     assertThat(RecordCodec.decode(changed))
-        .containsExactly(new MetadataRecord.BrokerChanged(3, 7, false, true, false));
+        .containsExactly(
+            new MetadataRecord.BrokerChanged(3, 7, false, true, false, Cause.UNRECORDED));
     byte[] registered = new byte[5 + 34];
     registered[0] = 2;
     registered[1] = 1;

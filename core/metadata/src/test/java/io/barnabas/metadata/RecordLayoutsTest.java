@@ -44,9 +44,11 @@ class RecordLayoutsTest {
 
   @Test
   void onlyTheFactsOfTokensLeaveTheWayBackOpen() {
-    assertThat(RecordLayouts.ALL.hasNewerThan((short) 0)).isFalse();
+    assertThat(RecordLayouts.ALL.hasNewerThan((short) 0, (short) 1)).isFalse();
+    assertThat(RecordLayouts.ALL.hasNewerThan((short) 1, (short) 2)).isTrue();
     assertThat(
-            new RecordLayouts(List.of(new Since(NEW_KIND, 0, (short) 1))).hasNewerThan((short) 0))
+            new RecordLayouts(List.of(new Since(NEW_KIND, 0, (short) 1)))
+                .hasNewerThan((short) 0, (short) 1))
         .isTrue();
   }
 
@@ -80,12 +82,15 @@ class RecordLayoutsTest {
                 new Since(RecordCodec.BROKER_REGISTERED, 0, (short) 0),
                 new Since(RecordCodec.BROKER_REGISTERED, 1, (short) 1),
                 new Since(RecordCodec.BROKER_REGISTERED, 2, (short) 2)));
-    MetadataRecord changed = new MetadataRecord.BrokerChanged(1, 5, true, false, true);
+    MetadataRecord changed =
+        new MetadataRecord.BrokerChanged(1, 5, true, false, true, Cause.UNRECORDED);
     MetadataRecord registered =
         new MetadataRecord.BrokerRegistered(Clusters.broker(1, Optional.of("rack")));
     assertThat(
             RecordCodec.decode(RecordCodec.encode(List.of(changed, registered), (short) 1, later)))
-        .containsExactly(new MetadataRecord.BrokerChanged(1, 5, true, false, false), registered);
+        .containsExactly(
+            new MetadataRecord.BrokerChanged(1, 5, true, false, false, Cause.UNRECORDED),
+            registered);
     assertThat(
             RecordCodec.decode(RecordCodec.encode(List.of(changed, registered), (short) 2, later)))
         .containsExactly(changed, registered);

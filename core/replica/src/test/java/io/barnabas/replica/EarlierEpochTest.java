@@ -8,6 +8,7 @@ import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.partition.AppendContext;
 import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.replica.isr.Role;
@@ -76,7 +77,9 @@ class EarlierEpochTest {
 
   private static ClusterImage lead(ClusterImage image, int leader, int epoch) {
     return image.apply(
-        List.of(new MetadataRecord.PartitionChanged(TOPIC, 0, Samples.led(leader, epoch))));
+        List.of(
+            new MetadataRecord.PartitionChanged(
+                TOPIC, 0, Samples.led(leader, epoch), Causes.UNRECORDED)));
   }
 
   /** It may have lost records that it had in that epoch, and would give their offsets to others. */

@@ -8,6 +8,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.batch.Origin;
 import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
@@ -161,7 +162,11 @@ class HungDiskGuardTest {
           PartitionImage left = new PartitionImage(List.of(SELF, 2, 3), List.of(SELF), SELF, 0, 1);
           replicas
               .reconcile(
-                  image().apply(List.of(new MetadataRecord.PartitionChanged(TOPIC, SHARED, left))))
+                  image()
+                      .apply(
+                          List.of(
+                              new MetadataRecord.PartitionChanged(
+                                  TOPIC, SHARED, left, Causes.UNRECORDED))))
               .join();
           assertThat(shared.standsAside()).isFalse();
           assertThat(replicas.standsAside(SELF)).isFalse();

@@ -70,7 +70,12 @@ public final class NodeLoggers implements ILoggerFactory, LoggerLevels {
     changing.lock();
     try {
       own.keySet().forEach(name -> levels.put(name, inEffect(name)));
-      loggers.keySet().forEach(name -> levels.put(name, inEffect(name)));
+      for (String logger : loggers.keySet()) {
+        // A package stands for all loggers in it.
+        for (String name = logger; !name.isEmpty(); name = parent(name)) {
+          levels.put(name, inEffect(name));
+        }
+      }
     } finally {
       changing.unlock();
     }

@@ -35,4 +35,12 @@ class NodeLoggersTest {
         .containsEntry("a.b.C", "TRACE")
         .containsEntry("x", "FATAL");
   }
+
+  @Test
+  void thePackagesOfLoggersHaveLevelsToo() {
+    Logger logger = loggers.getLogger("io.barnabas.replica.Replica");
+    assertThat(loggers.levels()).containsEntry("io.barnabas.replica", "INFO");
+    loggers.change("io.barnabas.replica", Optional.of("DEBUG"));
+    assertThat(logger.isDebugEnabled()).isTrue();
+  }
 }

@@ -12,7 +12,7 @@ public interface LoggerLevels {
   /** The logger from which all others inherit. */
   String ROOT = "root";
 
-  /** The level in effect of every existing logger, the root included. */
+  /** The level in effect of every existing logger, of their packages and of the root. */
   Map<String, String> levels();
 
   /**

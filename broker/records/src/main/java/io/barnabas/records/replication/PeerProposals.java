@@ -2,6 +2,7 @@ package io.barnabas.records.replication;
 
 import io.barnabas.control.ActiveController;
 import io.barnabas.control.FutureFailures;
+import io.barnabas.metadata.partition.IsrCausesField;
 import io.barnabas.net.peers.NotSentException;
 import io.barnabas.replica.link.IsrProposals;
 import java.util.HashMap;
@@ -61,18 +62,20 @@ public final class PeerProposals implements IsrProposals {
           .computeIfAbsent(each.id().topicId(), id -> new TopicData().setTopicId(id))
           .partitions()
           .add(
-              new PartitionData()
-                  .setPartitionIndex(each.id().partition())
-                  .setLeaderEpoch(each.leaderEpoch())
-                  .setPartitionEpoch(each.partitionEpoch())
-                  .setNewIsrWithEpochs(
-                      each.isr().stream()
-                          .map(
-                              m ->
-                                  new BrokerState()
-                                      .setBrokerId(m.broker())
-                                      .setBrokerEpoch(m.brokerEpoch()))
-                          .toList()));
+              IsrCausesField.add(
+                  new PartitionData()
+                      .setPartitionIndex(each.id().partition())
+                      .setLeaderEpoch(each.leaderEpoch())
+                      .setPartitionEpoch(each.partitionEpoch())
+                      .setNewIsrWithEpochs(
+                          each.isr().stream()
+                              .map(
+                                  m ->
+                                      new BrokerState()
+                                          .setBrokerId(m.broker())
+                                          .setBrokerEpoch(m.brokerEpoch()))
+                              .toList()),
+                  each.removals()));
     }
     return new AlterPartitionRequestData()
         .setBrokerId(nodeId)

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.api.simulated.Wire;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.records.RecordsNode;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -256,7 +257,10 @@ class FetchHandlerTest {
           FakeCall poll =
               node.startFetch(
                   Wire.fetch(id, at(0, 0).setCurrentLeaderEpoch(0)).setMaxWaitMs(60_000));
-          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, DataNode.led(2, 1))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      id, 0, DataNode.led(2, 1), Causes.UNRECORDED)));
           FetchResponseData answer = poll.await(FetchResponseData.class);
           assertThat(error(only(answer).errorCode())).isEqualTo(Errors.FENCED_LEADER_EPOCH);
           assertThat(only(answer).currentLeader().leaderId()).isEqualTo(2);
@@ -271,7 +275,10 @@ class FetchHandlerTest {
         node -> {
           Uuid id = node.topic("t", 1, Map.of());
           node.append(id, 0, "a", "b");
-          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, DataNode.led(1, 4))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      id, 0, DataNode.led(1, 4), Causes.UNRECORDED)));
           node.append(id, 0, "c");
           assertThat(refusal(node, Wire.fetch(id, at(0, 0).setCurrentLeaderEpoch(5))))
               .isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);

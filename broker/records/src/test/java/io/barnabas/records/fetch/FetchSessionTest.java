@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.api.simulated.Wire;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.records.RecordsNode;
@@ -99,7 +100,8 @@ class FetchSessionTest {
           node.append(id, 0, "b");
           node.replicas.require(new TopicPartition("t", 0)).deleteRecords(1).join();
           PartitionImage bothInSync = new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 0, 1);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, bothInSync)));
+          node.apply(
+              List.of(new MetadataRecord.PartitionChanged(id, 0, bothInSync, Causes.UNRECORDED)));
           int session = node.fetch(ofFollower(id, 0).setSessionEpoch(0)).sessionId();
           for (int epoch = 1; epoch <= 2; epoch++) {
             FetchRequestData again = ofFollower(id, 0).setSessionId(session).setSessionEpoch(epoch);
@@ -262,12 +264,18 @@ class FetchSessionTest {
         node -> {
           Uuid id = node.topic("t", 1, Map.of());
           int session = open(node, id, at(0, 0));
-          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, DataNode.led(2, 1))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      id, 0, DataNode.led(2, 1), Causes.UNRECORDED)));
           for (int epoch = 1; epoch <= 2; epoch++) {
             assertThat(error(only(node.fetch(next(session, epoch, id))).errorCode()))
                 .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
           }
-          node.apply(List.of(new MetadataRecord.PartitionChanged(id, 0, DataNode.led(1, 2))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      id, 0, DataNode.led(1, 2), Causes.UNRECORDED)));
           PartitionData good = only(node.fetch(next(session, 3, id)));
           assertThat(error(good.errorCode())).isEqualTo(Errors.NONE);
           assertThat(good.highWatermark()).isZero();

@@ -4,6 +4,7 @@ import static io.barnabas.api.simulated.Wire.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.api.simulated.DataNode;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.net.Access;
@@ -134,10 +135,16 @@ class SessionFetchTest {
   void aLeaderThatChangesIsNoticed() {
     run(
         (node, topic, session, fetch) -> {
-          node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 4, DataNode.led(2, 1))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      topic, 4, DataNode.led(2, 1), Causes.UNRECORDED)));
           assertThat(read(session, fetch)).containsExactly(4);
           assertThat(read(session, fetch)).as("an error is told each time").containsExactly(4);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(topic, 4, DataNode.led(1, 2))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      topic, 4, DataNode.led(1, 2), Causes.UNRECORDED)));
           assertThat(read(session, fetch)).containsExactly(4);
           assertThat(read(session, fetch)).isEmpty();
           node.append(topic, 4, "a");

@@ -8,6 +8,7 @@ import io.barnabas.api.simulated.DataNode;
 import io.barnabas.api.simulated.FakeCall;
 import io.barnabas.api.simulated.Wire;
 import io.barnabas.log.partition.TransactionEnd;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.records.RecordsNode;
 import io.barnabas.replica.Replica;
@@ -232,7 +233,10 @@ class TransactionalProduceTest {
           node.coordinator.replies = reply;
           FakeCall call = new FakeCall(NEW);
           node.handler(ApiKeys.PRODUCE).handle(request(ID, 0, batch(5, 0, 0)), call);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 0, DataNode.led(1, 1))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      TOPIC_ID, 0, DataNode.led(1, 1), Causes.UNRECORDED)));
           reply.complete(null);
           assertThat(error(only(call.await(ProduceResponseData.class)).errorCode()))
               .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -245,7 +249,10 @@ class TransactionalProduceTest {
   void aPartitionThatIsLedTooLateIsTriedAgain() {
     run(
         node -> {
-          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 1, DataNode.led(2, 1))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      TOPIC_ID, 1, DataNode.led(2, 1), Causes.UNRECORDED)));
           CompletableFuture<Void> reply = new CompletableFuture<>();
           node.coordinator.replies = reply;
           ProduceRequestData both = request(ID, 0, batch(5, 0, 0));
@@ -256,7 +263,10 @@ class TransactionalProduceTest {
                   List.of(Wire.data(0, batch(5, 0, 0)), Wire.data(1, batch(5, 0, 0))));
           FakeCall call = new FakeCall(NEW);
           node.handler(ApiKeys.PRODUCE).handle(both, call);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 1, DataNode.led(1, 2))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      TOPIC_ID, 1, DataNode.led(1, 2), Causes.UNRECORDED)));
           reply.complete(null);
           assertThat(errors(call.await(ProduceResponseData.class)))
               .containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER);
@@ -281,9 +291,15 @@ class TransactionalProduceTest {
                   List.of(Wire.data(0, batch(5, 0, 1)), Wire.data(1, batch(5, 0, 0))));
           FakeCall call = new FakeCall(NEW);
           node.handler(ApiKeys.PRODUCE).handle(both, call);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 0, DataNode.led(2, 1))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      TOPIC_ID, 0, DataNode.led(2, 1), Causes.UNRECORDED)));
           replica(node).log().truncateTo(0, 1);
-          node.apply(List.of(new MetadataRecord.PartitionChanged(TOPIC_ID, 0, DataNode.led(1, 2))));
+          node.apply(
+              List.of(
+                  new MetadataRecord.PartitionChanged(
+                      TOPIC_ID, 0, DataNode.led(1, 2), Causes.UNRECORDED)));
           reply.complete(null);
           assertThat(errors(call.await(ProduceResponseData.class)))
               .containsExactly(Errors.NOT_LEADER_OR_FOLLOWER, Errors.NONE);

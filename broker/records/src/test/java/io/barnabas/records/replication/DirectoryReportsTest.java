@@ -6,6 +6,7 @@ import io.barnabas.control.ActiveController;
 import io.barnabas.control.BrokerRequests;
 import io.barnabas.control.Controller;
 import io.barnabas.control.membership.NodeIdentity;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
@@ -237,7 +238,8 @@ class DirectoryReportsTest {
               .submit(
                   all(
                       List.of(
-                          new MetadataRecord.PartitionChanged(LOST, 7, partition(List.of(2), 2)))))
+                          new MetadataRecord.PartitionChanged(
+                              LOST, 7, partition(List.of(2), 2), Causes.UNRECORDED))))
               .join();
           machine.threads().sleep(SECOND_NANOS);
           assertThat(directory(controller, LOST, 7)).isEqualTo(NEW_DIRECTORY);

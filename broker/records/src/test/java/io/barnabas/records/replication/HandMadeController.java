@@ -1,5 +1,6 @@
 package io.barnabas.records.replication;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -108,7 +109,10 @@ final class HandMadeController {
         .ifPresent(
             broker ->
                 decide(
-                    new FenceBrokers(List.of(new FenceBrokers.Incarnation(id, broker.epoch())))));
+                    new FenceBrokers(
+                        List.of(
+                            new FenceBrokers.Incarnation(
+                                broker.epoch(), Cause.of(Cause.Type.CONNECTION_LOST, id))))));
   }
 
   /**
@@ -141,7 +145,8 @@ final class HandMadeController {
                         each.isr().stream()
                             .map(member -> new Member(member.broker(), member.brokerEpoch()))
                             .toList(),
-                        false))
+                        false,
+                        List.of()))
             .toList();
     try {
       return decide(new AlterPartition(broker, epoch, changes)).stream()

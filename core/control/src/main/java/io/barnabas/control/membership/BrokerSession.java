@@ -1,6 +1,8 @@
 package io.barnabas.control.membership;
 
+import io.barnabas.metadata.Cause;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The active controller's record of one broker incarnation: the time of the last heartbeat and the
@@ -15,7 +17,7 @@ final class BrokerSession {
   private long dueNanos;
   private long deadlineNanos;
   private OptionalLong connection = OptionalLong.empty();
-  private String cause;
+  private Cause.Type cause;
   private boolean heard;
   private int refusals;
 
@@ -23,13 +25,12 @@ final class BrokerSession {
    * Begins a session.
    *
    * @param timeoutNanos the time without a heartbeat after which the session ends
-   * @param silence the reason to log if no heartbeat comes
    */
-  BrokerSession(long epoch, long nowNanos, long timeoutNanos, String silence) {
+  BrokerSession(long epoch, long nowNanos, long timeoutNanos) {
     this.epoch = epoch;
     this.timeoutNanos = timeoutNanos;
     beganNanos = nowNanos;
-    cause = silence;
+    cause = Cause.Type.SESSION_TIMEOUT;
     endAt(nowNanos + timeoutNanos);
   }
 
@@ -51,8 +52,10 @@ final class BrokerSession {
     return deadlineNanos - nowNanos <= 0;
   }
 
-  String cause() {
-    return cause;
+  /** Why the session ends. */
+  Cause cause(int broker) {
+    long silentNanos = cause == Cause.Type.SESSION_TIMEOUT ? timeoutNanos : 0;
+    return Cause.of(cause, broker, TimeUnit.NANOSECONDS.toMillis(silentNanos), 0);
   }
 
   boolean isHeard() {
@@ -68,12 +71,11 @@ final class BrokerSession {
    * Notes a heartbeat.
    *
    * @param by the connection that it came over; empty if the broker is this node
-   * @param silence the reason to log if no further heartbeat comes
    */
-  void hear(OptionalLong by, long nowNanos, String silence) {
+  void hear(OptionalLong by, long nowNanos) {
     connection = by;
     heard = true;
-    cause = silence;
+    cause = Cause.Type.SESSION_TIMEOUT;
     endAt(nowNanos + timeoutNanos);
   }
 
@@ -83,7 +85,7 @@ final class BrokerSession {
   }
 
   /** Ends the session at this time for this reason. Returns false if it ends earlier anyway. */
-  boolean endBy(long nanos, String reason) {
+  boolean endBy(long nanos, Cause.Type reason) {
     if (deadlineNanos - nanos <= 0) {
       return false;
     }

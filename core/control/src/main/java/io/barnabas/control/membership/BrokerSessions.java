@@ -1,6 +1,7 @@
 package io.barnabas.control.membership;
 
 import io.barnabas.control.Controller;
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.cluster.FenceBrokers;
@@ -45,7 +46,6 @@ public final class BrokerSessions implements AutoCloseable {
   private final Controller controller;
   private final long sessionNanos;
   private final long missedNanos;
-  private final String silence;
   private final Monitor monitor;
   private final WorldThread thread;
 
@@ -73,7 +73,6 @@ public final class BrokerSessions implements AutoCloseable {
     this.controller = controller;
     sessionNanos = sessionTimeoutMs * MILLISECOND_NANOS;
     missedNanos = heartbeatIntervalMs * MILLISECOND_NANOS + GRACE_NANOS;
-    silence = "it sent no heartbeat for %s ms".formatted(sessionTimeoutMs);
     monitor = world.threads().newMonitor();
     thread = world.threads().startPlatform("barnabas-broker-sessions", this::run);
     controller.onLeadership(this::led);
@@ -149,7 +148,7 @@ public final class BrokerSessions implements AutoCloseable {
       BrokerSession session = sessions.get(broker.id());
       if (isSilent(broker)
           && session != null
-          && session.endBy(world.clock().nanoTime(), "nothing listens at its address any more")) {
+          && session.endBy(world.clock().nanoTime(), Cause.Type.CONNECTION_REFUSED)) {
         monitor.signalAll();
       }
     } finally {
@@ -173,7 +172,7 @@ public final class BrokerSessions implements AutoCloseable {
           session = session(epoch, now);
           sessions.put(broker, session);
         }
-        session.hear(connection, now, silence);
+        session.hear(connection, now);
         monitor.signalAll();
       }
     } finally {
@@ -182,7 +181,7 @@ public final class BrokerSessions implements AutoCloseable {
   }
 
   private BrokerSession session(long epoch, long now) {
-    return new BrokerSession(epoch, now, sessionNanos, silence);
+    return new BrokerSession(epoch, now, sessionNanos);
   }
 
   /** Whether this incarnation of a broker has a session. */
@@ -233,7 +232,7 @@ public final class BrokerSessions implements AutoCloseable {
     monitor.lock();
     try {
       for (BrokerSession session : sessions.values()) {
-        if (session.isBy(connection) && session.endBy(graceEnd, "its connection was closed")) {
+        if (session.isBy(connection) && session.endBy(graceEnd, Cause.Type.CONNECTION_LOST)) {
           monitor.signalAll();
         }
       }
@@ -316,23 +315,15 @@ public final class BrokerSessions implements AutoCloseable {
 
   private void fence(Map<Integer, BrokerSession> ended) {
     List<Incarnation> brokers = new ArrayList<>();
-    ended.forEach((broker, session) -> brokers.add(new Incarnation(broker, session.epoch())));
+    ended.forEach(
+        (broker, session) -> brokers.add(new Incarnation(session.epoch(), session.cause(broker))));
     CompletableFuture<List<Integer>> _ =
         controller
             .submit(new FenceBrokers(brokers))
             .whenComplete(
-                (fenced, failure) -> {
+                (_, failure) -> {
                   if (failure != null) {
                     retryLater(ended, failure);
-                  } else {
-                    fenced.forEach(
-                        broker -> {
-                          BrokerSession session = ended.get(broker);
-                          LOG.info(
-                              "Broker {} is fenced: {}",
-                              broker,
-                              session == null ? silence : session.cause());
-                        });
                   }
                 });
   }

@@ -2,6 +2,7 @@ package io.barnabas.control.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Cause;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
@@ -15,7 +16,7 @@ class BrokerSessionTest {
   /** The clock's origin is arbitrary. */
   private static final long NOW = -TIMEOUT_NANOS / 2;
 
-  private final BrokerSession session = new BrokerSession(7, NOW, TIMEOUT_NANOS, "silence");
+  private final BrokerSession session = new BrokerSession(7, NOW, TIMEOUT_NANOS);
 
   /**
    * The end of a session whose watching thread is always late, and so postpones it at each check.
@@ -36,18 +37,18 @@ class BrokerSessionTest {
 
   @Test
   void soIsOneWhoseConnectionHasEnded() {
-    session.hear(OptionalLong.of(5), NOW, "silence");
+    session.hear(OptionalLong.of(5), NOW);
     assertThat(session.isBy(5)).isTrue();
-    assertThat(session.endBy(NOW + GRACE_NANOS, "its connection was closed")).isTrue();
+    assertThat(session.endBy(NOW + GRACE_NANOS, Cause.Type.CONNECTION_LOST)).isTrue();
     assertThat(endWherePutOffAtEachLook()).isEqualTo(NOW + GRACE_NANOS + TIMEOUT_NANOS);
-    assertThat(session.cause()).isEqualTo("its connection was closed");
+    assertThat(session.cause(2)).isEqualTo(Cause.of(Cause.Type.CONNECTION_LOST, 2));
   }
 
   @Test
   void aBrokerThatIsHeardHasAWholeSessionHoweverLongItWasPutOff() {
     session.putOff(NOW + 2 * TIMEOUT_NANOS);
     long later = NOW + TIMEOUT_NANOS + GRACE_NANOS;
-    session.hear(OptionalLong.empty(), later, "silence");
+    session.hear(OptionalLong.empty(), later);
     assertThat(session.hasEnded(later + TIMEOUT_NANOS - 1)).isFalse();
     assertThat(session.hasEnded(later + TIMEOUT_NANOS)).isTrue();
   }
@@ -65,7 +66,8 @@ class BrokerSessionTest {
   void nothingPutsItOffThatEndsLaterAnyway() {
     session.putOff(NOW + GRACE_NANOS);
     assertThat(session.deadlineNanos()).isEqualTo(NOW + TIMEOUT_NANOS);
-    assertThat(session.endBy(NOW + 2 * TIMEOUT_NANOS, "late")).isFalse();
-    assertThat(session.cause()).isEqualTo("silence");
+    assertThat(session.endBy(NOW + 2 * TIMEOUT_NANOS, Cause.Type.CONNECTION_LOST)).isFalse();
+    assertThat(session.cause(2))
+        .isEqualTo(Cause.of(Cause.Type.SESSION_TIMEOUT, 2, TIMEOUT_NANOS / 1_000_000, 0));
   }
 }

@@ -1,5 +1,7 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -65,12 +67,19 @@ public record BrokerHeartbeat(
     }
     MetadataRecord.BrokerChanged part =
         new MetadataRecord.BrokerChanged(
-            id, epoch, next.fenced(), next.inControlledShutdown(), next.hangs());
+            id,
+            epoch,
+            next.fenced(),
+            next.inControlledShutdown(),
+            next.hangs(),
+            Cause.of(causeOf(broker, next), id));
+    Causes trigger = Causes.of(Cause.Type.REPLICA_RETURNED, id);
     if (!online.as(part).equals(online)) {
       records.add(part);
+      trigger = part.cause().isLoss() ? Causes.of(part.cause()) : trigger;
     }
     if (!records.isEmpty()) {
-      records.addAll(new Elections(image.apply(records)).after(id));
+      records.addAll(new Elections(image.apply(records)).after(id, trigger));
     }
     return new Decision<>(records, new Heard(caughtUp, next.fenced(), next.shouldShutDown()));
   }
@@ -105,6 +114,18 @@ public record BrokerHeartbeat(
       return new State(!leads, true, false, !leads);
     }
     return new State(false, false, wantFence, false);
+  }
+
+  /** Why the broker has this state, if it had another one. */
+  private Cause.Type causeOf(BrokerImage broker, State next) {
+    if (broker.fenced()) {
+      return Cause.Type.HEARTBEAT;
+    } else if (hasNoDirectoryLeft(broker)) {
+      return Cause.Type.DISK_FAILED;
+    } else if (wantShutDown) {
+      return Cause.Type.CONTROLLED_SHUTDOWN;
+    }
+    return next.fenced() || next.hangs() ? Cause.Type.DISK_HUNG : Cause.Type.DISK_RESPONDS;
   }
 
   private boolean cannotServe(ClusterImage image, BrokerImage broker) {

@@ -1,5 +1,7 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -29,6 +31,7 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
   public Decision<List<Integer>> decide(ClusterImage image, long nowMs) {
     List<MetadataRecord> records = new ArrayList<>();
     Set<Integer> fenced = new HashSet<>();
+    List<Cause> causes = new ArrayList<>();
     for (Incarnation each : brokers) {
       MetadataRecord.BrokerImage broker = image.brokers().get(each.id());
       if (broker != null
@@ -37,15 +40,31 @@ public record FenceBrokers(List<Incarnation> brokers) implements Command<List<In
           && fenced.add(each.id())) {
         records.add(
             new MetadataRecord.BrokerChanged(
-                broker.id(), broker.epoch(), true, broker.inControlledShutdown(), false));
+                broker.id(),
+                broker.epoch(),
+                true,
+                broker.inControlledShutdown(),
+                false,
+                each.cause()));
+        causes.add(each.cause());
       }
     }
     if (!fenced.isEmpty()) {
-      records.addAll(new Elections(image.apply(records)).without(fenced));
+      records.addAll(
+          new Elections(image.apply(records))
+              .without(fenced, new Causes(causes.getFirst(), causes)));
     }
     return new Decision<>(records, fenced.stream().sorted().toList());
   }
 
-  /** A broker as of one registration. */
-  public record Incarnation(int id, long epoch) {}
+  /**
+   * A broker as of one registration.
+   *
+   * @param cause why it counts as gone; about this broker
+   */
+  public record Incarnation(long epoch, Cause cause) {
+    public int id() {
+      return cause.node();
+    }
+  }
 }

@@ -1,5 +1,7 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
@@ -33,17 +35,20 @@ public final class RebootstrappedBrokers {
    * @param givenUp brokers, and perhaps nodes that are no brokers
    */
   public static List<MetadataRecord> records(ClusterImage image, Set<Integer> givenUp) {
+    Cause cause = Cause.of(Cause.Type.REBOOTSTRAP);
     List<MetadataRecord> records = new ArrayList<>();
     for (BrokerImage broker : new TreeMap<>(image.brokers()).values()) {
       BrokerImage away =
           broker.as(
-              new MetadataRecord.BrokerChanged(broker.id(), broker.epoch(), true, false, false));
+              new MetadataRecord.BrokerChanged(
+                  broker.id(), broker.epoch(), true, false, false, cause));
       // The cluster does not wait for a directory that the image does not name.
       records.add(
           new MetadataRecord.BrokerRegistered(
-              givenUp.contains(broker.id()) ? away.in(List.of(), List.of()) : away));
+              givenUp.contains(broker.id()) ? away.in(List.of(), List.of()) : away, cause));
     }
-    records.addAll(new Elections(image.apply(records)).without(image.brokers().keySet()));
+    records.addAll(
+        new Elections(image.apply(records)).without(image.brokers().keySet(), Causes.of(cause)));
     return records;
   }
 
@@ -102,7 +107,8 @@ public final class RebootstrappedBrokers {
                 }
               });
       if (!compared.isEmpty()) {
-        records.add(new MetadataRecord.LeadersChanged(topic.id(), compared));
+        records.add(
+            new MetadataRecord.LeadersChanged(topic.id(), compared, Causes.of(Cause.Type.RESTORE)));
       }
     }
     return records;

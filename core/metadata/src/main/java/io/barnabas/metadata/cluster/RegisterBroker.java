@@ -1,5 +1,6 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -137,9 +138,10 @@ public record RegisterBroker(
             before != null && again && before.hangs(),
             before == null ? List.of() : those(before.cordoned()),
             before == null ? List.of() : those(before.full()));
+    Cause start = Cause.of(before == null ? Cause.Type.FIRST_START : restart(), id);
     List<MetadataRecord> records = new ArrayList<>();
     if (!broker.equals(before)) {
-      records.add(new MetadataRecord.BrokerRegistered(broker));
+      records.add(new MetadataRecord.BrokerRegistered(broker, start));
     }
     if (!alone) {
       records.addAll(ClusterDefaults.ofBrokers(image.apply(records)));
@@ -151,7 +153,7 @@ public record RegisterBroker(
           alone
               ? elections.leadingAnew(id)
               : elections.withDoubtsAbout(
-                  id,
+                  start,
                   directories,
                   directory -> isOld(directory) && !restored.contains(directory),
                   files != Files.AS_LEFT,
@@ -159,6 +161,14 @@ public record RegisterBroker(
       records.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(records)));
     }
     return new Decision<>(records, new Registered(broker.epoch()));
+  }
+
+  private Cause.Type restart() {
+    return switch (files) {
+      case AS_LEFT -> Cause.Type.RESTART;
+      case CRASHED -> Cause.Type.CRASH;
+      case OLD -> Cause.Type.OLD_FILES;
+    };
   }
 
   /**

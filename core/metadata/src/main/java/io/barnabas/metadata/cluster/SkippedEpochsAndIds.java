@@ -1,5 +1,7 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
@@ -32,7 +34,8 @@ public final class SkippedEpochsAndIds {
     for (TopicImage topic : image.topics().values()) {
       List<MetadataRecord.LeaderAndIsr> led = new ArrayList<>();
       topic.partitions().forEach((number, state) -> led.add(ledLater(number, state)));
-      records.add(new MetadataRecord.LeadersChanged(topic.id(), led));
+      records.add(
+          new MetadataRecord.LeadersChanged(topic.id(), led, Causes.of(Cause.Type.REBOOTSTRAP)));
     }
     return records;
   }

@@ -1,5 +1,7 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -37,7 +39,9 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
           "Broker ID %s is not currently registered".formatted(id));
     }
     records.add(new MetadataRecord.BrokerUnregistered(id, broker.epoch()));
-    records.addAll(new Elections(image.apply(records)).without(Set.of(id)));
+    records.addAll(
+        new Elections(image.apply(records))
+            .without(Set.of(id), Causes.of(Cause.Type.UNREGISTERED, id)));
     records.addAll(RebootstrappedBrokers.withoutHope(image, id, image.apply(records)));
     return new Decision<>(records, new Unregistered());
   }

@@ -1,5 +1,7 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -68,7 +70,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
       ClusterImage image, Elections elections, Change change, List<MetadataRecord> records) {
     TopicImage topic = image.topicById(change.topicId()).orElseThrow();
     PartitionChange partition =
-        new PartitionChange(elections, topic, change.partition())
+        new PartitionChange(elections, topic, change.partition(), causes(image, change))
             .inSync(change.isr().stream().map(Member::broker).toList())
             .asBarrier();
     partition.record().ifPresent(records::add);
@@ -76,6 +78,19 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
     return next.leader() == brokerId
         ? new Result(change.topicId(), change.partition(), Errors.NONE, Optional.of(next))
         : change.refused(Errors.NEW_LEADER_ELECTED);
+  }
+
+  private static Causes causes(ClusterImage image, Change change) {
+    List<Integer> before =
+        image.partition(change.topicId(), change.partition()).orElseThrow().isr();
+    List<Cause> causes = new ArrayList<>();
+    for (Member member : change.isr()) {
+      if (!before.contains(member.broker())) {
+        causes.add(Cause.of(Cause.Type.FOLLOWER_CAUGHT_UP, member.broker()));
+      }
+    }
+    causes.addAll(change.removals());
+    return new Causes(Cause.of(Cause.Type.LEADER_PROPOSAL), causes);
   }
 
   private Errors check(ClusterImage image, Elections elections, Change change) {
@@ -145,6 +160,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
    * @param isr the replicas in sync, the leader included
    * @param recovering whether the leader still recovers from an unclean election, which no leader
    *     here does
+   * @param removals why followers leave the ISR, as far as the leader says
    */
   public record Change(
       Uuid topicId,
@@ -152,9 +168,11 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<Change> change
       int leaderEpoch,
       int partitionEpoch,
       List<Member> isr,
-      boolean recovering) {
+      boolean recovering,
+      List<Cause> removals) {
     public Change {
       isr = List.copyOf(isr);
+      removals = List.copyOf(removals);
     }
 
     private Result refused(Errors error) {

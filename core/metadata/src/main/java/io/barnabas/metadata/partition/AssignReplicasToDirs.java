@@ -1,5 +1,7 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -60,8 +62,11 @@ public record AssignReplicasToDirs(int brokerId, long brokerEpoch, List<Assignme
   private Optional<MetadataRecord> carryOut(
       ClusterImage image, Elections elections, Assignment each) {
     TopicImage topic = image.topicById(each.topicId()).orElseThrow();
-    PartitionChange change = new PartitionChange(elections, topic, each.partition());
-    if (each.directory().equals(PartitionImage.LOST)) {
+    boolean isCorrupt = each.directory().equals(PartitionImage.LOST);
+    Causes trigger =
+        Causes.of(isCorrupt ? Cause.Type.REPLICA_CORRUPT : Cause.Type.REPLICA_RETURNED, brokerId);
+    PartitionChange change = new PartitionChange(elections, topic, each.partition(), trigger);
+    if (isCorrupt) {
       change.losing(brokerId);
     } else {
       change.inDirectory(brokerId, each.directory());

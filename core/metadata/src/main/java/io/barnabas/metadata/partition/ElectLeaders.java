@@ -1,5 +1,7 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -117,7 +119,12 @@ public record ElectLeaders(
   }
 
   private PartitionChange change(Elections elections, TopicImage topic, int number) {
-    PartitionChange change = new PartitionChange(elections, topic, number);
+    Causes trigger =
+        Causes.of(
+            type == ElectionType.PREFERRED
+                ? Cause.Type.PREFERRED_REQUESTED
+                : Cause.Type.UNCLEAN_REQUESTED);
+    PartitionChange change = new PartitionChange(elections, topic, number, trigger);
     if (type == ElectionType.PREFERRED) {
       return change.electing(PartitionChange.Election.PREFERRED);
     }

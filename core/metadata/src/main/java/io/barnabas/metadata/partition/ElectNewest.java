@@ -1,5 +1,7 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -53,7 +55,10 @@ public record ElectNewest(Set<Integer> restored, List<Newest> partitions)
       ClusterImage image, Elections elections, Newest newest, List<MetadataRecord> records) {
     PartitionChange change =
         new PartitionChange(
-                elections, image.topicById(newest.topicId()).orElseThrow(), newest.partition())
+                elections,
+                image.topicById(newest.topicId()).orElseThrow(),
+                newest.partition(),
+                Causes.of(Cause.Type.RESTORE))
             .continuingFrom(newest.broker(), newest.leaderEpoch());
     if (change.next().leader() == newest.broker()) {
       change.record().ifPresent(records::add);

@@ -1,5 +1,7 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
@@ -51,6 +53,10 @@ public final class Elections {
     return new Rules(
         Integer.parseInt(TopicSettings.valueOf(MIN_INSYNC_REPLICAS, own, cluster).trim()),
         Boolean.parseBoolean(TopicSettings.valueOf(UNCLEAN, own, cluster).trim()));
+  }
+
+  Optional<BrokerImage> broker(int id) {
+    return image.broker(id);
   }
 
   /** Whether a broker could lead, as far as the broker itself goes: alive, not about to stop. */
@@ -109,12 +115,12 @@ public final class Elections {
    * The changes when these brokers are no longer active: they leave the in-sync replicas, and other
    * brokers lead.
    */
-  public List<MetadataRecord> without(Set<Integer> brokers) {
+  public List<MetadataRecord> without(Set<Integer> brokers, Causes trigger) {
     List<MetadataRecord> records = new ArrayList<>();
     forEach(
         (topic, number, partition) -> {
           if (brokers.contains(partition.leader()) || containsAny(partition.isr(), brokers)) {
-            new PartitionChange(this, topic, number).record().ifPresent(records::add);
+            new PartitionChange(this, topic, number, trigger).record().ifPresent(records::add);
           }
         });
     return inShort(records);
@@ -128,17 +134,20 @@ public final class Elections {
    * even if no other replica is in sync. After a crash such a last replica does lead: it can lack
    * only records that its topic acknowledges before they are fsynced.
    *
+   * @param start how the broker has started
    * @param directories the directories that it still has; empty if that is not known
    * @param isOld whether the files in a directory are older than the broker's last run
    * @param crashed whether the files may lack data that was only in memory
    * @param unforced the topics that may have acknowledged such data; empty if any topic may have
    */
   public List<MetadataRecord> withDoubtsAbout(
-      int broker,
+      Cause start,
       List<Uuid> directories,
       Predicate<Uuid> isOld,
       boolean crashed,
       Optional<Set<Uuid>> unforced) {
+    int broker = start.node();
+    Causes trigger = Causes.of(start);
     List<MetadataRecord> records = new ArrayList<>();
     forEach(
         (topic, number, partition) -> {
@@ -147,7 +156,7 @@ public final class Elections {
               && partition.leader() != broker) {
             return;
           }
-          PartitionChange change = new PartitionChange(this, topic, number);
+          PartitionChange change = new PartitionChange(this, topic, number, trigger);
           boolean torn =
               crashed && unforced.map(topics -> topics.contains(topic.id())).orElse(true);
           boolean gone = isGone(partition.directoryOf(broker), directories);
@@ -177,12 +186,12 @@ public final class Elections {
    * The changes when a broker, or some of its directories, came or went. Partitions without a
    * leader get one. Partitions that the broker can no longer lead get another leader.
    */
-  public List<MetadataRecord> after(int broker) {
+  public List<MetadataRecord> after(int broker, Causes trigger) {
     List<MetadataRecord> records = new ArrayList<>();
     forEach(
         (topic, number, partition) -> {
           if (partition.leader() == PartitionImage.NO_LEADER || partition.isr().contains(broker)) {
-            new PartitionChange(this, topic, number).record().ifPresent(records::add);
+            new PartitionChange(this, topic, number, trigger).record().ifPresent(records::add);
           }
         });
     return inShort(records);
@@ -190,11 +199,12 @@ public final class Elections {
 
   /** New leader epochs for all that a broker leads, or can lead now. */
   public List<MetadataRecord> leadingAnew(int broker) {
+    Causes trigger = Causes.of(Cause.Type.REPLICA_RETURNED, broker);
     List<MetadataRecord> records = new ArrayList<>();
     forEach(
         (topic, number, partition) -> {
           if (partition.leader() == broker || partition.leader() == PartitionImage.NO_LEADER) {
-            PartitionChange change = new PartitionChange(this, topic, number);
+            PartitionChange change = new PartitionChange(this, topic, number, trigger);
             if (partition.leader() == broker) {
               change.leadingAnew();
             }
@@ -215,13 +225,14 @@ public final class Elections {
       return List.of();
     }
     Elections elections = new Elections(before.apply(settings));
+    Causes trigger = Causes.of(Cause.Type.CONFIG_CHANGED);
     List<MetadataRecord> records = new ArrayList<>();
     elections.forEach(
         (topic, number, partition) -> {
           if (partition.leader() == PartitionImage.NO_LEADER
               || !partition.elr().isEmpty()
               || partition.isReassigning()) {
-            new PartitionChange(elections, topic, number).record().ifPresent(records::add);
+            new PartitionChange(elections, topic, number, trigger).record().ifPresent(records::add);
           }
         });
     return elections.inShort(records);
@@ -234,16 +245,17 @@ public final class Elections {
 
   /**
    * The same changes in fewer bytes: one metadata record for all partitions of a topic in which
-   * only the leadership changes.
+   * only the leadership changes, for the same causes.
    */
   List<MetadataRecord> inShort(List<MetadataRecord> records) {
     List<MetadataRecord> all = new ArrayList<>();
-    Map<Uuid, List<MetadataRecord.LeaderAndIsr>> led = new LinkedHashMap<>();
+    record Group(Uuid topicId, Causes causes) {}
+    Map<Group, List<MetadataRecord.LeaderAndIsr>> led = new LinkedHashMap<>();
     for (MetadataRecord record : records) {
       if (record instanceof MetadataRecord.PartitionChanged changed
           && isLedOtherwiseOnly(changed)) {
         PartitionImage after = changed.state();
-        led.computeIfAbsent(changed.topicId(), id -> new ArrayList<>())
+        led.computeIfAbsent(new Group(changed.topicId(), changed.causes()), _ -> new ArrayList<>())
             .add(
                 new MetadataRecord.LeaderAndIsr(
                     changed.partition(),
@@ -258,7 +270,9 @@ public final class Elections {
       }
     }
     led.forEach(
-        (topic, partitions) -> all.add(new MetadataRecord.LeadersChanged(topic, partitions)));
+        (group, partitions) ->
+            all.add(
+                new MetadataRecord.LeadersChanged(group.topicId(), partitions, group.causes())));
     return all;
   }
 

@@ -1,5 +1,6 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.Uuid;
  * rules hold for every change.
  *
  * <ul>
+ *   <li>A change is recorded with its causes.
  *   <li>The leader is in the in-sync replicas and online, or there is none. A leader goes on
  *       leading while that is so. Otherwise the first assigned replica leads that is in sync and
  *       online. Next comes a replica in sync whose broker is about to stop or has a hung disk. Next
@@ -70,6 +72,7 @@ public final class PartitionChange {
   private final TopicImage topic;
   private final int number;
   private final PartitionImage before;
+  private final Causes trigger;
   private final Set<Integer> doubtful = new HashSet<>();
   private final Set<Integer> distrusted = new HashSet<>();
   private final Map<Integer, Uuid> moved = new HashMap<>();
@@ -80,14 +83,16 @@ public final class PartitionChange {
   private Election election = Election.ANY;
   private boolean leadingAnew;
   private boolean barrier;
+  private boolean completed;
   private int lastLeaderEpoch;
 
   /**
    * A change of an existing partition.
    *
+   * @param trigger what makes the controller change it
    * @throws IllegalArgumentException if there is none of this number
    */
-  public PartitionChange(Elections elections, TopicImage topic, int number) {
+  public PartitionChange(Elections elections, TopicImage topic, int number, Causes trigger) {
     PartitionImage found = topic.partitions().get(number);
     if (found == null) {
       throw new IllegalArgumentException(
@@ -96,6 +101,7 @@ public final class PartitionChange {
     this.elections = elections;
     this.topic = topic;
     this.number = number;
+    this.trigger = trigger;
     before = found;
     replicas = before.replicas();
     adding = before.addingReplicas();
@@ -194,9 +200,7 @@ public final class PartitionChange {
   /** The change as a metadata record; empty if all stays as it is. */
   public Optional<MetadataRecord> record() {
     PartitionImage next = next();
-    return next.equals(before)
-        ? Optional.empty()
-        : Optional.of(new MetadataRecord.PartitionChanged(topic.id(), number, next));
+    return next.equals(before) ? Optional.empty() : Optional.of(record(next));
   }
 
   /** Like {@link #record}, but only if the partition gets a new leader. */
@@ -204,7 +208,12 @@ public final class PartitionChange {
     PartitionImage next = next();
     return next.leader() == before.leader() || next.leader() == PartitionImage.NO_LEADER
         ? Optional.empty()
-        : Optional.of(new MetadataRecord.PartitionChanged(topic.id(), number, next));
+        : Optional.of(record(next));
+  }
+
+  private MetadataRecord record(PartitionImage next) {
+    Causes causes = new ChangeCauses(elections, trigger, before, next).find(completed);
+    return new MetadataRecord.PartitionChanged(topic.id(), number, next, causes);
   }
 
   /** The next state; the same as before if nothing changes. */
@@ -335,6 +344,7 @@ public final class PartitionChange {
       isr = inSync;
       adding = List.of();
       removing = List.of();
+      completed = true;
     }
   }
 

@@ -1,5 +1,7 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -38,7 +40,7 @@ public record RestorePreferredLeaders(int most)
         if (canBeRestored(elections, topic, number)) {
           possible++;
           if (records.size() < most) {
-            new PartitionChange(elections, topic, number)
+            new PartitionChange(elections, topic, number, Causes.of(Cause.Type.PREFERRED_AUTOMATIC))
                 .electing(PartitionChange.Election.PREFERRED)
                 .electedRecord()
                 .ifPresent(records::add);

@@ -1,5 +1,7 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
@@ -31,7 +33,8 @@ public final class RestoredMetadata {
                 }
               });
       if (!waiting.isEmpty()) {
-        records.add(new MetadataRecord.LeadersChanged(topic.id(), waiting));
+        records.add(
+            new MetadataRecord.LeadersChanged(topic.id(), waiting, Causes.of(Cause.Type.RESTORE)));
       }
     }
     return records;

@@ -22,9 +22,9 @@ public final class UncleanElections {
     for (MetadataRecord record : records) {
       unclean +=
           switch (record) {
-            case MetadataRecord.PartitionChanged(var topic, var number, var next) ->
+            case MetadataRecord.PartitionChanged(var topic, var number, var next, _) ->
                 count(before, topic, Stream.of(new Elected(number, next.leader())));
-            case MetadataRecord.LeadersChanged(var topic, var partitions) ->
+            case MetadataRecord.LeadersChanged(var topic, var partitions, _) ->
                 count(
                     before,
                     topic,

@@ -1,5 +1,7 @@
 package io.barnabas.metadata.topic;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ErrorMessages;
@@ -79,7 +81,12 @@ final class ReassignmentAlteration {
       throw new UnknownTopicOrPartitionException(
           "Unable to find partition %s:%s.".formatted(name.topic(), name.partition()));
     }
-    PartitionChange change = new PartitionChange(elections, topic, name.partition());
+    Causes trigger =
+        Causes.of(
+            target.replicas().isPresent()
+                ? Cause.Type.REASSIGNMENT_STARTED
+                : Cause.Type.REASSIGNMENT_CANCELLED);
+    PartitionChange change = new PartitionChange(elections, topic, name.partition(), trigger);
     return target
         .replicas()
         .map(wanted -> move(change, partition, wanted))

@@ -2,6 +2,7 @@ package io.barnabas.metadata.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
@@ -53,7 +54,8 @@ class RebootstrappedBrokersTest {
                 known.leader(),
                 known.leaderEpoch(),
                 known.partitionEpoch() + 1,
-                false)));
+                false),
+            Causes.UNRECORDED));
     ClusterImage there = image.apply(directories);
     return there.apply(RebootstrappedBrokers.records(there, Set.of(2, 3)));
   }

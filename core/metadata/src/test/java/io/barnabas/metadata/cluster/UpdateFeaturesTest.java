@@ -7,6 +7,7 @@ import static org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType.UNSAFE_DO
 import static org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType.UPGRADE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.Features;
@@ -31,6 +32,9 @@ class UpdateFeaturesTest {
   private static final int SELF = 1;
 
   private final ClusterImage founded = founded(ofBrokers(1));
+
+  private final ClusterImage atLevelOne =
+      founded.apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1)));
 
   private static ClusterImage founded(ClusterImage image) {
     return image.apply(Features.founding(image));
@@ -62,7 +66,7 @@ class UpdateFeaturesTest {
                 "transaction.version",
                 (short) 2,
                 Features.RELEASE,
-                (short) 1));
+                (short) 2));
     assertThat(Features.founding(founded)).isEmpty();
   }
 
@@ -155,7 +159,7 @@ class UpdateFeaturesTest {
 
   @Test
   void theReleaseIsLeftAsLongAsItsMetadataCanBeRead() {
-    ClusterImage upgraded = founded;
+    ClusterImage upgraded = atLevelOne;
     Update down = update(Features.RELEASE, 0, SAFE_DOWNGRADE);
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
     ClusterImage newer =
@@ -178,7 +182,7 @@ class UpdateFeaturesTest {
     String feature = Features.TRANSACTION_VERSION;
     Update up = update(Features.RELEASE, 1, UPGRADE);
     Update down = update(Features.RELEASE, 0, SAFE_DOWNGRADE);
-    ClusterImage back = founded.apply(decide(founded, down).records());
+    ClusterImage back = atLevelOne.apply(decide(atLevelOne, down).records());
     assertThat(back.features()).doesNotContainKeys(feature, Features.STREAMS_VERSION);
     assertThat(decide(back, update(feature, 2, UPGRADE)).answer().message().orElseThrow())
         .contains("Raise barnabas.version to 1 before transaction.version");
@@ -191,10 +195,20 @@ class UpdateFeaturesTest {
   }
 
   @Test
+  void theLevelOfTheHistoryIsFinal() {
+    assertThat(decide(atLevelOne, update(Features.RELEASE, 2, UPGRADE)).records())
+        .containsExactly(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 2));
+    assertThat(decide(founded, update(Features.RELEASE, 1, SAFE_DOWNGRADE)).answer().message())
+        .get()
+        .asString()
+        .contains("may have records that nodes of level 1 cannot read");
+  }
+
+  @Test
   void theReleaseIsNotLeftAfterTransactions() {
     Update down = update(Features.RELEASE, 0, SAFE_DOWNGRADE);
     ClusterImage unfit =
-        founded.apply(
+        atLevelOne.apply(
             List.of(new MetadataRecord.TopicCreated(TransactionTopic.NAME, new Uuid(1, 2))));
     assertThat(TransactionTopic.isInTheWay(unfit)).isTrue();
     assertThat(decide(unfit, down).answer().error()).isEqualTo(Errors.NONE);
@@ -241,7 +255,9 @@ class UpdateFeaturesTest {
     ClusterImage three = ofBrokers(3).apply(List.of(oldController(3), oldController(4)));
     ClusterImage fenced =
         three.apply(
-            List.of(new MetadataRecord.BrokerChanged(3, epoch(three, 3), true, false, false)));
+            List.of(
+                new MetadataRecord.BrokerChanged(
+                    3, epoch(three, 3), true, false, false, Cause.UNRECORDED)));
     assertThat(decide(fenced, up).answer().message().orElseThrow()).contains("Controller 3");
     ClusterImage without = fenced.apply(new UnregisterBroker(3).decide(fenced, 0).records());
     assertThat(decide(without, up).answer().message().orElseThrow()).contains("Controller 4");

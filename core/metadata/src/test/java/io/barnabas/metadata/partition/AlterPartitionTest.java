@@ -100,7 +100,9 @@ class AlterPartitionTest {
         .extracting(Result::error)
         .containsExactly(Errors.NONE);
     assertThat(
-            decide(image, new Change(Partitions.TOPIC, 0, 5, 7, change(5, 7, "1").isr(), true))
+            decide(
+                    image,
+                    new Change(Partitions.TOPIC, 0, 5, 7, change(5, 7, "1").isr(), true, List.of()))
                 .answer())
         .extracting(Result::error)
         .containsExactly(Errors.INVALID_REQUEST);
@@ -113,8 +115,8 @@ class AlterPartitionTest {
     Decision<List<Result>> decision =
         decide(
             image,
-            new Change(new Uuid(8, 8), 0, 5, 7, good.isr(), false),
-            new Change(Partitions.TOPIC, 1, 5, 7, good.isr(), false),
+            new Change(new Uuid(8, 8), 0, 5, 7, good.isr(), false, List.of()),
+            new Change(Partitions.TOPIC, 1, 5, 7, good.isr(), false, List.of()),
             good,
             change(5, 7, "13"));
     assertThat(decision.answer())
@@ -144,7 +146,13 @@ class AlterPartitionTest {
 
   private static Change member(long epoch) {
     return new Change(
-        Partitions.TOPIC, 0, 5, 7, List.of(new Member(1, 1), new Member(2, epoch)), false);
+        Partitions.TOPIC,
+        0,
+        5,
+        7,
+        List.of(new Member(1, 1), new Member(2, epoch)),
+        false,
+        List.of());
   }
 
   private static Change change(int leaderEpoch, int partitionEpoch, String isr) {
@@ -156,7 +164,8 @@ class AlterPartitionTest {
         Partitions.digits(isr).stream()
             .map(broker -> new Member(broker, AlterPartition.UNKNOWN_EPOCH))
             .toList(),
-        false);
+        false,
+        List.of());
   }
 
   private static Decision<List<Result>> decide(ClusterImage image, Change... changes) {

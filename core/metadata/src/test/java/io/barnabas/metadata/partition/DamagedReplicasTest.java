@@ -2,6 +2,7 @@ package io.barnabas.metadata.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.Partitions;
@@ -109,7 +110,8 @@ class DamagedReplicasTest {
             partition.leaderEpoch(),
             partition.partitionEpoch(),
             List.of(new Member(1, 1), new Member(3, 1), new Member(2, 1)),
-            false);
+            false,
+            List.of());
     return new AlterPartition(1, 1, List.of(change)).decide(image, 0).answer().getFirst().error();
   }
 
@@ -130,7 +132,10 @@ class DamagedReplicasTest {
     assertThat(Partitions.show(elected)).isEqualTo("12 isr 2 led by 2");
     ClusterImage good = say(elected, 1, HERE);
     ClusterImage alone =
-        good.apply(new FenceBrokers(List.of(new Incarnation(2, 1))).decide(good, 0).records());
+        good.apply(
+            new FenceBrokers(List.of(new Incarnation(1, Cause.of(Cause.Type.CONNECTION_LOST, 2))))
+                .decide(good, 0)
+                .records());
     assertThat(Partitions.show(alone)).isEqualTo("12 isr 2 led by -");
   }
 

@@ -2,6 +2,7 @@ package io.barnabas.metadata.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.MetadataRecord;
@@ -94,7 +95,10 @@ class ElectLeadersTest {
         new ElectLeaders.Comparison(compared, Map.of(WORDS, newest));
     return new ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), Optional.of(comparison))
         .decide(
-            compared.apply(List.of(new MetadataRecord.PartitionChanged(Partitions.TOPIC, 0, now))),
+            compared.apply(
+                List.of(
+                    new MetadataRecord.PartitionChanged(
+                        Partitions.TOPIC, 0, now, Causes.UNRECORDED))),
             0);
   }
 

@@ -2,6 +2,8 @@ package io.barnabas.metadata.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Clusters;
 import io.barnabas.metadata.Decision;
@@ -228,7 +230,8 @@ class ElectionsTest {
             5,
             7,
             List.of(new AlterPartition.Member(1, 1), new AlterPartition.Member(3, 1)),
-            false);
+            false,
+            List.of());
     ClusterImage after =
         image.apply(new AlterPartition(1, 1, List.of(grown)).decide(image, 0).records());
     assertThat(Partitions.show(after)).isEqualTo("123 isr 3 led by 3");
@@ -247,7 +250,11 @@ class ElectionsTest {
   void anEarlierIncarnationCannotBeFenced() {
     ClusterImage image = Partitions.cluster("aaaa", "12 isr 12 led by 1", Map.of());
     Decision<List<Integer>> decision =
-        new FenceBrokers(List.of(new Incarnation(1, 0), new Incarnation(9, 1))).decide(image, 0);
+        new FenceBrokers(
+                List.of(
+                    new Incarnation(0, Cause.of(Cause.Type.CONNECTION_LOST, 1)),
+                    new Incarnation(1, Cause.of(Cause.Type.CONNECTION_LOST, 9))))
+            .decide(image, 0);
     assertThat(decision).isEqualTo(new Decision<>(List.of(), List.of()));
   }
 
@@ -270,7 +277,10 @@ class ElectionsTest {
             8,
             false);
     ClusterImage before =
-        image.apply(List.of(new MetadataRecord.PartitionChanged(Partitions.TOPIC, 0, placed)));
+        image.apply(
+            List.of(
+                new MetadataRecord.PartitionChanged(
+                    Partitions.TOPIC, 0, placed, Causes.UNRECORDED)));
     assertThat(Partitions.show(heartbeat(before, 1, false, false).image()))
         .isEqualTo("12 isr 1 led by 1");
     ClusterImage replaced = withDirectory(before, new Uuid(6, 6));
@@ -299,12 +309,20 @@ class ElectionsTest {
             8,
             false);
     ClusterImage before =
-        image.apply(List.of(new MetadataRecord.PartitionChanged(Partitions.TOPIC, 0, placed)));
+        image.apply(
+            List.of(
+                new MetadataRecord.PartitionChanged(
+                    Partitions.TOPIC, 0, placed, Causes.UNRECORDED)));
     ClusterImage replaced = withDirectory(before, second);
     ClusterImage registered =
         replaced.apply(
             new Elections(replaced)
-                .withDoubtsAbout(1, List.of(second), directory -> true, true, Optional.empty()));
+                .withDoubtsAbout(
+                    Cause.of(Cause.Type.OLD_FILES, 1),
+                    List.of(second),
+                    directory -> true,
+                    true,
+                    Optional.empty()));
     assertThat(Partitions.of(registered).directoryOf(1)).isEqualTo(first);
     var said =
         new AssignReplicasToDirs(1, 1, List.of(new Assignment(Partitions.TOPIC, 0, second)))
@@ -338,7 +356,12 @@ class ElectionsTest {
   private static ClusterImage crashed(ClusterImage image, int broker) {
     return image.apply(
         new Elections(image)
-            .withDoubtsAbout(broker, List.of(), directory -> false, true, Optional.empty()));
+            .withDoubtsAbout(
+                Cause.of(Cause.Type.CRASH, broker),
+                List.of(),
+                directory -> false,
+                true,
+                Optional.empty()));
   }
 
   private static ClusterImage withDirectory(ClusterImage image, Uuid directory) {
@@ -360,7 +383,9 @@ class ElectionsTest {
 
   private static ClusterImage fence(ClusterImage image, String brokers) {
     List<Incarnation> all =
-        Partitions.digits(brokers).stream().map(id -> new Incarnation(id, 1)).toList();
+        Partitions.digits(brokers).stream()
+            .map(id -> new Incarnation(1, Cause.of(Cause.Type.CONNECTION_LOST, id)))
+            .toList();
     Decision<List<Integer>> decision = new FenceBrokers(all).decide(image, 0);
     return decision.records().isEmpty() ? image : image.apply(decision.records());
   }

@@ -145,7 +145,8 @@ class FullDirectoriesTest {
             before.leaderEpoch(),
             before.partitionEpoch(),
             List.of(new Member(1, 1), new Member(3, 1)),
-            false);
+            false,
+            List.of());
     var decision = new AlterPartition(1, 1, List.of(change)).decide(image, 0);
     assertThat(decision.answer())
         .extracting(AlterPartition.Result::error)

@@ -2,6 +2,7 @@ package io.barnabas.metadata.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Partitions;
 import io.barnabas.metadata.cluster.UnregisterBroker;
@@ -33,7 +34,8 @@ class RestoredMetadataTest {
   @Test
   void itStaysSoWhenBrokersRegisterOrAreGivenUp() {
     ClusterImage image = restored("123 isr 23 led by 2");
-    ClusterImage fenced = image.apply(new Elections(image).without(Set.of(1, 2, 3)));
+    ClusterImage fenced =
+        image.apply(new Elections(image).without(Set.of(1, 2, 3), Causes.UNRECORDED));
     ClusterImage without = fenced.apply(new UnregisterBroker(3).decide(fenced, 0).records());
     assertThat(RestoredMetadata.isWaiting(Partitions.of(without))).isTrue();
   }
@@ -43,7 +45,8 @@ class RestoredMetadataTest {
     Map<String, String> unclean = Map.of("unclean.leader.election.enable", "true");
     ClusterImage image = Partitions.cluster("aaaa", "123 isr 23 led by 2", unclean);
     ClusterImage restored = image.apply(RestoredMetadata.records(image));
-    ClusterImage later = restored.apply(new Elections(restored).without(Set.of(3)));
+    ClusterImage later =
+        restored.apply(new Elections(restored).without(Set.of(3), Causes.UNRECORDED));
     assertThat(RestoredMetadata.isWaiting(Partitions.of(later))).isTrue();
   }
 

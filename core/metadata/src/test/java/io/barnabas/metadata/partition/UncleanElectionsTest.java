@@ -2,6 +2,7 @@ package io.barnabas.metadata.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
@@ -37,13 +38,14 @@ class UncleanElectionsTest {
                     new MetadataRecord.TopicCreated("t", TOPIC),
                     new MetadataRecord.PartitionAdded(TOPIC, 0, before)));
     PartitionImage after = new PartitionImage(before.replicas(), List.of(leader), leader, 6, 6);
-    MetadataRecord whole = new MetadataRecord.PartitionChanged(TOPIC, 0, after);
+    MetadataRecord whole = new MetadataRecord.PartitionChanged(TOPIC, 0, after, Causes.UNRECORDED);
     MetadataRecord leaderOnly =
         new MetadataRecord.LeadersChanged(
             TOPIC,
             List.of(
                 new MetadataRecord.LeaderAndIsr(
-                    0, leader, List.of(leader), List.of(), 6, 6, false)));
+                    0, leader, List.of(leader), List.of(), 6, 6, false)),
+            Causes.UNRECORDED);
     assertThat(UncleanElections.among(List.of(whole), image)).isEqualTo(unclean);
     assertThat(UncleanElections.among(List.of(leaderOnly), image)).isEqualTo(unclean);
   }

@@ -33,7 +33,9 @@ class DelegationTokenCommandsTest {
   private static final String ID = "one";
 
   private final ClusterImage old = Clusters.ofBrokers(1);
-  private final ClusterImage founded = old.apply(Features.founding(old));
+  private final ClusterImage founded =
+      old.apply(Features.founding(old))
+          .apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1)));
 
   /** Has a token from the time 1,000 that ends at 1,100, and at 1,500 at the latest. */
   private final ClusterImage image = after(founded, create(ID, 100, 500), 1_000);

@@ -2,6 +2,7 @@ package io.barnabas.metadata.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Clusters;
 import io.barnabas.metadata.Decision;
@@ -78,7 +79,7 @@ class AlterPartitionReassignmentsTest {
   /** As the leader reports, when followers have caught up or fallen behind. */
   private void inSync(Integer... brokers) {
     TopicImage topic = image.topicByName("t").orElseThrow();
-    new PartitionChange(new Elections(image), topic, 0)
+    new PartitionChange(new Elections(image), topic, 0, Causes.UNRECORDED)
         .inSync(List.of(brokers))
         .record()
         .ifPresent(fact -> apply(List.of(fact)));

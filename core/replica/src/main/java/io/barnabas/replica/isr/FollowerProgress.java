@@ -1,5 +1,6 @@
 package io.barnabas.replica.isr;
 
+import io.barnabas.metadata.Cause;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -123,5 +124,28 @@ final class FollowerProgress {
   /** Whether the follower had all of the leader's records at some time within the allowed lag. */
   boolean isCaughtUp(long leaderEnd, long nowNanos, long lagNanos) {
     return bounds.end() == leaderEnd || nowNanos - caughtUpNanos <= lagNanos;
+  }
+
+  /**
+   * Why the follower is not caught up. A follower that runs fetches many times within the allowed
+   * lag, so half of it without a fetch is silence.
+   */
+  Cause whyBehind(int broker, long leaderEnd, long nowNanos, long lagNanos) {
+    if (nowNanos - lastFetchNanos > lagNanos / 2 || flushedEnd() == UNKNOWN) {
+      return cause(Cause.Type.FOLLOWER_SILENT, broker, nowNanos - lastFetchNanos, leaderEnd);
+    }
+    return refuses(nowNanos)
+        ? whyStuck(broker, nowNanos)
+        : cause(Cause.Type.FOLLOWER_SLOW, broker, nowNanos - caughtUpNanos, leaderEnd);
+  }
+
+  /** The cause for a follower that {@link #refuses} records. */
+  Cause whyStuck(int broker, long nowNanos) {
+    return cause(Cause.Type.FOLLOWER_STUCK, broker, nowNanos - stuckSinceNanos, leaderEndThen);
+  }
+
+  private Cause cause(Cause.Type type, int broker, long nanos, long leaderEnd) {
+    long lagOffsets = flushedEnd() == UNKNOWN ? 0 : leaderEnd - flushedEnd();
+    return Cause.of(type, broker, TimeUnit.NANOSECONDS.toMillis(nanos), lagOffsets);
   }
 }

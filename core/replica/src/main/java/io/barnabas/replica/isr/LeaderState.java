@@ -1,5 +1,6 @@
 package io.barnabas.replica.isr;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrMember;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -197,7 +197,7 @@ public final class LeaderState {
     }
     List<Integer> isr = new ArrayList<>(role.isr());
     isr.add(replica);
-    return Optional.of(propose(isr, epochs));
+    return Optional.of(propose(isr, List.of(), epochs));
   }
 
   /**
@@ -236,7 +236,8 @@ public final class LeaderState {
             .noneMatch(r -> endOf(r, -1) > follower.flushedEnd())) {
       return Optional.empty();
     }
-    return Optional.of(propose(role.isr().stream().filter(r -> r != replica).toList(), epochs));
+    List<Integer> isr = role.isr().stream().filter(r -> r != replica).toList();
+    return Optional.of(propose(isr, List.of(follower.whyStuck(replica, nowNanos)), epochs));
   }
 
   /** Whether a broker may be in sync. */
@@ -257,7 +258,7 @@ public final class LeaderState {
    */
   public Optional<IsrProposal> barrier(long nowNanos, IntToLongFunction epochs) {
     return isInDoubt() && mayPropose(nowNanos)
-        ? Optional.of(propose(role.isr(), epochs))
+        ? Optional.of(propose(role.isr(), List.of(), epochs))
         : Optional.empty();
   }
 
@@ -270,22 +271,26 @@ public final class LeaderState {
     if (!mayPropose(nowNanos)) {
       return Optional.empty();
     }
-    IntPredicate lags =
-        replica -> {
-          FollowerProgress follower = followers.get(replica);
-          return follower != null && !follower.isCaughtUp(logEnd, nowNanos, lagNanos);
-        };
-    List<Integer> isr = role.isr().stream().filter(r -> !lags.test(r)).toList();
-    return isr.size() < role.isr().size()
-        ? Optional.of(propose(isr, epochs))
-        : barrier(nowNanos, epochs);
+    List<Integer> isr = new ArrayList<>();
+    List<Cause> removals = new ArrayList<>();
+    for (int replica : role.isr()) {
+      FollowerProgress follower = followers.get(replica);
+      if (follower == null || follower.isCaughtUp(logEnd, nowNanos, lagNanos)) {
+        isr.add(replica);
+      } else {
+        removals.add(follower.whyBehind(replica, logEnd, nowNanos, lagNanos));
+      }
+    }
+    return removals.isEmpty()
+        ? barrier(nowNanos, epochs)
+        : Optional.of(propose(isr, removals, epochs));
   }
 
   private boolean mayPropose(long nowNanos) {
     return proposed == null && nowNanos - notBeforeNanos >= 0;
   }
 
-  private IsrProposal propose(List<Integer> isr, IntToLongFunction epochs) {
+  private IsrProposal propose(List<Integer> isr, List<Cause> removals, IntToLongFunction epochs) {
     List<IsrMember> members = new ArrayList<>(isr.size());
     for (int replica : isr) {
       FollowerProgress follower = followers.get(replica);
@@ -296,7 +301,12 @@ public final class LeaderState {
       }
     }
     IsrProposal proposal =
-        new IsrProposal(id, role.leaderEpoch(), role.partitionEpoch(), List.copyOf(members));
+        new IsrProposal(
+            id,
+            role.leaderEpoch(),
+            role.partitionEpoch(),
+            List.copyOf(members),
+            List.copyOf(removals));
     proposed = proposal;
     return proposal;
   }

@@ -1,5 +1,6 @@
 package io.barnabas.replica.link;
 
+import io.barnabas.metadata.Cause;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
@@ -20,9 +21,14 @@ public interface IsrProposals {
    * The in-sync replicas that a leader proposes for one partition.
    *
    * @param partitionEpoch the version of the partition's state that the proposal changes
+   * @param removals why followers leave the ISR
    */
   record IsrProposal(
-      TopicIdPartition id, int leaderEpoch, int partitionEpoch, List<IsrMember> isr) {
+      TopicIdPartition id,
+      int leaderEpoch,
+      int partitionEpoch,
+      List<IsrMember> isr,
+      List<Cause> removals) {
     public List<Integer> brokers() {
       return isr.stream().map(IsrMember::broker).toList();
     }

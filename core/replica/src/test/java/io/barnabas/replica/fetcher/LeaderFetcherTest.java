@@ -6,6 +6,7 @@ import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
@@ -327,8 +328,9 @@ public class LeaderFetcherTest {
           ClusterImage next =
               image.apply(
                   List.of(
-                      new MetadataRecord.PartitionChanged(TOPIC, 4, ledBy(1, 1)),
-                      new MetadataRecord.PartitionChanged(TOPIC, 5, ledBy(2, 1))));
+                      new MetadataRecord.PartitionChanged(TOPIC, 4, ledBy(1, 1), Causes.UNRECORDED),
+                      new MetadataRecord.PartitionChanged(
+                          TOPIC, 5, ledBy(2, 1), Causes.UNRECORDED)));
           replicas.reconcile(next).join();
           FetchOrder order = afterAnswer();
           assertThat(order.unwanted()).containsExactly(id(4));
@@ -340,7 +342,9 @@ public class LeaderFetcherTest {
     return image.apply(
         partitions.stream()
             .<MetadataRecord>map(
-                each -> new MetadataRecord.PartitionChanged(TOPIC, each, ledBy(2, 1)))
+                each ->
+                    new MetadataRecord.PartitionChanged(
+                        TOPIC, each, ledBy(2, 1), Causes.UNRECORDED))
             .toList());
   }
 

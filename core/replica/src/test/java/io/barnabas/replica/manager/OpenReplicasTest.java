@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
 import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.replica.Replica;
@@ -75,7 +76,9 @@ class OpenReplicasTest {
             ClusterImage both =
                 Samples.topic(first, "u", SECOND, 1)
                     .apply(
-                        List.of(new MetadataRecord.PartitionChanged(FIRST, 0, Samples.led(1, 5))));
+                        List.of(
+                            new MetadataRecord.PartitionChanged(
+                                FIRST, 0, Samples.led(1, 5), Causes.UNRECORDED)));
             assertThatThrownBy(replicas.reconcile(both)::join).hasMessageContaining("a defect");
             sleepSeconds(20);
             assertThat(failed).hasSize(2);
@@ -110,9 +113,10 @@ class OpenReplicasTest {
                       topic(2)
                           .apply(
                               List.of(
-                                  new MetadataRecord.PartitionChanged(FIRST, 0, Samples.led(1, 7)),
                                   new MetadataRecord.PartitionChanged(
-                                      FIRST, 1, Samples.led(1, 7)))));
+                                      FIRST, 0, Samples.led(1, 7), Causes.UNRECORDED),
+                                  new MetadataRecord.PartitionChanged(
+                                      FIRST, 1, Samples.led(1, 7), Causes.UNRECORDED))));
               sleepSeconds(5);
               assertThat(free.leaderEpoch()).isEqualTo(7);
               assertThat(told).isNotDone();

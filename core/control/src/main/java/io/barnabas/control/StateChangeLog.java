@@ -1,0 +1,152 @@
+package io.barnabas.control;
+
+import io.barnabas.metadata.history.ClusterEvent;
+import io.barnabas.metadata.history.EventText;
+import io.barnabas.world.Monitor;
+import io.barnabas.world.Threads;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs events, as Kafka's state-change.log does. A thread writes the lines, so that slow output
+ * delays no commit; it runs only while there are any. Thread-safe.
+ */
+final class StateChangeLog implements CommittedState.EventListener {
+  /** An entry with more events than this gets one line for all partitions that changed alike. */
+  static final int MAX_SINGLE_LINES = 200;
+
+  static final int NAMES_PER_LINE = 100;
+
+  /** An event with its transition and its partition's name, as an upper estimate. */
+  private static final int EVENT_BYTES = 256;
+
+  /** The most events that wait to be written. */
+  static final int MAX_WAITING = (8 << 20) / EVENT_BYTES;
+
+  private final Threads threads;
+  private final Consumer<String> output;
+  private final Monitor monitor;
+
+  /** This node, once it has replayed the metadata log. */
+  private volatile OptionalInt self = OptionalInt.empty();
+
+  // Under the monitor.
+  private final Queue<List<ClusterEvent>> waiting = new ArrayDeque<>();
+  private int waitingEvents;
+  private long skippedEvents;
+  private boolean writing;
+
+  StateChangeLog(Threads threads) {
+    this(threads, LoggerFactory.getLogger("io.barnabas.state-change")::info);
+  }
+
+  StateChangeLog(Threads threads, Consumer<String> output) {
+    this.threads = threads;
+    this.output = output;
+    monitor = threads.newMonitor();
+  }
+
+  /** As {@link Controller#logEventsFor}. */
+  void follow(int nodeId) {
+    self = OptionalInt.of(nodeId);
+  }
+
+  @Override
+  public void happened(List<ClusterEvent> events, boolean isOwn) {
+    List<ClusterEvent> wanted = isOwn ? events : events.stream().filter(this::concerns).toList();
+    if (!wanted.isEmpty() && monitor.locked(() -> add(wanted))) {
+      threads.startVirtual("barnabas-state-change-log", this::run);
+    }
+  }
+
+  private boolean concerns(ClusterEvent event) {
+    OptionalInt node = self;
+    return node.isPresent()
+        && (!(event instanceof ClusterEvent.OfPartition each)
+            || each.transition().before().replicas().contains(node.getAsInt())
+            || each.transition().after().replicas().contains(node.getAsInt()));
+  }
+
+  /** Returns whether a thread must be started. */
+  private boolean add(List<ClusterEvent> events) {
+    int taken = Math.min(events.size(), MAX_WAITING - waitingEvents);
+    if (taken > 0) {
+      waiting.add(List.copyOf(events.subList(0, taken)));
+    }
+    waitingEvents += taken;
+    skippedEvents += events.size() - taken;
+    boolean wasWriting = writing;
+    writing = true;
+    return !wasWriting;
+  }
+
+  private void run() {
+    Optional<Runnable> step = monitor.locked(this::next);
+    while (step.isPresent()) {
+      step.get().run();
+      step = monitor.locked(this::next);
+    }
+  }
+
+  /** The next thing to write; empty if the thread is to end. */
+  private Optional<Runnable> next() {
+    List<ClusterEvent> events = waiting.poll();
+    if (events != null) {
+      waitingEvents -= events.size();
+      return Optional.of(() -> write(events));
+    } else if (skippedEvents > 0) {
+      String line =
+          skippedEvents + " more events came too fast to be logged; see \"barnabas events\"";
+      skippedEvents = 0;
+      return Optional.of(() -> output.accept(line));
+    }
+    writing = false;
+    monitor.signalAll();
+    return Optional.empty();
+  }
+
+  private void write(List<ClusterEvent> events) {
+    Map<String, List<String>> alike = new LinkedHashMap<>();
+    for (ClusterEvent event : events) {
+      if (event instanceof ClusterEvent.OfPartition each
+          && (events.size() > MAX_SINGLE_LINES
+              || each.kind() == ClusterEvent.Kind.PARTITION_CREATED)) {
+        alike
+            .computeIfAbsent(EventText.whatAndWhy(each), _ -> new ArrayList<>())
+            .add(each.partition().topicPartition().toString());
+      } else {
+        output.accept(EventText.of(event));
+      }
+    }
+    alike.forEach(this::write);
+  }
+
+  private void write(String text, List<String> partitions) {
+    for (int from = 0; from < partitions.size(); from += NAMES_PER_LINE) {
+      List<String> some =
+          partitions.subList(from, Math.min(partitions.size(), from + NAMES_PER_LINE));
+      output.accept(
+          some.size() == 1
+              ? "Partition %s: %s".formatted(some.getFirst(), text)
+              : "%s partitions: %s: %s".formatted(some.size(), text, String.join(" ", some)));
+    }
+  }
+
+  /** Waits until all events are written. */
+  void drain() {
+    monitor.runLocked(
+        () -> {
+          while (writing) {
+            monitor.await();
+          }
+        });
+  }
+}

@@ -1,0 +1,189 @@
+package io.barnabas.metadata;
+
+import java.util.List;
+
+/**
+ * Why the controller changed a partition or a broker.
+ *
+ * @param node the node that the cause is about, or {@link #NO_NODE}
+ * @param durationMs for how long that node was silent or behind; 0 for other types
+ * @param lagOffsets how far a follower was behind its leader; 0 for other types
+ */
+public record Cause(Type type, int node, int durationMs, int lagOffsets) {
+  public static final int NO_NODE = -1;
+
+  /** The cause of a record that was stored without one. */
+  public static final Cause UNRECORDED = of(Type.UNRECORDED);
+
+  private static final List<Type> TYPES = List.of(Type.values());
+
+  /** The types of causes. Their ordinals are stored, so new ones go to the end. */
+  public enum Type {
+    /** Below {@link ReleaseLevels#HISTORY}, only the active controller knows causes. */
+    UNRECORDED,
+    CREATED,
+    /** A node that the cluster did not know has started. */
+    FIRST_START,
+    /** A node has started again. In a cluster, it had stopped cleanly. */
+    RESTART,
+    /** A broker has started again after an unclean shutdown. */
+    CRASH,
+    /** A broker has started with an empty disk, or with older files than it had. */
+    OLD_FILES,
+    CONTROLLED_SHUTDOWN,
+    /** A broker's connection to the active controller was closed, and it made no new one. */
+    CONNECTION_LOST,
+    /** A new active controller found nothing listening at a broker's address. */
+    CONNECTION_REFUSED,
+    SESSION_TIMEOUT,
+    /** A fenced broker has the newest metadata, and asks to serve. */
+    HEARTBEAT,
+    /** The broker had been fenced before this change. */
+    FENCED,
+    UNREGISTERED,
+    DISK_HUNG,
+    DISK_FULL,
+    DISK_FAILED,
+    DISK_RESPONDS,
+    DISK_FREED,
+    REPLICA_CORRUPT,
+    /** A replica can lead again. */
+    REPLICA_RETURNED,
+    PREFERRED_AUTOMATIC,
+    PREFERRED_REQUESTED,
+    UNCLEAN_REQUESTED,
+    /** {@code min.insync.replicas} or {@code unclean.leader.election.enable} has changed. */
+    CONFIG_CHANGED,
+    REASSIGNMENT_STARTED,
+    REASSIGNMENT_COMPLETED,
+    REASSIGNMENT_CANCELLED,
+    /** A follower stopped fetching. */
+    FOLLOWER_SILENT,
+    /** A follower fetches, but does not reach the log end offset. */
+    FOLLOWER_SLOW,
+    /** A follower fetches the same records again and again without storing them. */
+    FOLLOWER_STUCK,
+    FOLLOWER_CAUGHT_UP,
+    /** A leader proposed an ISR without naming a cause, as leaders of earlier releases do. */
+    LEADER_PROPOSAL,
+    /** The replicas are compared, because none is known to have all acknowledged records. */
+    RESTORE,
+    /** The quorum was bootstrapped again from one node's metadata. */
+    REBOOTSTRAP,
+    /** The voters elected an active controller, because they had lost the previous one. */
+    QUORUM_ELECTION
+  }
+
+  public Cause {
+    if (node < NO_NODE || durationMs < 0 || lagOffsets < 0) {
+      throw new IllegalArgumentException(
+          "A cause with node %s, %s ms and %s offsets".formatted(node, durationMs, lagOffsets));
+    }
+  }
+
+  public static Cause of(Type type) {
+    return of(type, NO_NODE);
+  }
+
+  public static Cause of(Type type, int node) {
+    return new Cause(type, node, 0, 0);
+  }
+
+  /** Limits the numbers to what can be stored. */
+  public static Cause of(Type type, int node, long durationMs, long lagOffsets) {
+    return new Cause(
+        type,
+        node,
+        Math.clamp(durationMs, 0, Integer.MAX_VALUE),
+        Math.clamp(lagOffsets, 0, Integer.MAX_VALUE));
+  }
+
+  /** Whether this can take a leadership or a place in the ISR from its node, or from all nodes. */
+  public boolean isLoss() {
+    return switch (type) {
+      case RESTART,
+          CRASH,
+          OLD_FILES,
+          CONTROLLED_SHUTDOWN,
+          CONNECTION_LOST,
+          CONNECTION_REFUSED,
+          SESSION_TIMEOUT,
+          FENCED,
+          UNREGISTERED,
+          DISK_HUNG,
+          DISK_FULL,
+          DISK_FAILED,
+          REPLICA_CORRUPT,
+          FOLLOWER_SILENT,
+          FOLLOWER_SLOW,
+          FOLLOWER_STUCK,
+          REBOOTSTRAP ->
+          true;
+      default -> false;
+    };
+  }
+
+  /** The cause as a clause that follows "because". */
+  public String inWords() {
+    String broker = "broker " + node;
+    return switch (type) {
+      case UNRECORDED -> "no cause was recorded";
+      case CREATED -> "the partition was created";
+      case FIRST_START -> "node " + node + " started for the first time";
+      case RESTART -> "node " + node + " was restarted";
+      case CRASH -> broker + " was restarted after an unclean shutdown";
+      case OLD_FILES -> broker + " was restarted with an empty disk or outdated files";
+      case CONTROLLED_SHUTDOWN -> broker + " began a controlled shutdown";
+      case CONNECTION_LOST -> broker + " lost its connection to the active controller";
+      case CONNECTION_REFUSED -> "nothing listened at the address of " + broker + " any more";
+      case SESSION_TIMEOUT -> broker + " sent no heartbeat for " + durationMs + " ms";
+      case HEARTBEAT -> broker + " sends heartbeats and has the newest metadata";
+      case FENCED -> broker + " was fenced";
+      case UNREGISTERED -> broker + " was removed from the cluster";
+      case DISK_HUNG -> "a disk of " + broker + " hung";
+      case DISK_FULL -> "a log directory of " + broker + " was full";
+      case DISK_FAILED -> "a log directory of " + broker + " failed or was missing";
+      case DISK_RESPONDS -> "the disk of " + broker + " responds again";
+      case DISK_FREED -> "a log directory of " + broker + " has free space again";
+      case REPLICA_CORRUPT -> "the replica on " + broker + " was corrupt";
+      case REPLICA_RETURNED -> "the replica on " + broker + " came back";
+      case PREFERRED_AUTOMATIC -> "the automatic leader rebalance elected the preferred leader";
+      case PREFERRED_REQUESTED -> "a client requested a preferred leader election";
+      case UNCLEAN_REQUESTED -> "a client requested an unclean leader election";
+      case CONFIG_CHANGED -> "min.insync.replicas or unclean.leader.election.enable was changed";
+      case REASSIGNMENT_STARTED -> "a client requested a reassignment";
+      case REASSIGNMENT_COMPLETED -> "a reassignment completed";
+      case REASSIGNMENT_CANCELLED -> "a client cancelled a reassignment";
+      case FOLLOWER_SILENT -> broker + " had not fetched for " + durationMs + " ms";
+      case FOLLOWER_SLOW -> broker + " fetched, but had not caught up for " + behind();
+      case FOLLOWER_STUCK -> broker + " fetched, but had stored no records for " + behind();
+      case FOLLOWER_CAUGHT_UP -> broker + " caught up with the leader";
+      case LEADER_PROPOSAL -> "the leader proposed it without naming a cause";
+      case RESTORE -> "the replicas were restored or lost, and the longest log continues";
+      case REBOOTSTRAP -> "the controller quorum was bootstrapped again";
+      case QUORUM_ELECTION ->
+          "the voters lost node " + node + " as their leader, and held an election";
+    };
+  }
+
+  private String behind() {
+    return durationMs + " ms, and was " + lagOffsets + " offsets behind";
+  }
+
+  @SuppressWarnings("EnumOrdinal") // A test pins the ordinals.
+  public void write(RecordOutput out) {
+    out.count(type.ordinal());
+    out.count(node + 1);
+    out.count(durationMs);
+    out.count(lagOffsets);
+  }
+
+  /**
+   * Reads what {@link #write} wrote.
+   *
+   * @throws IllegalArgumentException if this release does not know the type
+   */
+  public static Cause read(RecordInput in) {
+    return new Cause(in.constant(TYPES), in.count() - 1, in.count(), in.count());
+  }
+}

@@ -1,0 +1,255 @@
+package io.barnabas.metadata.history;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
+import io.barnabas.metadata.ReleaseLevels;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.pcollections.TreePMap;
+
+/**
+ * The events that a cluster remembers. It is a function of the metadata log, so all nodes have the
+ * same. Immutable.
+ *
+ * <p>Each partition and each node has a {@link Timeline} with an equal share of a budget. So one
+ * partition that flaps displaces only its own events, and a failover takes little from each.
+ */
+public final class ClusterHistory {
+  /** The history below {@link ReleaseLevels#HISTORY}. */
+  public static final ClusterHistory EMPTY =
+      new ClusterHistory(OptionalLong.empty(), 0, TreePMap.empty(), TreePMap.empty(), 0);
+
+  /** The budgets for events that are not current. */
+  static final int PARTITIONS_BYTES = 4 << 20;
+
+  static final int NODES_BYTES = 512 << 10;
+
+  private static final int MAX_SHARE_BYTES = 8 << 10;
+
+  /** Shares shrink in such steps, so that few new topics make all timelines shorter. */
+  private static final int SHARE_STEP_BYTES = 64;
+
+  /** So many nodes are remembered after they have left the cluster. */
+  static final int MAX_FORMER_NODES = 32;
+
+  /** In place of a node, for the timeline of the active controller. */
+  private static final int ACTIVE_CONTROLLER = -1;
+
+  private record Topic(String name, List<Timeline> partitions) {
+    Topic within(int shareBytes) {
+      return new Topic(name, partitions.stream().map(each -> each.within(shareBytes)).toList());
+    }
+  }
+
+  private final OptionalLong beganMs;
+  private final long lastSequence;
+  private final TreePMap<Integer, Timeline> nodes;
+  private final TreePMap<Uuid, Topic> topics;
+
+  /** The number of timelines in {@link #topics}. */
+  private final int partitions;
+
+  private ClusterHistory(
+      OptionalLong beganMs,
+      long lastSequence,
+      TreePMap<Integer, Timeline> nodes,
+      TreePMap<Uuid, Topic> topics,
+      int partitions) {
+    this.beganMs = beganMs;
+    this.lastSequence = lastSequence;
+    this.nodes = nodes;
+    this.topics = topics;
+    this.partitions = partitions;
+  }
+
+  /** When the cluster began to keep a history; empty if it keeps none. */
+  public OptionalLong beganMs() {
+    return beganMs;
+  }
+
+  /** The sequence of the newest event; 0 before the first. */
+  public long lastSequence() {
+    return lastSequence;
+  }
+
+  /** The events of brokers and of the active controller, in no order. */
+  public Stream<StoredEvent> ofNodes() {
+    return nodes.values().stream().flatMap(each -> each.events(Optional.empty()).stream());
+  }
+
+  /**
+   * The events of partitions. Those of one partition are in order.
+   *
+   * @param topicNames selects topics
+   * @param partition selects one partition of each; empty for all
+   */
+  public Stream<StoredEvent> ofPartitions(Predicate<String> topicNames, OptionalInt partition) {
+    return topics.entrySet().stream()
+        .filter(topic -> topicNames.test(topic.getValue().name()))
+        .flatMap(topic -> events(topic.getKey(), topic.getValue(), partition));
+  }
+
+  private static Stream<StoredEvent> events(Uuid id, Topic topic, OptionalInt partition) {
+    return IntStream.range(0, topic.partitions().size())
+        .filter(number -> partition.orElse(number) == number)
+        .boxed()
+        .flatMap(
+            number ->
+                topic
+                    .partitions()
+                    .get(number)
+                    .events(Optional.of(new TopicIdPartition(id, number, topic.name())))
+                    .stream());
+  }
+
+  /**
+   * This history after an entry of the metadata log.
+   *
+   * @param image the image after that entry
+   */
+  public ClusterHistory plus(DecisionEvents decision, ClusterImage image) {
+    if (Features.release(image) < ReleaseLevels.HISTORY) {
+      return EMPTY;
+    }
+    Change change = new Change(image);
+    decision.events().forEach(change::add);
+    decision.deletedTopics().forEach(change::forget);
+    return change.result(beganMs.orElse(decision.timeMs()));
+  }
+
+  private static int share(int budgetBytes, int timelines) {
+    int bytes = Math.min(MAX_SHARE_BYTES, budgetBytes / Math.max(1, timelines));
+    return bytes - bytes % SHARE_STEP_BYTES;
+  }
+
+  /** This history on its way to the next one. */
+  private final class Change {
+    private final ClusterImage image;
+    private final Map<Uuid, Topic> changedTopics = new HashMap<>();
+    private TreePMap<Integer, Timeline> newNodes = nodes;
+    private TreePMap<Uuid, Topic> newTopics = topics;
+    private int newPartitions = partitions;
+    private long sequence = lastSequence;
+
+    Change(ClusterImage image) {
+      this.image = image;
+    }
+
+    void add(ClusterEvent event) {
+      sequence++;
+      switch (event) {
+        case ClusterEvent.OfNode each -> add(each);
+        case ClusterEvent.OfPartition each -> add(each);
+      }
+    }
+
+    private void add(ClusterEvent.OfNode event) {
+      int node =
+          event.kind() == ClusterEvent.Kind.CONTROLLER_CHANGED ? ACTIVE_CONTROLLER : event.node();
+      Timeline before = newNodes.getOrDefault(node, Timeline.EMPTY);
+      newNodes =
+          newNodes.plus(node, before.plus(sequence, event, share(NODES_BYTES, nodes.size())));
+    }
+
+    private void add(ClusterEvent.OfPartition event) {
+      TopicIdPartition id = event.partition();
+      List<Timeline> timelines =
+          changedTopics.computeIfAbsent(id.topicId(), _ -> copy(id)).partitions();
+      while (timelines.size() <= id.partition()) {
+        timelines.add(Timeline.EMPTY);
+        newPartitions++;
+      }
+      Timeline before = timelines.get(id.partition());
+      timelines.set(
+          id.partition(), before.plus(sequence, event, share(PARTITIONS_BYTES, partitions)));
+    }
+
+    private Topic copy(TopicIdPartition id) {
+      Topic known = topics.get(id.topicId());
+      return new Topic(id.topic(), new ArrayList<>(known == null ? List.of() : known.partitions()));
+    }
+
+    void forget(Uuid topicId) {
+      Topic changed = changedTopics.remove(topicId);
+      Topic known = changed == null ? topics.get(topicId) : changed;
+      newPartitions -= known == null ? 0 : known.partitions().size();
+      newTopics = newTopics.minus(topicId);
+    }
+
+    ClusterHistory result(long firstMs) {
+      newTopics = newTopics.plusAll(changedTopics);
+      int partitionShare = share(PARTITIONS_BYTES, newPartitions);
+      if (partitionShare < share(PARTITIONS_BYTES, partitions)) {
+        newTopics.forEach(
+            (id, each) -> newTopics = newTopics.plus(id, each.within(partitionShare)));
+      }
+      if (newNodes.size() > nodes.size()) {
+        forgetFormerNodes();
+        int nodeShare = share(NODES_BYTES, newNodes.size());
+        newNodes.forEach((id, each) -> newNodes = newNodes.plus(id, each.within(nodeShare)));
+      }
+      return new ClusterHistory(
+          OptionalLong.of(firstMs), sequence, newNodes, newTopics, newPartitions);
+    }
+
+    private void forgetFormerNodes() {
+      newNodes =
+          newNodes.minusAll(
+              newNodes.entrySet().stream()
+                  .filter(each -> each.getKey() != ACTIVE_CONTROLLER)
+                  .filter(each -> !image.brokers().containsKey(each.getKey()))
+                  .sorted(Comparator.comparingLong(each -> -each.getValue().lastSequence()))
+                  .skip(MAX_FORMER_NODES)
+                  .map(Map.Entry::getKey)
+                  .toList());
+    }
+  }
+
+  /** The same history always gives the same bytes. */
+  void write(RecordOutput out) {
+    out.bool(beganMs.isPresent());
+    beganMs.ifPresent(out::int64);
+    out.int64(lastSequence);
+    out.list(
+        List.copyOf(nodes.entrySet()),
+        (each, node) -> {
+          each.count(node.getKey() + 1);
+          node.getValue().write(each);
+        });
+    out.list(
+        List.copyOf(topics.entrySet()),
+        (each, topic) -> {
+          each.uuid(topic.getKey());
+          each.string(topic.getValue().name());
+          each.list(topic.getValue().partitions(), (inner, timeline) -> timeline.write(inner));
+        });
+  }
+
+  static ClusterHistory read(RecordInput in) {
+    OptionalLong beganMs = in.bool() ? OptionalLong.of(in.int64()) : OptionalLong.empty();
+    long lastSequence = in.int64();
+    TreePMap<Integer, Timeline> nodes = TreePMap.empty();
+    for (int left = in.count(); left > 0; left--) {
+      nodes = nodes.plus(in.count() - 1, Timeline.read(in));
+    }
+    TreePMap<Uuid, Topic> topics = TreePMap.empty();
+    for (int left = in.count(); left > 0; left--) {
+      topics = topics.plus(in.uuid(), new Topic(in.string(), in.list(Timeline::read)));
+    }
+    int partitions = topics.values().stream().mapToInt(each -> each.partitions().size()).sum();
+    return new ClusterHistory(beganMs, lastSequence, nodes, topics, partitions);
+  }
+}

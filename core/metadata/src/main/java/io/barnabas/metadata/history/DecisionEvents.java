@@ -1,0 +1,43 @@
+package io.barnabas.metadata.history;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The events of one entry of the metadata log. Entries hold only a time and causes beside their
+ * records. Every node derives the same events from them, so the log need not carry events.
+ *
+ * @param events in the order of the records
+ * @param deletedTopics the topics that the entry deleted
+ */
+public record DecisionEvents(long timeMs, List<ClusterEvent> events, List<Uuid> deletedTopics) {
+  /**
+   * Derives the events.
+   *
+   * @param before the image that the records were decided on
+   */
+  public static DecisionEvents of(ClusterImage before, List<MetadataRecord> records, long timeMs) {
+    List<ClusterEvent> events = new ArrayList<>();
+    List<Uuid> deleted = new ArrayList<>();
+    PartitionEvents partitions = new PartitionEvents(before, timeMs, events::add);
+    NodeEvents nodes = new NodeEvents(before, timeMs, events::add);
+    for (MetadataRecord record : records) {
+      switch (record) {
+        case MetadataRecord.TopicCreated created -> partitions.take(created);
+        case MetadataRecord.PartitionAdded added -> partitions.take(added);
+        case MetadataRecord.PartitionChanged changed -> partitions.take(changed);
+        case MetadataRecord.LeadersChanged changed -> partitions.take(changed);
+        case MetadataRecord.TopicDeleted(Uuid id) -> deleted.add(id);
+        case MetadataRecord.BrokerRegistered registered -> nodes.take(registered);
+        case MetadataRecord.BrokerChanged changed -> nodes.take(changed);
+        case MetadataRecord.BrokerUnregistered unregistered -> nodes.take(unregistered);
+        case MetadataRecord.ControllerActivated activated -> nodes.take(activated);
+        default -> {}
+      }
+    }
+    return new DecisionEvents(timeMs, events, deleted);
+  }
+}

@@ -1,0 +1,98 @@
+package io.barnabas.metadata.history;
+
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.history.Transition.State;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Events as lines, with the phrases that Kafka logs for the same changes. */
+public final class EventText {
+  private EventText() {}
+
+  /** The whole event in one line. */
+  public static String of(ClusterEvent event) {
+    return switch (event) {
+      case ClusterEvent.OfNode _ -> whatAndWhy(event);
+      case ClusterEvent.OfPartition each ->
+          "Partition %s: %s%s"
+              .formatted(
+                  each.partition().topicPartition(),
+                  whatAndWhy(event),
+                  each.kind() == ClusterEvent.Kind.LEADER_CHANGED
+                      ? "; leader epoch " + each.leaderEpoch()
+                      : "");
+    };
+  }
+
+  /** The event without the name and the epoch of its partition, so that many can share it. */
+  public static String whatAndWhy(ClusterEvent event) {
+    Cause cause = event.cause();
+    boolean isTold =
+        cause.type() != Cause.Type.UNRECORDED
+            && event.kind() != ClusterEvent.Kind.PARTITION_CREATED;
+    String why = isTold ? ", because " + cause.inWords() : "";
+    return switch (event) {
+      case ClusterEvent.OfNode each -> what(each) + why;
+      case ClusterEvent.OfPartition each -> what(each) + why + eligible(each);
+    };
+  }
+
+  private static String what(ClusterEvent.OfNode event) {
+    String broker = "Broker " + event.node();
+    return switch (event.kind()) {
+      case BROKER_REGISTERED -> broker + " is registered";
+      case BROKER_UNFENCED -> broker + " is unfenced";
+      case BROKER_FENCED -> broker + " is fenced";
+      case BROKER_SHUTTING_DOWN -> broker + " hands over its leaderships";
+      case BROKER_UNREGISTERED -> broker + " is unregistered";
+      case DISK_IMPAIRED -> broker + " cannot use all its log directories";
+      case DISK_RECOVERED -> broker + " can use a log directory again";
+      case CONTROLLER_CHANGED -> "Node " + event.node() + " is the new active controller";
+      default -> throw new IllegalArgumentException("No event of a node: " + event);
+    };
+  }
+
+  private static String what(ClusterEvent.OfPartition event) {
+    State before = event.transition().before();
+    State after = event.transition().after();
+    return switch (event.kind()) {
+      case PARTITION_CREATED ->
+          "Created with replicas %s and leader %s".formatted(ids(after.replicas()), leader(after));
+      case LEADER_CHANGED -> election(event.transition()) + " (was " + leader(before) + ")";
+      case ISR_SHRANK -> "Shrinking ISR" + fromTo(before.isr(), after.isr());
+      case ISR_EXPANDED -> "Expanding ISR" + fromTo(before.isr(), after.isr());
+      case REPLICAS_CHANGED -> "Reassigning replicas" + fromTo(before.replicas(), after.replicas());
+      case REPLICA_ADDED -> "The new replica on broker " + event.node() + " is not in the ISR yet";
+      default -> throw new IllegalArgumentException("No event of a partition: " + event);
+    };
+  }
+
+  private static String election(Transition transition) {
+    if (!transition.after().hasLeader()) {
+      return "Offline, with no leader";
+    }
+    return (transition.unclean() ? "Unclean election of" : "Elected")
+        + " new leader "
+        + transition.after().leader();
+  }
+
+  private static String eligible(ClusterEvent.OfPartition event) {
+    return event.kind() == ClusterEvent.Kind.LEADER_CHANGED
+        ? "; eligible replicas: " + ids(event.transition().eligible())
+        : "";
+  }
+
+  private static String leader(State state) {
+    return state.hasLeader() ? Integer.toString(state.leader()) : "none";
+  }
+
+  private static String fromTo(List<Integer> before, List<Integer> after) {
+    return " from " + ids(before) + " to " + ids(after);
+  }
+
+  private static String ids(List<Integer> brokers) {
+    return brokers.isEmpty()
+        ? "none"
+        : brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
+  }
+}

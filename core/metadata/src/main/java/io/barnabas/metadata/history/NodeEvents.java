@@ -1,0 +1,110 @@
+package io.barnabas.metadata.history;
+
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.history.ClusterEvent.Kind;
+import java.util.function.Consumer;
+import org.pcollections.PMap;
+
+/** Derives the events of nodes from the records of one entry. For one use by one thread. */
+final class NodeEvents {
+  private final ClusterImage image;
+  private final long timeMs;
+  private final Consumer<ClusterEvent> events;
+  private PMap<Integer, BrokerImage> brokers;
+
+  NodeEvents(ClusterImage image, long timeMs, Consumer<ClusterEvent> events) {
+    this.image = image;
+    this.timeMs = timeMs;
+    this.events = events;
+    brokers = image.brokers();
+  }
+
+  void take(MetadataRecord.BrokerRegistered record) {
+    change(record.broker(), record.cause());
+  }
+
+  void take(MetadataRecord.BrokerChanged record) {
+    BrokerImage before = brokers.get(record.id());
+    if (before != null) {
+      change(before.as(record), record.cause());
+    }
+  }
+
+  void take(MetadataRecord.BrokerUnregistered record) {
+    brokers = brokers.minus(record.id());
+    emit(Kind.BROKER_UNREGISTERED, record.id(), Cause.Type.UNREGISTERED);
+  }
+
+  void take(MetadataRecord.ControllerActivated record) {
+    emit(Kind.CONTROLLER_CHANGED, record.id(), whyActive(record.id()));
+  }
+
+  /** Raft has no reasons for its elections, but the image tells how the last controller left. */
+  private Cause whyActive(int id) {
+    int previous = image.activeController().id();
+    if (previous == ClusterImage.ActiveController.NONE.id()) {
+      return Cause.of(Cause.Type.FIRST_START, id);
+    } else if (previous == id && image.controllers().size() <= 1) {
+      return Cause.of(Cause.Type.RESTART, id);
+    }
+    boolean handedOver =
+        image.broker(previous).filter(BrokerImage::inControlledShutdown).isPresent();
+    return Cause.of(
+        handedOver ? Cause.Type.CONTROLLED_SHUTDOWN : Cause.Type.QUORUM_ELECTION, previous);
+  }
+
+  private void change(BrokerImage after, Cause cause) {
+    int id = after.id();
+    BrokerImage before = brokers.get(id);
+    brokers = brokers.plus(id, after);
+    boolean wasFenced = before == null || before.fenced();
+    if (!wasFenced && after.fenced()) {
+      emit(Kind.BROKER_FENCED, id, cause);
+    }
+    if (before == null || before.epoch() != after.epoch()) {
+      emit(Kind.BROKER_REGISTERED, id, cause);
+    } else if (cause.type() != Cause.Type.REBOOTSTRAP) {
+      compare(before, after, cause);
+    }
+    if (wasFenced && !after.fenced()) {
+      emit(Kind.BROKER_UNFENCED, id, cause);
+    }
+  }
+
+  /** The changes within one registration, other than fencing. */
+  private void compare(BrokerImage before, BrokerImage after, Cause cause) {
+    int id = after.id();
+    if (!after.directories().containsAll(before.directories())) {
+      emit(Kind.DISK_IMPAIRED, id, Cause.Type.DISK_FAILED);
+    }
+    if (before.full().stream()
+        .anyMatch(each -> after.directories().contains(each) && !after.full().contains(each))) {
+      emit(Kind.DISK_RECOVERED, id, Cause.Type.DISK_FREED);
+    }
+    if (!before.full().containsAll(after.full())) {
+      emit(Kind.DISK_IMPAIRED, id, Cause.Type.DISK_FULL);
+    }
+    if (!before.hangs() && after.hangs()) {
+      emit(Kind.DISK_IMPAIRED, id, Cause.Type.DISK_HUNG);
+    }
+    if (after.fenced()) {
+      return;
+    }
+    if (!before.inControlledShutdown() && after.inControlledShutdown()) {
+      emit(Kind.BROKER_SHUTTING_DOWN, id, cause);
+    } else if (before.hangs() && !after.hangs()) {
+      emit(Kind.DISK_RECOVERED, id, Cause.Type.DISK_RESPONDS);
+    }
+  }
+
+  private void emit(Kind kind, int node, Cause.Type type) {
+    emit(kind, node, Cause.of(type, node));
+  }
+
+  private void emit(Kind kind, int node, Cause cause) {
+    events.accept(new ClusterEvent.OfNode(timeMs, kind, node, cause));
+  }
+}

@@ -1,0 +1,139 @@
+package io.barnabas.metadata.history;
+
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
+import io.barnabas.metadata.history.ClusterEvent.Kind;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * The events of one partition or node, oldest first, in one array of bytes. Like a compacted log,
+ * it always keeps the latest event of each sort. Of the others it keeps the newest that fit a
+ * limit. Immutable.
+ */
+final class Timeline {
+  static final Timeline EMPTY = new Timeline(new byte[0]);
+
+  /** The parts of a state that events explain. */
+  private enum Sort {
+    LEADER,
+    ABSENCE,
+    REPLICAS,
+    START,
+    FENCING,
+    DISK,
+    CONTROLLER;
+
+    static Sort of(Kind kind) {
+      return switch (kind) {
+        case PARTITION_CREATED, LEADER_CHANGED -> LEADER;
+        case ISR_SHRANK, ISR_EXPANDED, REPLICA_ADDED -> ABSENCE;
+        case REPLICAS_CHANGED -> REPLICAS;
+        case BROKER_REGISTERED -> START;
+        case BROKER_UNFENCED, BROKER_FENCED, BROKER_SHUTTING_DOWN, BROKER_UNREGISTERED -> FENCING;
+        case DISK_IMPAIRED, DISK_RECOVERED -> DISK;
+        case CONTROLLER_CHANGED -> CONTROLLER;
+      };
+    }
+  }
+
+  private final byte[] bytes;
+
+  private Timeline(byte[] bytes) {
+    this.bytes = bytes;
+  }
+
+  /** With one more event. See {@link #within} for the limit. */
+  Timeline plus(long sequence, ClusterEvent event, int maxBytes) {
+    byte[] added = StoredEvent.encode(sequence, event);
+    byte[] longer = Arrays.copyOf(bytes, bytes.length + added.length);
+    System.arraycopy(added, 0, longer, bytes.length, added.length);
+    for (StoredEvent earlier : events(longer, bytes.length, Optional.empty())) {
+      if (earlier.isCurrent() && supersedes(event, earlier)) {
+        earlier.supersede();
+      }
+    }
+    return new Timeline(longer).within(maxBytes);
+  }
+
+  private static boolean supersedes(ClusterEvent event, StoredEvent earlier) {
+    Sort sort = Sort.of(earlier.kind());
+    if (sort == Sort.ABSENCE && event instanceof ClusterEvent.OfPartition each) {
+      Transition.State now = each.transition().after();
+      return now.isr().contains(earlier.node()) || !now.replicas().contains(earlier.node());
+    }
+    return sort == Sort.of(event.kind());
+  }
+
+  /**
+   * Without its oldest events.
+   *
+   * @param maxBytes the limit for the events that are not current
+   */
+  Timeline within(int maxBytes) {
+    if (bytes.length <= maxBytes) {
+      return this;
+    }
+    List<StoredEvent> all = events(Optional.empty());
+    int excess = -maxBytes;
+    for (StoredEvent each : all) {
+      excess += each.isCurrent() ? 0 : each.length();
+    }
+    if (excess <= 0) {
+      return this;
+    }
+    ByteBuffer kept = ByteBuffer.allocate(bytes.length);
+    int start = 0;
+    for (StoredEvent each : all) {
+      if (each.isCurrent() || excess <= 0) {
+        kept.put(bytes, start, each.length());
+      } else {
+        excess -= each.length();
+      }
+      start += each.length();
+    }
+    return new Timeline(Arrays.copyOf(kept.array(), kept.position()));
+  }
+
+  /**
+   * The events, oldest first.
+   *
+   * @param partition empty for the timeline of a node
+   */
+  List<StoredEvent> events(Optional<TopicIdPartition> partition) {
+    return events(bytes, bytes.length, partition);
+  }
+
+  private static List<StoredEvent> events(
+      byte[] bytes, int end, Optional<TopicIdPartition> partition) {
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    List<StoredEvent> events = new ArrayList<>();
+    for (int start = 0; start < end; start += events.getLast().length()) {
+      StoredEvent event = new StoredEvent(buffer, start, partition);
+      if (!event.isWellFormed()) {
+        throw new IllegalArgumentException("No event begins at byte " + start);
+      }
+      events.add(event);
+    }
+    return events;
+  }
+
+  /** The sequence of the newest event; 0 if there is none. */
+  long lastSequence() {
+    return bytes.length == 0 ? 0 : events(Optional.empty()).getLast().sequence();
+  }
+
+  void write(RecordOutput out) {
+    out.blob(bytes);
+  }
+
+  static Timeline read(RecordInput in) {
+    Timeline read = new Timeline(in.blob());
+    // Walks, and so checks, all heads.
+    return read.lastSequence() == 0 ? EMPTY : read;
+  }
+}

@@ -1,0 +1,53 @@
+package io.barnabas.metadata.partition;
+
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.RecordInput;
+import io.barnabas.metadata.RecordOutput;
+import io.barnabas.metadata.UnreadableMetadataException;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.message.AlterPartitionRequestData.PartitionData;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/**
+ * The tagged field of AlterPartition in which a leader says why followers leave the ISR. Kafka has
+ * no such field, and controllers of earlier releases ignore it.
+ */
+public final class IsrCausesField {
+  private static final int TAG = 10_000;
+
+  /** Enough for the causes of a thousand followers. */
+  private static final int MAX_BYTES = 16 << 10;
+
+  private static final Set<Cause.Type> KNOWN_TO_LEADERS =
+      Set.of(Cause.Type.FOLLOWER_SILENT, Cause.Type.FOLLOWER_SLOW, Cause.Type.FOLLOWER_STUCK);
+
+  private IsrCausesField() {}
+
+  public static PartitionData add(PartitionData partition, List<Cause> causes) {
+    if (!causes.isEmpty()) {
+      RecordOutput out = new RecordOutput();
+      out.list(causes, (each, cause) -> cause.write(each));
+      partition.unknownTaggedFields().add(new RawTaggedField(TAG, out.toByteArray()));
+    }
+    return partition;
+  }
+
+  /** The causes in a proposal; none if the field is missing or cannot be read. */
+  public static List<Cause> in(PartitionData partition) {
+    return partition.unknownTaggedFields().stream()
+        .filter(field -> field.tag() == TAG && field.size() <= MAX_BYTES)
+        .flatMap(field -> read(field.data()).stream())
+        .filter(cause -> KNOWN_TO_LEADERS.contains(cause.type()))
+        .toList();
+  }
+
+  private static List<Cause> read(byte[] bytes) {
+    try {
+      return RecordInput.readAll(bytes, "The causes of an ISR change", in -> in.list(Cause::read));
+    } catch (UnreadableMetadataException e) {
+      // A newer leader may know more causes. Its proposal counts anyway, as one without a cause.
+      return List.of();
+    }
+  }
+}
