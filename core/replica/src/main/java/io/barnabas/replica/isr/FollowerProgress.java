@@ -59,6 +59,16 @@ final class FollowerProgress {
     return bounds.have(offset);
   }
 
+  FollowerPosition position(int node, long nowNanos) {
+    return new FollowerPosition(
+        node,
+        bounds,
+        atEnd,
+        nowNanos - lastFetchNanos,
+        atEnd ? 0 : nowNanos - caughtUpNanos,
+        refuses(nowNanos));
+  }
+
   /** The broker epoch in its last fetch; -1 if there was none. */
   long brokerEpoch() {
     return brokerEpoch;

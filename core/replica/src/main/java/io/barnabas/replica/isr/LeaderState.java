@@ -72,6 +72,12 @@ public final class LeaderState {
     return epochStart;
   }
 
+  public List<FollowerPosition> positions(long nowNanos) {
+    return followers.entrySet().stream()
+        .map(each -> each.getValue().position(each.getKey(), nowNanos))
+        .toList();
+  }
+
   public boolean hasFollowers() {
     return !followers.isEmpty();
   }
