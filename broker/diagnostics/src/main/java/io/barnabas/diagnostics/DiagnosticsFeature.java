@@ -1,13 +1,164 @@
 package io.barnabas.diagnostics;
 
 import io.barnabas.api.Feature;
+import io.barnabas.api.Reporter;
 import io.barnabas.api.Route;
+import io.barnabas.control.Controller;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Access;
+import io.barnabas.net.Call;
+import io.barnabas.reports.node.NodeQuery;
+import io.barnabas.reports.node.NodeReport;
+import io.barnabas.reports.node.NodeReport.Assignment;
+import io.barnabas.reports.node.NodeReport.TopicRates;
+import io.barnabas.reports.node.PartitionCounts;
+import io.barnabas.reports.node.Rates;
+import io.barnabas.reports.node.SamplesQuery;
+import io.barnabas.reports.node.SamplesReport;
+import io.barnabas.reports.replicas.PartitionsQuery;
+import io.barnabas.reports.replicas.RetentionQuery;
+import io.barnabas.reports.replicas.TopicsQuery;
+import io.barnabas.settings.LiveSettings;
+import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
-/** Answers queries about this node. It serves no API of its own. */
-public record DiagnosticsFeature() implements Feature {
+/** Answers queries about this node's replicas, disks and traffic. It serves no API of its own. */
+public final class DiagnosticsFeature implements Feature {
+  private static final int MAX_BUSIEST_TOPICS = 10;
+
+  private final World world;
+  private final LiveSettings settings;
+  private final Controller controller;
+  private final Storage storage;
+  private final long startedMs;
+  private final RecentTraffic traffic;
+  private final DiskUsage disks;
+  private final LastHour lastHour;
+  private final Signal stop;
+
+  public DiagnosticsFeature(
+      World world, LiveSettings settings, Controller controller, Storage storage) {
+    this.world = world;
+    this.settings = settings;
+    this.controller = controller;
+    this.storage = storage;
+    startedMs = world.clock().wallTimeMillis();
+    traffic = new RecentTraffic(world.clock(), storage.replicas().traffic());
+    disks = new DiskUsage(world, settings, storage);
+    lastHour = new LastHour(world.clock(), world.counters(), storage.replicas());
+    stop = new Signal(world);
+  }
+
   @Override
   public List<Route<?>> routes() {
     return List.of();
+  }
+
+  @Override
+  public List<Reporter<?, ?>> reporters() {
+    TopicReports topics =
+        new TopicReports(world.clock(), settings, controller::image, storage, traffic);
+    return List.of(
+        Reporter.of(TopicsQuery.class, topics::topics),
+        Reporter.of(PartitionsQuery.class, topics::partitions),
+        Reporter.of(RetentionQuery.class, topics::retention),
+        Reporter.of(NodeQuery.class, (_, call) -> node(call.access())),
+        Reporter.of(SamplesQuery.class, this::samples));
+  }
+
+  /**
+   * Takes samples on a thread of its own, until the result is closed. Without it there is no last
+   * hour and no growth, and rates are averages since the start.
+   *
+   * @param opened completes when the node has opened its logs, which would look like growth
+   */
+  public AutoCloseable beginSampling(CompletableFuture<?> opened) {
+    WorldThread thread =
+        world.threads().startPlatform("barnabas-samples", () -> takeSamples(opened));
+    return () -> {
+      stop.close();
+      thread.join();
+    };
+  }
+
+  private void takeSamples(CompletableFuture<?> opened) {
+    lastHour.sample();
+    while (stop.goesOnAfter(untilNextSampleNanos())) {
+      lastHour.sample();
+      traffic.sample();
+      if (opened.isDone()) {
+        disks.sample();
+      }
+    }
+  }
+
+  /** All nodes sample at the same times, so that their charts can be added up. */
+  private long untilNextSampleNanos() {
+    int intervalMs = LastHour.INTERVAL_MS;
+    int leftMs = intervalMs - Math.floorMod(world.clock().wallTimeMillis(), intervalMs);
+    return TimeUnit.MILLISECONDS.toNanos(leftMs < intervalMs / 2 ? leftMs + intervalMs : leftMs);
+  }
+
+  private SamplesReport samples(SamplesQuery query, Call call) {
+    Permissions.requireCluster(call.access());
+    return lastHour.report(query);
+  }
+
+  private NodeReport node(Access access) {
+    Permissions.requireCluster(access);
+    ClusterImage image = controller.image();
+    Predicate<String> shows = topic -> Permissions.showsTopic(access, topic);
+    Map<String, Rates> rates = traffic.byTopic();
+    Comparator<TopicRates> byBytes =
+        Comparator.comparingDouble(
+            each -> each.rates().bytesInPerSecond() + each.rates().bytesOutPerSecond());
+    return new NodeReport(
+        world.clock().wallTimeMillis(),
+        startedMs,
+        cluster(image),
+        rates.values().stream().reduce(Rates.NONE, Rates::plus),
+        rates.entrySet().stream()
+            .filter(each -> shows.test(each.getKey()))
+            .map(each -> new TopicRates(each.getKey(), each.getValue()))
+            .sorted(byBytes.reversed().thenComparing(TopicRates::topic))
+            .limit(MAX_BUSIEST_TOPICS)
+            .toList(),
+        disks.report(image, shows));
+  }
+
+  private NodeReport.Cluster cluster(ClusterImage image) {
+    TopicHealth health = new TopicHealth(image, settings);
+    PartitionCounts partitions = PartitionCounts.NONE;
+    Map<Integer, Integer> leads = new HashMap<>();
+    Map<Integer, Integer> replicas = new TreeMap<>();
+    for (TopicImage topic : image.topics().values()) {
+      partitions = partitions.plus(health.count(topic));
+      for (PartitionImage partition : topic.partitions().values()) {
+        leads.merge(partition.leader(), 1, Integer::sum);
+        partition.replicas().forEach(node -> replicas.merge(node, 1, Integer::sum));
+      }
+    }
+    List<Assignment> assignments = new ArrayList<>();
+    replicas.forEach(
+        (node, count) -> assignments.add(new Assignment(node, leads.getOrDefault(node, 0), count)));
+    return new NodeReport.Cluster(
+        image.clusterId(),
+        image.version(),
+        controller.leadership().leaderId(),
+        image.topics().size(),
+        partitions,
+        assignments);
   }
 }

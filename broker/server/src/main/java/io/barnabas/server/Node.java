@@ -24,6 +24,7 @@ import io.barnabas.control.membership.BrokerLifecycle.Health;
 import io.barnabas.control.membership.MembershipRequests;
 import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.diagnostics.DiagnosticsFeature;
+import io.barnabas.diagnostics.Storage;
 import io.barnabas.diagnostics.clients.ClientsFeature;
 import io.barnabas.groups.GroupsFeature;
 import io.barnabas.log.LogDirectories;
@@ -105,6 +106,7 @@ public final class Node implements AutoCloseable {
   private final Optional<MemberSessions> sessions;
   private final CompletableFuture<Void> ready;
   private final NodeWatch watch;
+  private final DiagnosticsFeature diagnostics;
 
   /** Whether the quorum's leadership was handed over. Guarded by {@link #closing}. */
   private boolean handedOver;
@@ -162,6 +164,9 @@ public final class Node implements AutoCloseable {
     audit = new AuditLog(world.clock(), trail);
     pipeline =
         new RequestPipeline(world, controller, security.admission(), quotas, audit, forwarder());
+    diagnostics =
+        new DiagnosticsFeature(
+            world, live, controller, new Storage(replicas, directories, DiskHealth.HUNG_NANOS));
     List<Feature> features = startFeatures(server);
     membership = join(self);
     // Must follow the registration: until then the image describes the previous start.
@@ -207,7 +212,7 @@ public final class Node implements AutoCloseable {
             groups,
             new TransactionsFeature(
                 world, settings, controller, replicas, client, coordinators, offsets),
-            new DiagnosticsFeature(),
+            diagnostics,
             new ClientsFeature(world.clock(), nodeId(), images, server.table()),
             new AuditFeature(world, settings, images, client, trail));
     pipeline.install(features);
@@ -357,10 +362,15 @@ public final class Node implements AutoCloseable {
     return start(world, settings, new Quorums());
   }
 
-  /** Starts a node that shows its state in a watch from the first moment on. */
+  /**
+   * Starts a node that shows its state in a watch from the first moment on, and keeps samples of
+   * the last hour. Simulated clusters do without these, which would add a thread to every seed.
+   */
   public static Node start(World world, NodeSettings settings, NodeWatch watch)
       throws StartupException {
-    return start(world, settings, new Quorums(), watch);
+    Node node = start(world, settings, new Quorums(), watch);
+    node.lifecycle.add("The sampling", node.diagnostics.beginSampling(node.ready));
+    return node;
   }
 
   /** Starts a node with another kind of quorum, for tests. */

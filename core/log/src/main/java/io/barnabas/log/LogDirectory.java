@@ -22,6 +22,7 @@ import io.barnabas.log.journal.JournalReplay;
 import io.barnabas.log.segment.CorruptLogException;
 import io.barnabas.log.settings.LogConfig;
 import io.barnabas.log.settings.LogDirectoryOptions;
+import io.barnabas.reports.replicas.PartitionRetention;
 import io.barnabas.world.World;
 import java.io.Closeable;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -60,12 +62,17 @@ public final class LogDirectory implements DataDirectory, Closeable {
   private final Optional<Cleaner> cleaner;
   private final ReservedSpace reserve;
   private final Journal journal;
+  private final long retentionCheckIntervalMs;
+
+  /** When the last retention check began, or the directory was opened. */
+  private volatile long retentionCheckedNanos;
 
   private LogDirectory(
       World world, Path path, LogDirectoryOptions options, JournalMarker mark, Closeable held)
       throws IOException {
     this.path = path;
     this.held = held;
+    retentionCheckIntervalMs = options.retentionCheckIntervalMs();
     disk = new WatchedDisk(world.disk(), world.clock());
     reserve = new ReservedSpace(disk.unwatched(), path);
     reserve.open();
@@ -94,6 +101,7 @@ public final class LogDirectory implements DataDirectory, Closeable {
         options.cleaner().enabled()
             ? Optional.of(new Cleaner(world, options.cleaner(), logs.parts()))
             : Optional.empty();
+    retentionCheckedNanos = world.clock().nanoTime();
   }
 
   private JournalReplay.Outcome replay(World world) throws IOException {
@@ -429,7 +437,16 @@ public final class LogDirectory implements DataDirectory, Closeable {
     }
   }
 
+  /** What keeps the oldest records of one of its logs. Never waits. */
+  public PartitionRetention retentionOf(PartitionLog log) {
+    long sinceCheckMs =
+        TimeUnit.NANOSECONDS.toMillis(services.world().clock().nanoTime() - retentionCheckedNanos);
+    return new RetentionAnalysis(log.parts(), cleaner)
+        .report(Math.max(0, retentionCheckIntervalMs - sinceCheckMs));
+  }
+
   void clean() throws IOException {
+    retentionCheckedNanos = services.world().clock().nanoTime();
     applyRetention(logs.all());
   }
 

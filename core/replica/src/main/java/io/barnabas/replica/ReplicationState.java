@@ -3,11 +3,13 @@ package io.barnabas.replica;
 import io.barnabas.log.LogView;
 import io.barnabas.log.PartitionLog;
 import io.barnabas.log.partition.OffsetWaiters;
+import io.barnabas.replica.isr.FollowerPosition;
 import io.barnabas.replica.isr.LeaderState;
 import io.barnabas.replica.isr.LogBounds;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -40,6 +42,8 @@ public final class ReplicationState {
 
   /** The leader epoch in which an earlier proposal may still take effect; -1 if there is none. */
   private volatile int epochInDoubt;
+
+  private volatile Optional<String> fetchError = Optional.empty();
 
   /** Must be taken before the log's own locks, never within them. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -282,6 +286,24 @@ public final class ReplicationState {
     }
   }
 
+  /**
+   * The followers of this leader; none if it does not lead.
+   *
+   * @param mayWait if not, none are known while the lock is held: its holder may wait for the disk
+   */
+  public List<FollowerPosition> followers(boolean mayWait) {
+    if (mayWait) {
+      lock.lock();
+    } else if (!lock.tryLock()) {
+      return List.of();
+    }
+    try {
+      return List.of();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** As {@link Replica#nearerReplica}. */
   OptionalInt furthestFollower(Set<Integer> among, long offset) {
     lock.lock();
@@ -459,6 +481,15 @@ public final class ReplicationState {
   }
 
   // --- as a follower
+
+  /** Why the last fetch in the present role could not be used; empty if it could. */
+  public Optional<String> fetchError() {
+    return role instanceof Role.Follower ? fetchError : Optional.empty();
+  }
+
+  public void noteFetchError(Optional<String> error) {
+    fetchError = error;
+  }
 
   /** Takes the high watermark of the leader of this epoch. */
   public void followed(int epoch, long highWatermarkOfLeader) {

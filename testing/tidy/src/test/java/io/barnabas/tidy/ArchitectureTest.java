@@ -47,7 +47,7 @@ class ArchitectureTest {
       Map.ofEntries(
           entry("world", Set.of()),
           entry(SIMULATED_WORLD, Set.of("world")),
-          entry("log", Set.of("world")),
+          entry("log", Set.of("world", "reports")),
           entry("metadata", Set.of()),
           entry("quorum", Set.of("world")),
           entry(SIMULATED_QUORUM, Set.of("world", SIMULATED_WORLD, "quorum")),

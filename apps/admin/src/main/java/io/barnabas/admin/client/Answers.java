@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -49,6 +50,17 @@ public record Answers<R>(SortedMap<Integer, R> byNode, List<MissingNode> missing
    */
   public R orThrow() {
     return first().orElseThrow(this::failure);
+  }
+
+  /**
+   * The report that is highest by some measure, such as the version of its metadata.
+   *
+   * @throws RuntimeException as {@link #orThrow}
+   */
+  public Map.Entry<Integer, R> highest(ToLongFunction<R> measure) {
+    return byNode.entrySet().stream()
+        .max(Comparator.comparingLong(each -> measure.applyAsLong(each.getValue())))
+        .orElseThrow(this::failure);
   }
 
   private RuntimeException failure() {

@@ -11,6 +11,10 @@ import java.util.OptionalLong;
  */
 public record MissingNode(
     int node, Reason reason, String error, String message, OptionalLong lastHeardMs) {
+  public boolean isSilent() {
+    return reason == Reason.SILENT;
+  }
+
   public enum Reason {
     /** The node is down, paused or unreachable. */
     SILENT,

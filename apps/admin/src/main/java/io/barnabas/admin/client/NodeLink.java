@@ -58,34 +58,46 @@ final class NodeLink implements AutoCloseable {
    * @throws ApiException if the node does not serve the request, or does not trust this client
    */
   Optional<AbstractResponse> send(AbstractRequest.Builder<?> request, int silenceLimitMs) {
+    return send(request, silenceLimitMs, RESPONSE_LIMIT_MS);
+  }
+
+  /** With a shorter limit than usual for the response, a late one does not make the node silent. */
+  Optional<AbstractResponse> send(
+      AbstractRequest.Builder<?> request, int silenceLimitMs, int responseLimitMs) {
     if (isSkipped()) {
       return Optional.empty();
     }
     Optional<AbstractResponse> response;
     try {
-      response = Optional.of(exchange(request, silenceLimitMs));
+      response = Optional.of(exchange(request, silenceLimitMs, responseLimitMs));
     } catch (IOException silent) {
       response = Optional.empty();
     }
-    note(response.isPresent());
+    if (response.isPresent() || responseLimitMs >= RESPONSE_LIMIT_MS) {
+      note(response.isPresent());
+    }
     return response;
   }
 
-  private AbstractResponse exchange(AbstractRequest.Builder<?> request, int silenceLimitMs)
+  private AbstractResponse exchange(
+      AbstractRequest.Builder<?> request, int silenceLimitMs, int responseLimitMs)
       throws IOException {
     Optional<NodeClient> kept = takeIdle();
     if (kept.isPresent()) {
       try {
-        return exchange(kept.get(), request, silenceLimitMs);
+        return exchange(kept.get(), request, silenceLimitMs, responseLimitMs);
       } catch (EOFException closed) {
         // The node may have closed an idle connection, or restarted.
       }
     }
-    return exchange(new NodeClient(config, true), request, silenceLimitMs);
+    return exchange(new NodeClient(config, true), request, silenceLimitMs, responseLimitMs);
   }
 
   private AbstractResponse exchange(
-      NodeClient client, AbstractRequest.Builder<?> request, int silenceLimitMs)
+      NodeClient client,
+      AbstractRequest.Builder<?> request,
+      int silenceLimitMs,
+      int responseLimitMs)
       throws IOException {
     boolean isKept = false;
     try {
@@ -94,7 +106,7 @@ final class NodeLink implements AutoCloseable {
       } else if (client.connect(List.of(node), silenceLimitMs).isEmpty()) {
         throw new SocketTimeoutException();
       }
-      AbstractResponse response = client.ask(node, request, RESPONSE_LIMIT_MS);
+      AbstractResponse response = client.ask(node, request, responseLimitMs);
       isKept = keep(client);
       return response;
     } finally {

@@ -29,6 +29,7 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
 import org.apache.kafka.common.utils.Utils;
@@ -97,14 +98,14 @@ public final class Reports implements AutoCloseable {
     List<Node> before = known;
     Answers<R> answers = askAtOnce(nodes, query);
     if (before.equals(known)
-        && answers.missing().stream().anyMatch(Reports::isSilent)
+        && answers.missing().stream().anyMatch(MissingNode::isSilent)
         && answers.missing().size() == nodes.size()) {
       refresh();
     }
     // A broker may have come back at another address.
     List<Integer> moved =
         answers.missing().stream()
-            .filter(Reports::isSilent)
+            .filter(MissingNode::isSilent)
             .map(MissingNode::node)
             .filter(id -> find(id).filter(now -> !before.contains(now)).isPresent())
             .toList();
@@ -126,8 +127,15 @@ public final class Reports implements AutoCloseable {
     return Answers.merge(tried);
   }
 
-  private static boolean isSilent(MissingNode node) {
-    return node.reason() == Reason.SILENT;
+  /**
+   * Sends one of Kafka's own requests, which must change nothing, to a broker that has just
+   * responded.
+   *
+   * @return empty if the response takes longer than the limit
+   */
+  public Optional<AbstractResponse> request(
+      int node, AbstractRequest.Builder<?> request, int limitMs) {
+    return find(node).flatMap(broker -> link(broker).send(request, SILENCE_LIMIT_MS, limitMs));
   }
 
   private <R> Answers<R> askAtOnce(Collection<Integer> nodes, Query<R> query) {

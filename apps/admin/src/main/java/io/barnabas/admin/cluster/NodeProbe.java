@@ -20,9 +20,7 @@ import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
@@ -31,7 +29,6 @@ import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
-import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeQuorumResponse;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsResponse;
@@ -139,12 +136,10 @@ public final class NodeProbe implements Closeable {
   }
 
   private QuorumView askForQuorum(NodeClient by) throws IOException {
-    TopicPartition metadata = new TopicPartition(Topic.CLUSTER_METADATA_TOPIC_NAME, 0);
-    DescribeQuorumRequest.Builder request =
-        new DescribeQuorumRequest.Builder(DescribeQuorumRequest.singletonRequest(metadata));
     try {
       return QuorumView.of(
-          ((DescribeQuorumResponse) by.ask(node, request, deadline.beginWait())).data());
+          ((DescribeQuorumResponse) by.ask(node, QuorumView.request(), deadline.beginWait()))
+              .data());
     } catch (UnsupportedVersionException e) {
       return QuorumView.without(QuorumView.State.UNTOLD);
     }

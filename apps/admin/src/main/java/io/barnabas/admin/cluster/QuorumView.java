@@ -11,11 +11,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.Listener;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /**
  * The state of the controllers, as one node reports it.
@@ -37,7 +40,7 @@ public record QuorumView(
   /** A voter counts as silent if the active controller has not heard from it for this long. */
   private static final long SILENT_MS = 10_000;
 
-  enum State {
+  public enum State {
     /** A controller is active. */
     LED,
     /** The node knows of no active controller. */
@@ -77,6 +80,11 @@ public record QuorumView(
   public QuorumView {
     voters = List.copyOf(voters);
     observers = List.copyOf(observers);
+  }
+
+  static DescribeQuorumRequest.Builder request() {
+    TopicPartition metadata = new TopicPartition(Topic.CLUSTER_METADATA_TOPIC_NAME, 0);
+    return new DescribeQuorumRequest.Builder(DescribeQuorumRequest.singletonRequest(metadata));
   }
 
   /**

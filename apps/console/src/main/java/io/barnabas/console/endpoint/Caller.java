@@ -1,6 +1,7 @@
 package io.barnabas.console.endpoint;
 
 import io.barnabas.admin.client.Deadline;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.world.World;
 import java.util.Optional;
@@ -20,6 +21,9 @@ public interface Caller {
 
   /** Shared by the user's requests. */
   Admin admin();
+
+  /** Shared by the user's requests. */
+  Reports reports();
 
   /** A new copy of the settings for a producer, a consumer or a NodeClient of this user. */
   Properties clientProperties();

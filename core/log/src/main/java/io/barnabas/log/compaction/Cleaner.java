@@ -11,11 +11,11 @@ import io.barnabas.world.World;
 import io.barnabas.world.WorldThread;
 import java.io.IOException;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +40,10 @@ public final class Cleaner {
   private final CleanerThrottle pace;
   private final WorldThread thread;
 
-  // Used by the cleaner's thread only.
-
   /** The logs that could not be compacted, with the options at that time. */
-  private final Map<LogParts, CleanerOptions> aside = new HashMap<>();
+  private final Map<LogParts, CleanerOptions> aside = new ConcurrentHashMap<>();
 
+  // Used by the cleaner's thread only.
   /** The logs that were tried in this round, so that none is tried again and again. */
   private final Set<LogParts> tried = new HashSet<>();
 
@@ -131,7 +130,7 @@ public final class Cleaner {
   }
 
   /** Whether a log that failed is still left out. A changed buffer may have space for its keys. */
-  private boolean isAside(LogParts log) {
+  public boolean isAside(LogParts log) {
     @Nullable CleanerOptions before = aside.get(log);
     return before != null && before.hasRoomOf(options);
   }

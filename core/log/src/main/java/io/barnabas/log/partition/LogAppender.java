@@ -235,7 +235,7 @@ public final class LogAppender {
    * The age at which a segment is full. Each segment subtracts another part of segment.jitter.ms
    * from the setting, so that not all logs begin a new segment at once.
    */
-  private long mostAgeMs(Segment segment, LogConfig settings) {
+  public long mostAgeMs(Segment segment, LogConfig settings) {
     long most = settings.maxSegmentMs();
     long jitter = Math.min(settings.segmentJitterMs(), most);
     long spread = (31L * log.id.hashCode() + segment.baseOffset) * 0x9E3779B97F4A7C15L;

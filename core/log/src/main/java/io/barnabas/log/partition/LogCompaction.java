@@ -87,6 +87,22 @@ public final class LogCompaction {
     return Cleanable.of(now, firstDirty, decidedEnd(), config, log.nowMs(), earliestMs);
   }
 
+  /**
+   * As {@link #cleanable}, but waits for neither a lock nor the disk. It may see too late that
+   * max.compaction.lag.ms has passed.
+   */
+  public Cleanable estimate(LogState now, long lastStableOffset) {
+    long firstDirty = firstDirty(now);
+    long earliestMs =
+        now.segments().subList(now.indexOf(firstDirty), now.segments().size() - 1).stream()
+            .mapToLong(
+                each -> each.firstTimestamp() > 0 ? each.firstTimestamp() : each.maxTimestamp())
+            .filter(timestamp -> timestamp > 0)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    return Cleanable.of(now, firstDirty, lastStableOffset, log.config(), log.nowMs(), earliestMs);
+  }
+
   public long compactedEnd() {
     return firstDirty(segments.state());
   }

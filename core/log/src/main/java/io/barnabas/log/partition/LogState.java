@@ -22,7 +22,7 @@ public record LogState(List<Segment> segments, long startOffset, long endOffset,
     return segments.getLast();
   }
 
-  int bytesOf(int index) {
+  public int bytesOf(int index) {
     return index == segments.size() - 1 ? activeBytes : segments.get(index).size();
   }
 
@@ -55,7 +55,7 @@ public record LogState(List<Segment> segments, long startOffset, long endOffset,
   }
 
   /** The offset behind the records of a segment. */
-  long endOffsetOf(int index) {
+  public long endOffsetOf(int index) {
     return index == segments.size() - 1 ? endOffset : segments.get(index + 1).baseOffset;
   }
 

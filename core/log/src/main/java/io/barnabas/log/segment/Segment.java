@@ -60,7 +60,7 @@ public final class Segment {
   private volatile long maxTimestamp = -1;
   private volatile long offsetOfMaxTimestamp = -1;
   private int bytesSinceIndexEntry;
-  private long firstTimestamp = -1;
+  private volatile long firstTimestamp = -1;
   private final long createdMs;
 
   /** Whether bytes were added since the last fsync began; under the log's lock. */

@@ -12,6 +12,7 @@ import io.barnabas.replica.link.LeaderConnector.Fetched;
 import io.barnabas.replica.link.LeaderConnector.Wanted;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -46,6 +47,7 @@ final class FollowedPartition {
     this.log = replica.log();
     this.leaderEpoch = leaderEpoch;
     notBeforeNanos = nowNanos;
+    replica.replication().noteFetchError(Optional.empty());
   }
 
   TopicIdPartition id() {
@@ -153,6 +155,9 @@ final class FollowedPartition {
         case OFFSET_OUT_OF_RANGE -> startAnew(fetched.logStartOffset());
         default -> throw fetched.error().exception();
       }
+      if (failures > 0) {
+        replica.replication().noteFetchError(Optional.empty());
+      }
       failures = 0;
       told = false;
     } catch (ApiException e) {
@@ -166,6 +171,7 @@ final class FollowedPartition {
 
   private void pause(Exception reason, long nowNanos) {
     failure = String.valueOf(reason.getMessage());
+    replica.replication().noteFetchError(Optional.of(failure));
     if (failures == 0) {
       badSinceNanos = nowNanos;
     }

@@ -12,7 +12,11 @@ import java.util.OptionalInt;
  * @param topic the sums of the query's topic; empty if it names none, or one that does not exist
  */
 public record PartitionsReport(
-    long metadataVersion, int total, Optional<TopicReport> topic, List<Partition> partitions) {
+    long timeMs,
+    long metadataVersion,
+    int total,
+    Optional<TopicReport> topic,
+    List<Partition> partitions) {
   /**
    * A partition in the cluster metadata.
    *

@@ -1,0 +1,193 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.reports.events.Event;
+import io.barnabas.reports.events.EventKind;
+import io.barnabas.reports.events.EventsQuery;
+import io.barnabas.reports.events.EventsReport;
+import io.barnabas.reports.node.DiskReport;
+import io.barnabas.reports.node.NodeQuery;
+import io.barnabas.reports.node.NodeReport;
+import io.barnabas.reports.node.PartitionCounts;
+import io.barnabas.reports.node.Rates;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.requests.DescribeQuorumResponse;
+
+/**
+ * The nodes of a cluster with their disks and traffic. It is made of the nodes' own sums, so its
+ * cost hardly grows with the partitions, and it needs no active controller.
+ *
+ * @param rates of the nodes that have reported
+ */
+public record ClusterOverview(
+    long timeMs,
+    String clusterId,
+    OptionalInt activeController,
+    Quorum quorum,
+    int topics,
+    PartitionCounts partitions,
+    Rates rates,
+    List<NodeView> nodes,
+    List<MissingNode> missing) {
+  private static final int QUORUM_LIMIT_MS = 3_000;
+
+  /** The active controller may be the silent node, and the request would wait for the next one. */
+  private static final int DOUBTFUL_QUORUM_LIMIT_MS = 250;
+
+  private static final Set<EventKind> STATE_CHANGES =
+      Set.of(
+          EventKind.BROKER_REGISTERED,
+          EventKind.BROKER_UNFENCED,
+          EventKind.BROKER_FENCED,
+          EventKind.BROKER_SHUTTING_DOWN);
+
+  /**
+   * The controllers.
+   *
+   * @param voters empty if the state is unknown
+   * @param message why there is no active controller; may be empty
+   */
+  public record Quorum(
+      QuorumView.State state, OptionalInt epoch, List<Integer> voters, String message) {}
+
+  /**
+   * A broker or a voter. Only a broker that has reported has a start, rates and disks.
+   *
+   * @param metadataLag how many entries of the metadata log it lacks
+   * @param lastHeardMs when a broker without a report last responded to this client
+   * @param lastEvent the last change of the state of a broker that is fenced or silent
+   */
+  public record NodeView(
+      int node,
+      Optional<String> address,
+      Optional<String> rack,
+      boolean isBroker,
+      boolean isVoter,
+      ClusterView.Member.State state,
+      int leads,
+      int replicas,
+      OptionalLong metadataLag,
+      Optional<Long> startedMs,
+      OptionalLong lastHeardMs,
+      Optional<Event> lastEvent,
+      Optional<Rates> rates,
+      List<NodeReport.TopicRates> busiest,
+      List<DiskReport> disks) {}
+
+  private record Sources(
+      Answers<NodeReport> answers,
+      NodeReport.Cluster cluster,
+      QuorumView quorum,
+      Map<Integer, Node> brokers,
+      List<Event> events) {
+    NodeView node(int id) {
+      Optional<Node> broker = Optional.ofNullable(brokers.get(id));
+      Optional<NodeReport> report = Optional.ofNullable(answers.byNode().get(id));
+      Optional<MissingNode> absence =
+          answers.missing().stream().filter(each -> each.node() == id).findFirst();
+      NodeReport.Assignment assigned =
+          cluster.assignments().stream()
+              .filter(each -> each.node() == id)
+              .findFirst()
+              .orElseGet(() -> new NodeReport.Assignment(id, 0, 0));
+      boolean isSilent =
+          broker.isPresent()
+              ? absence.filter(MissingNode::isSilent).isPresent()
+              : quorum.isSilent(id);
+      boolean isFenced = broker.filter(Node::isFenced).isPresent();
+      return new NodeView(
+          id,
+          broker.map(it -> it.host() + ":" + it.port()),
+          broker.map(Node::rack),
+          broker.isPresent(),
+          quorum.isVoter(id),
+          isFenced
+              ? ClusterView.Member.State.FENCED
+              : isSilent ? ClusterView.Member.State.SILENT : ClusterView.Member.State.OK,
+          assigned.leads(),
+          assigned.replicas(),
+          quorum.lag(id),
+          report.map(NodeReport::startedMs),
+          absence.map(MissingNode::lastHeardMs).orElse(OptionalLong.empty()),
+          events.stream()
+              .filter(each -> (isFenced || isSilent) && each.node().equals(OptionalInt.of(id)))
+              .max(Comparator.comparingLong(Event::sequence)),
+          report.map(NodeReport::rates),
+          report.map(NodeReport::busiest).orElse(List.of()),
+          report.map(NodeReport::disks).orElse(List.of()));
+    }
+  }
+
+  /**
+   * Asks all brokers.
+   *
+   * @throws RuntimeException as {@link Answers#orThrow}, if none reports
+   */
+  public static ClusterOverview read(Reports reports) {
+    Answers<NodeReport> answers = reports.askAll(new NodeQuery());
+    // Among equals, a node that knows an active controller is not cut off from the others.
+    Map.Entry<Integer, NodeReport> newest =
+        answers.highest(
+            it ->
+                2 * it.cluster().metadataVersion()
+                    + (it.cluster().activeController().isPresent() ? 1 : 0));
+    NodeReport.Cluster cluster = newest.getValue().cluster();
+    QuorumView quorum = quorum(reports, newest.getKey(), cluster.activeController(), answers);
+    Map<Integer, Node> brokers =
+        reports.brokers().stream().collect(Collectors.toMap(Node::id, each -> each));
+    List<Event> events =
+        answers.missing().isEmpty() && brokers.values().stream().noneMatch(Node::isFenced)
+            ? List.of()
+            : reports
+                .ask(
+                    newest.getKey(),
+                    EventsQuery.latest(EventsQuery.MAX_LIMIT).ofKinds(STATE_CHANGES).current())
+                .first()
+                .map(EventsReport::events)
+                .orElse(List.of());
+    Sources sources = new Sources(answers, cluster, quorum, brokers, events);
+    List<Integer> voters =
+        quorum.voters().stream().map(QuorumView.Controller::id).sorted().toList();
+    return new ClusterOverview(
+        newest.getValue().timeMs(),
+        cluster.id(),
+        quorum.state() == QuorumView.State.UNKNOWN ? cluster.activeController() : quorum.leader(),
+        new Quorum(
+            quorum.state(),
+            quorum.epoch() < 0 ? OptionalInt.empty() : OptionalInt.of(quorum.epoch()),
+            voters,
+            quorum.sentence()),
+        cluster.topics(),
+        cluster.partitions(),
+        answers.byNode().values().stream().map(NodeReport::rates).reduce(Rates.NONE, Rates::plus),
+        Stream.concat(brokers.keySet().stream(), voters.stream())
+            .distinct()
+            .sorted()
+            .map(sources::node)
+            .toList(),
+        answers.missing());
+  }
+
+  private static QuorumView quorum(
+      Reports reports, int node, OptionalInt active, Answers<NodeReport> answers) {
+    boolean isSure = active.isPresent() && answers.byNode().containsKey(active.getAsInt());
+    return reports
+        .request(node, QuorumView.request(), isSure ? QUORUM_LIMIT_MS : DOUBTFUL_QUORUM_LIMIT_MS)
+        .map(response -> QuorumView.of(((DescribeQuorumResponse) response).data()))
+        .orElseGet(
+            () ->
+                QuorumView.without(
+                    active.isEmpty() ? QuorumView.State.LEADERLESS : QuorumView.State.UNKNOWN));
+  }
+}

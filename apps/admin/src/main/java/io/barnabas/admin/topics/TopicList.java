@@ -1,0 +1,129 @@
+package io.barnabas.admin.topics;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.reports.node.PartitionCounts;
+import io.barnabas.reports.replicas.TopicReport;
+import io.barnabas.reports.replicas.TopicsQuery;
+import io.barnabas.reports.replicas.TopicsReport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A page of topics, with the sums of all brokers that respond.
+ *
+ * @param total the topics that pass the filters, on all pages
+ * @param omitted further topics, last by name, that were too many to be read and sorted
+ */
+public record TopicList(
+    int total, List<TopicReport> topics, int omitted, List<MissingNode> missing) {
+  public static final int MAX_LIMIT = 10_000;
+
+  /** Reading stops once it has this many topics. */
+  private static final int MAX_TOPICS = 20_000;
+
+  /** Except for NAME, the highest comes first. */
+  public enum Order {
+    NAME,
+    PROBLEMS,
+    PARTITIONS,
+    BYTES,
+    TRAFFIC
+  }
+
+  /**
+   * Which topics to list.
+   *
+   * @param contains a part of the name, in any case; may be empty
+   * @param from how many topics are skipped
+   */
+  public record Selection(
+      String contains, boolean includesInternal, Order order, int from, int limit) {
+    public Selection {
+      if (from < 0 || limit < 1 || limit > MAX_LIMIT) {
+        throw new InvalidArgumentException(
+            "A page begins at 0 or later, and has 1 to %s topics.".formatted(MAX_LIMIT));
+      }
+    }
+  }
+
+  /**
+   * Asks all brokers.
+   *
+   * @throws RuntimeException as {@link Answers#orThrow}, if none reports
+   */
+  public static TopicList read(Reports reports, Selection selection) {
+    List<TopicReport> all = new ArrayList<>();
+    Map<Integer, MissingNode> missing = new TreeMap<>();
+    Answers<TopicsReport> answers = reports.askAll(new TopicsQuery(selection.contains(), ""));
+    while (true) {
+      answers.missing().forEach(each -> missing.put(each.node(), each));
+      Map.Entry<Integer, TopicsReport> newest = answers.highest(TopicsReport::metadataVersion);
+      all.addAll(sums(answers, newest.getKey(), newest.getValue()));
+      int omitted = newest.getValue().omitted();
+      if (omitted == 0 || all.size() >= MAX_TOPICS) {
+        return page(all, selection, omitted, List.copyOf(missing.values()));
+      }
+      answers =
+          reports.ask(
+              answers.byNode().keySet(),
+              new TopicsQuery(selection.contains(), all.getLast().topic()));
+    }
+  }
+
+  private static Collection<TopicReport> sums(
+      Answers<TopicsReport> answers, int newestNode, TopicsReport newest) {
+    Map<String, TopicReport> sums = new LinkedHashMap<>();
+    newest.topics().forEach(each -> sums.put(each.topic(), each));
+    answers
+        .byNode()
+        .forEach(
+            (node, report) -> {
+              if (node != newestNode) {
+                report
+                    .topics()
+                    .forEach(
+                        share -> sums.computeIfPresent(share.topic(), (_, sum) -> sum.plus(share)));
+              }
+            });
+    return sums.values();
+  }
+
+  private static TopicList page(
+      List<TopicReport> all, Selection selection, int omitted, List<MissingNode> missing) {
+    List<TopicReport> selected =
+        all.stream()
+            .filter(each -> selection.includesInternal() || !each.isInternal())
+            .sorted(ascending(selection.order()).reversed().thenComparing(TopicReport::topic))
+            .toList();
+    return new TopicList(
+        selected.size(),
+        selected.stream().skip(selection.from()).limit(selection.limit()).toList(),
+        omitted,
+        missing);
+  }
+
+  private static Comparator<TopicReport> ascending(Order order) {
+    return switch (order) {
+      case NAME -> (_, _) -> 0;
+      case PROBLEMS ->
+          Comparator.comparing(
+              TopicReport::partitions,
+              Comparator.comparingInt(PartitionCounts::offline)
+                  .thenComparingInt(PartitionCounts::underMinIsr)
+                  .thenComparingInt(PartitionCounts::underReplicated));
+      case PARTITIONS -> Comparator.comparingInt(each -> each.partitions().total());
+      case BYTES -> Comparator.comparingLong(TopicReport::bytes);
+      case TRAFFIC ->
+          Comparator.comparingDouble(
+              each -> each.rates().bytesInPerSecond() + each.rates().bytesOutPerSecond());
+    };
+  }
+}

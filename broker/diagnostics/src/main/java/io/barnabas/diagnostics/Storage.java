@@ -1,0 +1,23 @@
+package io.barnabas.diagnostics;
+
+import io.barnabas.log.LogDirectories;
+import io.barnabas.log.LogDirectory;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.node.DiskState;
+
+/**
+ * The replicas and log directories of this node.
+ *
+ * @param hungNanos a disk that has not responded for this long is hung
+ */
+public record Storage(Replicas replicas, LogDirectories directories, long hungNanos) {
+  /** Never waits. */
+  DiskState stateOf(LogDirectory directory) {
+    if (directory.failure().isPresent()) {
+      return DiskState.FAILED;
+    } else if (directory.busyNanos() > hungNanos) {
+      return DiskState.HUNG;
+    }
+    return directories.full().contains(directories.idOf(directory)) ? DiskState.FULL : DiskState.OK;
+  }
+}
