@@ -58,6 +58,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Drives Chromium in the tests of the console. -->
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-api</artifactId>
+      <version>${selenium.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>${selenium.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Apache Kafka itself, the oracle: tests only, never on the class path of what ships. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
