@@ -3,6 +3,7 @@ package io.barnabas.admin;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.apache.kafka.common.KafkaFuture;
 
 /** Blocks the calling thread, in real time. */
@@ -14,7 +15,7 @@ public final class Blocking {
    *
    * @throws RuntimeException the future's own failure, if it has failed
    */
-  public static <T> T await(KafkaFuture<T> future) {
+  public static <T> T await(Future<T> future) {
     try {
       return future.get();
     } catch (ExecutionException e) {

@@ -15,6 +15,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientResponse;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.KafkaChannel;
+import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -46,6 +48,7 @@ public final class NodeClient implements Closeable {
   private static final int POLL_MS = 20;
 
   private final Metrics metrics = new Metrics();
+  private final ResponseLimit responseLimit;
   private final Selector selector;
   private final NetworkClient client;
 
@@ -62,15 +65,29 @@ public final class NodeClient implements Closeable {
    *     must serve the newest
    */
   public NodeClient(Properties properties, boolean asksForVersions) {
+    this(properties, asksForVersions, Integer.MAX_VALUE);
+  }
+
+  /**
+   * A client that takes no larger responses than this. It throws {@link ResponseTooLargeException}
+   * instead.
+   */
+  public NodeClient(Properties properties, boolean asksForVersions, int maxResponseBytes) {
+    responseLimit = new ResponseLimit(maxResponseBytes);
     AdminClientConfig config = new AdminClientConfig(properties);
     LogContext log = new LogContext();
     selector =
         new Selector(
+            NetworkReceive.UNLIMITED,
             Selector.NO_IDLE_TIMEOUT_MS,
             metrics,
             Time.SYSTEM,
             METRICS,
+            Map.of(),
+            /* metricsPerConnection= */ false,
+            /* recordTimePerConnection= */ false,
             ClientUtils.createChannelBuilder(config, Time.SYSTEM, log),
+            responseLimit,
             log);
     client =
         new NetworkClient(
@@ -132,6 +149,11 @@ public final class NodeClient implements Closeable {
   /** Whether the node has sent at least one byte to this client. */
   public boolean hasHeard(Node node) {
     return heard.contains(node.idString());
+  }
+
+  /** Whether the node has told this client to pause, because of a quota. */
+  public boolean isThrottled(Node node) {
+    return client.throttleDelayMs(node, Time.SYSTEM.milliseconds()) > 0;
   }
 
   /**
@@ -197,6 +219,10 @@ public final class NodeClient implements Closeable {
     List<ClientResponse> responses = client.poll(POLL_MS, Time.SYSTEM.milliseconds());
     waitedNanos += Math.min(System.nanoTime() - beganNanos, TimeUnit.MILLISECONDS.toNanos(POLL_MS));
     nodes.stream().map(Node::idString).filter(this::wasReadable).forEach(heard::add);
+    if (responseLimit.takeRefusal()) {
+      forget(nodes.stream().map(Node::idString).collect(Collectors.toSet()));
+      throw new ResponseTooLargeException();
+    }
     return responses;
   }
 

@@ -15,7 +15,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
@@ -82,8 +84,12 @@ public record ResourceSettings(ConfigResource resource, String owner) {
 
   /** All settings, by name. */
   Map<String, ConfigEntry> entries(Admin admin) {
+    return entries(admin, new DescribeConfigsOptions());
+  }
+
+  Map<String, ConfigEntry> entries(Admin admin, DescribeConfigsOptions options) {
     Map<String, ConfigEntry> entries = new TreeMap<>();
-    Blocking.await(admin.describeConfigs(List.of(resource)).values(), resource)
+    Blocking.await(admin.describeConfigs(List.of(resource), options).values(), resource)
         .entries()
         .forEach(entry -> entries.put(entry.name(), entry));
     return entries;
@@ -100,7 +106,7 @@ public record ResourceSettings(ConfigResource resource, String owner) {
     return own;
   }
 
-  private boolean isOwn(ConfigEntry entry) {
+  boolean isOwn(ConfigEntry entry) {
     return switch (entry.source()) {
       case DYNAMIC_TOPIC_CONFIG,
           DYNAMIC_GROUP_CONFIG,
@@ -115,6 +121,16 @@ public record ResourceSettings(ConfigResource resource, String owner) {
 
   /** Sets some values and removes others, all or nothing. */
   public void alter(Admin admin, Map<String, String> set, Collection<String> unset) {
+    alter(admin, set, unset, new AlterConfigsOptions());
+  }
+
+  /** Fails as {@link #alter(Admin, Map, Collection)} would, but changes nothing. */
+  public void validate(Admin admin, Map<String, String> set, Collection<String> unset) {
+    alter(admin, set, unset, new AlterConfigsOptions().validateOnly(true));
+  }
+
+  private void alter(
+      Admin admin, Map<String, String> set, Collection<String> unset, AlterConfigsOptions options) {
     List<AlterConfigOp> changes = new ArrayList<>();
     asWanted(set)
         .forEach(
@@ -124,7 +140,7 @@ public record ResourceSettings(ConfigResource resource, String owner) {
     for (String name : unset) {
       changes.add(new AlterConfigOp(new ConfigEntry(name, ""), AlterConfigOp.OpType.DELETE));
     }
-    Blocking.await(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+    Blocking.await(admin.incrementalAlterConfigs(Map.of(resource, changes), options).all());
   }
 
   /**
@@ -161,7 +177,7 @@ public record ResourceSettings(ConfigResource resource, String owner) {
     return entry.isSensitive() ? "(hidden)" : String.valueOf(entry.value());
   }
 
-  private String from(ConfigEntry entry) {
+  String from(ConfigEntry entry) {
     return switch (entry.source()) {
       case DYNAMIC_TOPIC_CONFIG -> "topic";
       case DYNAMIC_GROUP_CONFIG -> "group";

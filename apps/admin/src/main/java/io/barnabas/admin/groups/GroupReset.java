@@ -60,6 +60,22 @@ public record GroupReset(String group, boolean isExecuted, List<Partition> parti
     }
   }
 
+  /**
+   * Returns if the group is as it was when this was planned.
+   *
+   * @throws AdminException if it has members, or other committed offsets
+   */
+  public void requireUnchanged(Admin admin) {
+    refuseMembers(admin, group);
+    Map<TopicPartition, Long> now = GroupView.committed(admin, group);
+    for (Partition each : partitions) {
+      if (!PartitionOffsets.of(each.id(), now).equals(each.committed())) {
+        throw new AdminException(
+            "The group's offset in %s has changed meanwhile: start again.".formatted(each.id()));
+      }
+    }
+  }
+
   public GroupReset execute(Admin admin) {
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     partitions.forEach(each -> offsets.put(each.id(), new OffsetAndMetadata(each.then())));

@@ -38,6 +38,24 @@ public sealed interface LogPosition {
   }
 
   /**
+   * The offset of this position in a partition, between its first offset and its end.
+   *
+   * @param atTime the first offset at or after {@link #time}; -1 if all records are older
+   */
+  default long offset(long start, long end, long atTime) {
+    long wanted =
+        switch (this) {
+          case Beginning() -> start;
+          case End() -> end;
+          case Offset(long offset) -> offset;
+          case BeforeEnd(long records) -> end - records;
+          case Time _, Since _ -> atTime < 0 ? end : atTime;
+        };
+    // Retention may have moved the start since the end was read.
+    return Math.clamp(wanted, start, Math.max(start, end));
+  }
+
+  /**
    * Parses the user's text: {@code beginning}, {@code end}, an offset, a negative number of
    * records, a date or time (of this machine's zone if it names none), or a duration.
    *

@@ -36,18 +36,15 @@ public sealed interface OffsetReset {
    * @throws AdminException if a shift finds no committed offset
    */
   default long offset(TopicPartition id, Known known) {
-    long wanted =
-        switch (this) {
-          case By(long offsets) ->
-              committed(id, known) + Math.clamp(offsets, -Long.MAX_VALUE / 2, Long.MAX_VALUE / 2);
-          case To(LogPosition.Beginning()) -> known.start();
-          case To(LogPosition.End()) -> known.end();
-          case To(LogPosition.Offset(long offset)) -> offset;
-          case To(LogPosition.BeforeEnd(long records)) -> known.end() - records;
-          case To(LogPosition.Time where) -> atTime(known);
-          case To(LogPosition.Since where) -> atTime(known);
-        };
-    return Math.clamp(wanted, known.start(), known.end());
+    return switch (this) {
+      case By(long offsets) ->
+          Math.clamp(
+              committed(id, known) + Math.clamp(offsets, -Long.MAX_VALUE / 2, Long.MAX_VALUE / 2),
+              known.start(),
+              known.end());
+      case To(LogPosition where) ->
+          where.offset(known.start(), known.end(), known.atTime().orElse(-1));
+    };
   }
 
   private static long committed(TopicPartition id, Known known) {
@@ -55,10 +52,5 @@ public sealed interface OffsetReset {
         .committed()
         .orElseThrow(
             () -> new AdminException("%s has no committed offset to shift.".formatted(id)));
-  }
-
-  private static long atTime(Known known) {
-    long offset = known.atTime().orElseThrow();
-    return offset < 0 ? known.end() : offset;
   }
 }

@@ -1,7 +1,6 @@
 package io.barnabas.admin.topics;
 
 import io.barnabas.admin.AdminException;
-import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,7 +13,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Some partitions of a topic, as the user named them: {@code topic} or {@code topic:0,3}.
@@ -52,19 +50,16 @@ public record PartitionChoice(String topic, List<Integer> partitions) {
   public static Set<TopicPartition> read(Admin admin, List<String> texts) {
     List<PartitionChoice> choices = texts.stream().map(PartitionChoice::parse).toList();
     Set<TopicPartition> all = new HashSet<>();
-    choices.forEach(choice -> all.addAll(choice.of(choice.describe(admin))));
+    choices.forEach(choice -> all.addAll(choice.of(Topics.describe(admin, choice.topic()))));
     return all;
   }
 
-  private TopicDescription describe(Admin admin) {
-    try {
-      return Blocking.await(admin.describeTopics(List.of(topic)).topicNameValues(), topic);
-    } catch (UnknownTopicOrPartitionException e) {
-      throw new AdminException("There is no topic " + topic + ".", e);
-    }
-  }
-
-  private Set<TopicPartition> of(TopicDescription description) {
+  /**
+   * The chosen partitions of the topic.
+   *
+   * @throws AdminException if there is no such partition
+   */
+  public Set<TopicPartition> of(TopicDescription description) {
     Set<TopicPartition> chosen = new HashSet<>();
     for (TopicPartitionInfo each : description.partitions()) {
       if (partitions.isEmpty() || partitions.contains(each.partition())) {

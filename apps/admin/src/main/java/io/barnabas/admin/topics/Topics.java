@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 
 /** Creates, grows and deletes topics. */
@@ -26,7 +27,7 @@ public final class Topics {
 
   public record Created(String topic, Uuid id, int partitions, int replicas) {}
 
-  record Grown(String topic, int partitions) {}
+  public record Grown(String topic, int partitions) {}
 
   /** Begins to create topics. Empty numbers stand for the cluster's defaults. */
   public static Outcomes<Created> create(
@@ -79,6 +80,32 @@ public final class Topics {
           ("Internal topics hold the groups, their committed offsets and the transactions: %s."
                   + " Nothing was deleted. To delete anyway, add --force.")
               .formatted(String.join(", ", internal)));
+    }
+  }
+
+  /**
+   * Describes one topic.
+   *
+   * @throws AdminException if there is no such topic
+   */
+  public static TopicDescription describe(Admin admin, String name) {
+    try {
+      return Blocking.await(admin.describeTopics(List.of(name)).topicNameValues(), name);
+    } catch (UnknownTopicOrPartitionException e) {
+      throw new AdminException("There is no topic " + name + ".", e);
+    }
+  }
+
+  /**
+   * Returns if a topic is still the one that the user has seen.
+   *
+   * @throws AdminException if it has another id
+   */
+  public static void requireSame(TopicDescription topic, Uuid seenId) {
+    if (!topic.topicId().equals(seenId)) {
+      throw new AdminException(
+          "The topic %s was deleted and created again meanwhile: start again."
+              .formatted(topic.name()));
     }
   }
 

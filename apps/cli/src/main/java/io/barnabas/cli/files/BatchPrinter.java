@@ -1,9 +1,9 @@
 package io.barnabas.cli.files;
 
+import io.barnabas.admin.records.RecordContent;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Bytes;
 import io.barnabas.cli.text.Output;
-import io.barnabas.cli.text.RecordContent;
 import io.barnabas.log.inspect.BatchHeader;
 import io.barnabas.log.inspect.BatchReader;
 import io.barnabas.log.inspect.InternalRecord;

@@ -2,7 +2,9 @@ package io.barnabas.cli.records;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.records.RecordFilter;
 import io.barnabas.admin.topics.LogPosition;
+import io.barnabas.admin.transactions.BlockingTransactions;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.text.Output;
@@ -14,7 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -26,6 +30,7 @@ import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,7 +39,9 @@ import picocli.CommandLine.Parameters;
     name = "consume",
     description = {
       "Print the records of a topic, one in each line, and stop at the end.",
-      "Without --group the command commits no offsets and affects no other consumer."
+      "Without --group the command commits no offsets and affects no other consumer.",
+      "With --key, --header, --contains, --field or --until it says on standard error how much"
+          + " it has scanned."
     })
 public final class ConsumeCommand extends ClientCommand {
   private static final Duration POLL_LIMIT = Duration.ofMillis(200);
@@ -70,6 +77,15 @@ public final class ConsumeCommand extends ClientCommand {
 
   @Option(names = "--from-beginning", description = "The same as --from beginning.")
   private boolean fromBeginning;
+
+  @Option(
+      names = "--until",
+      paramLabel = "WHERE",
+      description =
+          "Stop before this offset or time in each partition. Written as for --from. Default: end.")
+  private @Nullable String until;
+
+  @Mixin private FilterOptions filters = new FilterOptions();
 
   @Option(
       names = {"-n", "--max"},
@@ -108,30 +124,52 @@ public final class ConsumeCommand extends ClientCommand {
       throw new InvalidArgumentException(
           "Say where to begin either with --from or --from-beginning.");
     }
+    LogPosition stop = until == null ? new LogPosition.End() : LogPosition.parse(until);
+    RecordFilter filter = filters.filter();
+    refuseConflicts(filter);
     Map<String, String> settings = settings();
     if (group != null) {
       settings.putAll(groupSettings(group, start));
     }
     RecordPrinter printer = new RecordPrinter(offsets, timestamps, headers, keys, out);
-    Progress progress = Progress.besideOutput();
+    Search search = new Search(filter, Progress.besideOutput());
     Consumer<byte[], byte[]> consumer = cluster.consumer(settings);
     try {
       List<TopicPartition> wanted = partitions(consumer);
       Map<TopicPartition, Long> ends = new HashMap<>();
+      if (committed) {
+        try (Admin admin = cluster.admin()) {
+          BlockingTransactions.describe(admin, Set.copyOf(wanted)).forEach(out::warn);
+        }
+      }
       if (group == null) {
         consumer.assign(wanted);
-        ends.putAll(consumer.endOffsets(wanted));
-        seek(consumer, start, ends);
+        Map<TopicPartition, Long> logEnds = consumer.endOffsets(wanted);
+        seek(consumer, start, logEnds);
+        ends.putAll(offsets(consumer, stop, logEnds));
       } else {
-        consumer.subscribe(List.of(topic), new Share(consumer, ends));
+        consumer.subscribe(List.of(topic), new Share(consumer, stop, ends));
       }
-      print(consumer, ends, printer, progress);
+      print(consumer, ends, printer, search);
     } catch (OffsetOutOfRangeException e) {
       throw new AdminException(
           "There is no such offset: " + e.offsetOutOfRangePartitions() + ".", e);
     } finally {
-      progress.end();
+      search.end();
       consumer.close(CloseOptions.timeout(ClientFactory.closeLimit()));
+    }
+    if (until != null || !filter.isEmpty()) {
+      search.report(out);
+    }
+  }
+
+  private void refuseConflicts(RecordFilter filter) {
+    if (until != null && follow) {
+      throw new InvalidArgumentException("Either stop with --until, or wait with --follow.");
+    }
+    if (group != null && !filter.isEmpty()) {
+      throw new InvalidArgumentException(
+          "Search without --group: the group would skip the records that do not match.");
     }
   }
 
@@ -163,11 +201,11 @@ public final class ConsumeCommand extends ClientCommand {
   }
 
   /** Keeps the ends of the partitions that the group has given to this member. */
-  private record Share(Consumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends)
+  private record Share(Consumer<byte[], byte[]> consumer, LogPosition stop, Map<TopicPartition, Long> ends)
       implements ConsumerRebalanceListener {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> given) {
-      ends.putAll(consumer.endOffsets(given));
+      ends.putAll(offsets(consumer, stop, consumer.endOffsets(given)));
       // Commits the starts. Otherwise a group that begins at the end would begin at the new end
       // next time, and miss the records in between.
       Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
@@ -198,30 +236,15 @@ public final class ConsumeCommand extends ClientCommand {
 
   private static void seek(
       Consumer<byte[], byte[]> consumer, LogPosition from, Map<TopicPartition, Long> ends) {
-    switch (from) {
-      case LogPosition.Beginning() -> consumer.seekToBeginning(ends.keySet());
-      case LogPosition.End() -> ends.forEach(consumer::seek);
-      case LogPosition.Offset(long offset) -> seekToOffset(consumer, offset, ends);
-      case LogPosition.BeforeEnd(long records) ->
-          consumer
-              .beginningOffsets(ends.keySet())
-              .forEach((id, first) -> consumer.seek(id, Math.max(first, end(ends, id) - records)));
-      case LogPosition.Time where -> seekToTime(consumer, where, ends);
-      case LogPosition.Since where -> seekToTime(consumer, where, ends);
+    if (from instanceof LogPosition.Beginning) {
+      // Asks at the first fetch, so that retention has less time to delete that offset.
+      consumer.seekToBeginning(ends.keySet());
+      return;
     }
-  }
-
-  /** Partitions hold different offsets. It is enough if one partition has this offset. */
-  private static void seekToOffset(
-      Consumer<byte[], byte[]> consumer, long offset, Map<TopicPartition, Long> ends) {
-    Map<TopicPartition, Long> starts = consumer.beginningOffsets(ends.keySet());
-    boolean isThere = false;
-    for (TopicPartition id : ends.keySet()) {
-      long nearest = Math.clamp(offset, end(starts, id), end(ends, id));
-      isThere |= nearest == offset;
-      consumer.seek(id, nearest);
-    }
-    if (!isThere) {
+    Map<TopicPartition, Long> offsets = offsets(consumer, from, ends);
+    // Partitions hold different offsets. It is enough if one partition has this offset.
+    if (from instanceof LogPosition.Offset(long offset) && !offsets.containsValue(offset)) {
+      Map<TopicPartition, Long> starts = consumer.beginningOffsets(ends.keySet());
       throw new AdminException(
           "There is no such offset: the records are %s."
               .formatted(
@@ -229,18 +252,27 @@ public final class ConsumeCommand extends ClientCommand {
                       .map(id -> "%s: %s to %s".formatted(id, end(starts, id), end(ends, id) - 1))
                       .collect(Collectors.joining(", "))));
     }
+    offsets.forEach(consumer::seek);
   }
 
-  private static void seekToTime(
+  /** The offset of a position in each partition, between its first offset and its end. */
+  private static Map<TopicPartition, Long> offsets(
       Consumer<byte[], byte[]> consumer, LogPosition where, Map<TopicPartition, Long> ends) {
-    long millis = where.time(System.currentTimeMillis()).orElseThrow();
-    Map<TopicPartition, Long> times = new HashMap<>();
-    ends.keySet().forEach(id -> times.put(id, millis));
-    Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
-    for (TopicPartition id : ends.keySet()) {
-      OffsetAndTimestamp first = found.get(id);
-      consumer.seek(id, first == null ? end(ends, id) : first.offset());
+    if (where instanceof LogPosition.End) {
+      return ends;
     }
+    Map<TopicPartition, Long> times = new HashMap<>();
+    where
+        .time(System.currentTimeMillis())
+        .ifPresent(millis -> ends.keySet().forEach(id -> times.put(id, millis)));
+    Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
+    Map<TopicPartition, Long> offsets = new HashMap<>(consumer.beginningOffsets(ends.keySet()));
+    offsets.replaceAll(
+        (id, start) -> {
+          OffsetAndTimestamp first = found.get(id);
+          return where.offset(start, end(ends, id), first == null ? -1 : first.offset());
+        });
+    return offsets;
   }
 
   private static long end(Map<TopicPartition, Long> ends, TopicPartition id) {
@@ -251,18 +283,18 @@ public final class ConsumeCommand extends ClientCommand {
       Consumer<byte[], byte[]> consumer,
       Map<TopicPartition, Long> ends,
       RecordPrinter printer,
-      Progress progress) {
-    while (progress.records() < max && (follow || !isAtEnd(consumer, ends))) {
+      Search search) {
+    while (search.matches() < max && (follow || !isAtEnd(consumer, ends))) {
       Map<TopicPartition, OffsetAndMetadata> printed = new HashMap<>();
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_LIMIT)) {
         boolean isWanted = follow || record.offset() < end(ends, topicPartition(record));
-        if (isWanted && progress.records() < max) {
+        if (!isWanted) {
+          consumer.pause(List.of(topicPartition(record)));
+        } else if (search.matches() < max && search.takes(record)) {
           printer.print(record);
           if (group != null) {
             printed.put(topicPartition(record), new OffsetAndMetadata(record.offset() + 1));
           }
-          progress.add(
-              Math.max(record.serializedKeySize(), 0) + Math.max(record.serializedValueSize(), 0));
         }
       }
       if (!printer.out().flush()) {

@@ -1,13 +1,11 @@
 package io.barnabas.cli.records;
 
+import io.barnabas.admin.records.RecordLine;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.text.Output;
-import io.barnabas.cli.text.RecordContent;
-import io.barnabas.reports.json.Json;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +22,7 @@ record RecordPrinter(
 
   void print(ConsumerRecord<byte[], byte[]> record) {
     if (out.isJson()) {
-      out.json(json(record));
+      out.json(RecordLine.of(record));
       return;
     }
     if (withPlace) {
@@ -61,23 +59,5 @@ record RecordPrinter(
       text.append(value == null ? "null" : new String(value, StandardCharsets.UTF_8));
     }
     return text.isEmpty() ? "-" : text.toString();
-  }
-
-  private record Line(
-      String topic,
-      int partition,
-      long offset,
-      long timestamp,
-      TimestampType timestampType,
-      @Json.Inline RecordContent content) {}
-
-  private static Line json(ConsumerRecord<byte[], byte[]> record) {
-    return new Line(
-        record.topic(),
-        record.partition(),
-        record.offset(),
-        record.timestamp(),
-        record.timestampType(),
-        RecordContent.of(record.key(), record.value(), record.headers().toArray()));
   }
 }

@@ -1,26 +1,13 @@
 package io.barnabas.cli.text;
 
+import io.barnabas.admin.records.RecordContent;
 import io.barnabas.reports.json.Json;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Formats bytes that are usually text. */
 public final class Bytes {
   private Bytes() {}
-
-  /** The bytes as text, if they are UTF-8. */
-  static Optional<String> decode(byte[] bytes) {
-    try {
-      return Optional.of(
-          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
-    } catch (CharacterCodingException e) {
-      return Optional.empty();
-    }
-  }
 
   /**
    * Bytes for people, on one line: text in quotation marks, other bytes as {@code 0x} and
@@ -30,7 +17,7 @@ public final class Bytes {
     if (bytes == null) {
       return "null";
     }
-    return decode(bytes)
+    return RecordContent.text(bytes)
         .filter(text -> text.codePoints().noneMatch(Bytes::isInvisible))
         .map(Json::of)
         .orElseGet(() -> "0x" + HexFormat.of().formatHex(bytes));

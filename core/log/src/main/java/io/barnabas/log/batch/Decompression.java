@@ -34,26 +34,37 @@ public final class Decompression {
   }
 
   /**
+   * The size of the largest block that {@link #stream} holds at once, if the data may choose it
+   * freely; otherwise 0.
+   */
+  public static long largestBlockBytes(CompressionType type, ByteBuffer packed) {
+    return type == CompressionType.SNAPPY ? checkSnappy(packed.slice()) : 0;
+  }
+
+  /**
    * Snappy's library reserves the memory for all bytes that the data announces before it unpacks
    * any. A few bytes could announce 2 GiB, and end the node for lack of memory.
+   *
+   * @return the most bytes that a block announces
    */
-  private static void checkSnappy(ByteBuffer data) {
+  private static long checkSnappy(ByteBuffer data) {
     if (data.remaining() < FRAME_HEAD_BYTES || data.getLong(0) != FRAMED) {
-      checkAnnounced(data);
-      return;
+      return checkAnnounced(data);
     }
+    long largest = 0;
     data.position(FRAME_HEAD_BYTES);
     while (data.remaining() >= Integer.BYTES) {
       int length = data.getInt();
       if (length < 0 || length > data.remaining()) {
         throw new IllegalArgumentException("a block of %s bytes is truncated".formatted(length));
       }
-      checkAnnounced(data.slice(data.position(), length));
+      largest = Math.max(largest, checkAnnounced(data.slice(data.position(), length)));
       data.position(data.position() + length);
     }
+    return largest;
   }
 
-  private static void checkAnnounced(ByteBuffer part) {
+  private static long checkAnnounced(ByteBuffer part) {
     long length = 0;
     for (int i = 0; i < Math.min(part.remaining(), MAX_VARINT_BYTES); i++) {
       byte next = part.get(i);
@@ -66,5 +77,6 @@ public final class Decompression {
       throw new IllegalArgumentException(
           "%s bytes cannot decompress to %s".formatted(part.remaining(), length));
     }
+    return length;
   }
 }

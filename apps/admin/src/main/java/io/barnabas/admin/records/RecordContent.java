@@ -1,6 +1,9 @@
-package io.barnabas.cli.text;
+package io.barnabas.admin.records;
 
 import io.barnabas.reports.json.Json;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -27,8 +30,18 @@ public record RecordContent(
     return new RecordContent(field("key", key), field("value", value), contents);
   }
 
+  /** The bytes as text, if they are UTF-8. */
+  public static Optional<String> text(byte[] bytes) {
+    try {
+      return Optional.of(
+          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+    } catch (CharacterCodingException e) {
+      return Optional.empty();
+    }
+  }
+
   private static Map<String, Optional<String>> field(String name, byte @Nullable [] bytes) {
-    Optional<String> text = bytes == null ? Optional.empty() : Bytes.decode(bytes);
+    Optional<String> text = bytes == null ? Optional.empty() : text(bytes);
     return bytes == null || text.isPresent()
         ? Map.of(name, text)
         : Map.of(name + "Base64", Optional.of(Base64.getEncoder().encodeToString(bytes)));

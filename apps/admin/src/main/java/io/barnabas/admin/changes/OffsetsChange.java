@@ -1,0 +1,100 @@
+package io.barnabas.admin.changes;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.groups.GroupReset;
+import io.barnabas.admin.topics.OffsetReset;
+import io.barnabas.admin.topics.PartitionOffsets;
+import io.barnabas.admin.topics.Topics;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** A reset of a group's offsets. */
+public record OffsetsChange(String group, List<Move> partitions) {
+  /**
+   * The old and the new offset in a partition.
+   *
+   * @param skipped the offsets that the group will never read. Without a committed offset, they
+   *     count from the log's start
+   * @param repeated the offsets that it will read again
+   */
+  public record Move(
+      String topic,
+      Uuid topicId,
+      int partition,
+      OptionalLong committed,
+      long then,
+      long end,
+      long skipped,
+      long repeated) {}
+
+  /** Commits nothing. The arguments are those of {@link GroupReset#plan}. */
+  public static OffsetsChange plan(
+      Admin admin, String group, List<String> choices, OffsetReset reset) {
+    List<GroupReset.Partition> planned = GroupReset.plan(admin, group, choices, reset).partitions();
+    Map<TopicPartition, Long> starts =
+        PartitionOffsets.read(
+            admin,
+            planned.stream().map(GroupReset.Partition::id).collect(Collectors.toSet()),
+            OffsetSpec.earliest());
+    Map<String, TopicDescription> topics = new HashMap<>();
+    return new OffsetsChange(
+        group,
+        planned.stream()
+            .map(
+                each ->
+                    move(
+                        each,
+                        describe(admin, topics, each.id().topic()).topicId(),
+                        starts.getOrDefault(each.id(), 0L)))
+            .toList());
+  }
+
+  private static Move move(GroupReset.Partition planned, Uuid topicId, long start) {
+    long next = Math.min(planned.end(), Math.max(start, planned.committed().orElse(start)));
+    return new Move(
+        planned.id().topic(),
+        topicId,
+        planned.id().partition(),
+        planned.committed(),
+        planned.then(),
+        planned.end(),
+        Math.max(0, planned.then() - next),
+        Math.max(0, next - planned.then()));
+  }
+
+  /**
+   * Commits the planned offsets.
+   *
+   * @throws AdminException if a topic was recreated, or the group has members or other offsets
+   */
+  public void confirm(Admin admin) {
+    if (partitions.isEmpty() || partitions.stream().anyMatch(move -> move.then() < 0)) {
+      throw new InvalidArgumentException("Confirm a reset with the partitions of its preview.");
+    }
+    Map<String, TopicDescription> topics = new HashMap<>();
+    partitions.forEach(it -> Topics.requireSame(describe(admin, topics, it.topic()), it.topicId()));
+    GroupReset reset =
+        new GroupReset(group, false, partitions.stream().map(OffsetsChange::planned).toList());
+    reset.requireUnchanged(admin);
+    var _ = reset.execute(admin);
+  }
+
+  private static GroupReset.Partition planned(Move move) {
+    TopicPartition id = new TopicPartition(move.topic(), move.partition());
+    return new GroupReset.Partition(id, move.committed(), move.then(), move.end());
+  }
+
+  private static TopicDescription describe(
+      Admin admin, Map<String, TopicDescription> known, String topic) {
+    return known.computeIfAbsent(topic, name -> Topics.describe(admin, name));
+  }
+}

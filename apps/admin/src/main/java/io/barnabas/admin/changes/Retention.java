@@ -1,0 +1,86 @@
+package io.barnabas.admin.changes;
+
+import io.barnabas.admin.units.Amounts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+
+/**
+ * The settings by which a topic loses records.
+ *
+ * @param maxAgeMs {@link #UNLIMITED} also if the cleanup policy does not delete
+ * @param maxBytes of each partition, likewise
+ */
+record Retention(long maxAgeMs, long maxBytes, boolean compacts) {
+  private static final long UNLIMITED = Long.MAX_VALUE;
+
+  /** From validated settings. */
+  static Retention of(Map<String, String> settings) {
+    String policy = settings.getOrDefault("cleanup.policy", "");
+    boolean deletes = policy.contains("delete");
+    return new Retention(
+        deletes ? limit(settings, "retention.ms") : UNLIMITED,
+        deletes ? limit(settings, "retention.bytes") : UNLIMITED,
+        policy.contains("compact"));
+  }
+
+  private static long limit(Map<String, String> settings, String name) {
+    long limit = Long.parseLong(settings.getOrDefault(name, "-1").trim());
+    return limit < 0 ? UNLIMITED : limit;
+  }
+
+  /** Sentences on the records that this retention deletes, and an earlier one kept. */
+  List<String> lossesSince(Retention before, Admin admin, TopicDescription topic) {
+    boolean startsCompaction = compacts && !before.compacts;
+    if (maxAgeMs >= before.maxAgeMs && maxBytes >= before.maxBytes && !startsCompaction) {
+      return List.of();
+    }
+    TopicContent content = TopicContent.read(admin, topic);
+    String all = Amounts.count(content.offsets(), "record");
+    List<String> losses = new ArrayList<>();
+    if (maxAgeMs < before.maxAgeMs) {
+      long older =
+          content.offsetsOlderThan(admin, Math.max(0, System.currentTimeMillis() - maxAgeMs));
+      losses.add(
+          "Records older than %s are deleted, in whole segments: now up to %s of %s."
+              .formatted(age(), Amounts.count(older), all));
+    }
+    if (maxBytes < before.maxBytes) {
+      losses.add(
+          "The oldest records of each partition are deleted down to %s, in whole segments%s."
+              .formatted(Amounts.bytes(maxBytes), surplus(admin, content)));
+    }
+    if (startsCompaction) {
+      losses.add(
+          ("Compaction keeps only the newest record of each key, of now up to %s. It deletes"
+                  + " records without a key, and producers can no longer write them.")
+              .formatted(all));
+    }
+    if (content.unknownPartitions() > 0) {
+      losses.add(
+          "The counts leave out %s without a leader."
+              .formatted(Amounts.count(content.unknownPartitions(), "partition")));
+    }
+    return losses;
+  }
+
+  private String age() {
+    return maxAgeMs < 1_000 ? maxAgeMs + " ms" : Amounts.duration(maxAgeMs);
+  }
+
+  private String surplus(Admin admin, TopicContent content) {
+    return content
+        .bytes(admin)
+        .map(Map::values)
+        .map(
+            sizes ->
+                ": now up to %s of %s"
+                    .formatted(
+                        Amounts.bytes(
+                            sizes.stream().mapToLong(it -> Math.max(0, it - maxBytes)).sum()),
+                        Amounts.bytes(sizes.stream().mapToLong(it -> it).sum())))
+        .orElse("");
+  }
+}

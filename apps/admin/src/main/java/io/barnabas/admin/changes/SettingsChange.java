@@ -1,0 +1,99 @@
+package io.barnabas.admin.changes;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.config.ResourceSettings;
+import io.barnabas.admin.config.TopicSettingView;
+import io.barnabas.admin.topics.Topics;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A change of a topic's settings.
+ *
+ * @param losses sentences on the records that the change deletes; empty if it deletes none
+ * @param warnings sentences on values that look like mistakes
+ */
+public record SettingsChange(
+    String topic, Uuid id, List<Change> changes, List<String> losses, List<String> warnings) {
+  /**
+   * The values of a setting that are in effect before and after.
+   *
+   * @param isUnset whether the topic loses its own value, and inherits one
+   */
+  public record Change(String setting, String before, String after, boolean isUnset) {}
+
+  /**
+   * Has the cluster validate the change. Changes nothing.
+   *
+   * @param set values as people write them, such as 7d
+   */
+  public static SettingsChange plan(
+      Admin admin, String name, Map<String, String> set, List<String> unset) {
+    if (set.isEmpty() && unset.isEmpty()) {
+      throw new InvalidArgumentException("Name at least one setting to set or unset.");
+    }
+    TopicDescription topic = Topics.describe(admin, name);
+    ResourceSettings.ofTopic(name).validate(admin, set, unset);
+    Map<String, TopicSettingView> now = settings(admin, name);
+    List<Change> changes = new ArrayList<>();
+    new TreeMap<>(ResourceSettings.asWanted(set))
+        .forEach((key, it) -> changes.add(new Change(key, find(now, key).value(), it, false)));
+    for (String key : unset) {
+      changes.add(new Change(key, find(now, key).value(), find(now, key).inherited(), true));
+    }
+    Map<String, String> before = new HashMap<>();
+    now.forEach((key, setting) -> before.put(key, setting.value()));
+    Map<String, String> after = new HashMap<>(before);
+    changes.forEach(change -> after.put(change.setting(), change.after()));
+    List<String> losses = Retention.of(after).lossesSince(Retention.of(before), admin, topic);
+    return new SettingsChange(
+        name, topic.topicId(), changes, losses, ResourceSettings.retentionWarnings(set));
+  }
+
+  /**
+   * Applies the changes of a plan, all or none.
+   *
+   * @throws AdminException if the topic was recreated, or one of these settings has changed
+   */
+  public static void confirm(Admin admin, String name, Uuid id, List<Change> changes) {
+    Map<String, TopicSettingView> now = settings(admin, name);
+    Topics.requireSame(Topics.describe(admin, name), id);
+    Map<String, String> set = new HashMap<>();
+    List<String> unset = new ArrayList<>();
+    for (Change change : changes) {
+      TopicSettingView setting = find(now, change.setting());
+      if (!setting.value().equals(change.before())
+          || (change.isUnset() && !setting.inherited().equals(change.after()))) {
+        throw new AdminException(
+            "The setting %s has changed meanwhile: start again.".formatted(change.setting()));
+      }
+      if (change.isUnset()) {
+        unset.add(change.setting());
+      } else {
+        set.put(change.setting(), change.after());
+      }
+    }
+    ResourceSettings.ofTopic(name).alter(admin, set, unset);
+  }
+
+  private static Map<String, TopicSettingView> settings(Admin admin, String topic) {
+    return TopicSettingView.list(admin, topic).stream()
+        .collect(Collectors.toMap(TopicSettingView::setting, setting -> setting));
+  }
+
+  private static TopicSettingView find(Map<String, TopicSettingView> settings, String name) {
+    TopicSettingView setting = settings.get(name);
+    if (setting == null) {
+      throw new InvalidArgumentException("Topics have no setting " + name + ".");
+    }
+    return setting;
+  }
+}

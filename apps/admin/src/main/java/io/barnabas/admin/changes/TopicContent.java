@@ -1,0 +1,71 @@
+package io.barnabas.admin.changes;
+
+import io.barnabas.admin.client.Brokers;
+import io.barnabas.admin.topics.PartitionChoice;
+import io.barnabas.admin.topics.PartitionOffsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+
+/** The offsets of a topic's partitions, as far as their leaders respond. */
+record TopicContent(
+    Set<TopicPartition> partitions,
+    Map<TopicPartition, Long> starts,
+    Map<TopicPartition, Long> ends) {
+  static TopicContent read(Admin admin, TopicDescription topic) {
+    Set<TopicPartition> all = new PartitionChoice(topic.name(), List.of()).of(topic);
+    Map<TopicPartition, Long> starts = PartitionOffsets.read(admin, all, OffsetSpec.earliest());
+    Map<TopicPartition, Long> ends = PartitionOffsets.read(admin, all, OffsetSpec.latest());
+    starts.keySet().retainAll(ends.keySet());
+    return new TopicContent(all, starts, ends);
+  }
+
+  /** The partitions that the counts leave out. */
+  int unknownPartitions() {
+    return partitions.size() - starts.size();
+  }
+
+  /** At least the number of records: compaction and transaction markers make it greater. */
+  long offsets() {
+    return offsetsBefore(Map.of());
+  }
+
+  /** The offsets up to the first record at or after a time. */
+  long offsetsOlderThan(Admin admin, long timeMs) {
+    return offsetsBefore(
+        PartitionOffsets.read(admin, starts.keySet(), OffsetSpec.forTimestamp(timeMs)));
+  }
+
+  /** A limit that is missing or negative stands for the partition's end. */
+  private long offsetsBefore(Map<TopicPartition, Long> limits) {
+    long offsets = 0;
+    for (Map.Entry<TopicPartition, Long> start : starts.entrySet()) {
+      long limit = limits.getOrDefault(start.getKey(), -1L);
+      long end = limit < 0 ? ends.getOrDefault(start.getKey(), 0L) : limit;
+      offsets += Math.max(0, end - start.getValue());
+    }
+    return offsets;
+  }
+
+  /** The size of each partition's largest replica; empty without Describe on the cluster. */
+  Optional<Map<TopicPartition, Long>> bytes(Admin admin) {
+    Map<TopicPartition, Long> bytes = new HashMap<>();
+    try {
+      Brokers.logDirs(admin).values().stream()
+          .flatMap(directories -> directories.values().stream())
+          .flatMap(directory -> directory.replicaInfos().entrySet().stream())
+          .filter(replica -> partitions.contains(replica.getKey()))
+          .forEach(replica -> bytes.merge(replica.getKey(), replica.getValue().size(), Math::max));
+    } catch (ClusterAuthorizationException e) {
+      return Optional.empty();
+    }
+    return Optional.of(bytes);
+  }
+}

@@ -1,0 +1,144 @@
+package io.barnabas.admin.changes;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.topics.Topics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
+import org.apache.kafka.clients.admin.ListGroupsResult;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+
+/**
+ * What is lost with a topic.
+ *
+ * @param offsets at least the number of records
+ * @param unknownPartitions those without a leader, which the offsets leave out
+ * @param bytes of one replica of each partition; empty without Describe on the cluster
+ * @param groups the first of the visible groups that have committed offsets for the topic or are
+ *     assigned to it
+ * @param groupCount all of them
+ * @param mayHaveMoreGroups whether a coordinator did not respond
+ */
+public record TopicDeletion(
+    String topic,
+    Uuid id,
+    int partitions,
+    long offsets,
+    int unknownPartitions,
+    Optional<Long> bytes,
+    List<String> groups,
+    int groupCount,
+    boolean mayHaveMoreGroups) {
+  private static final int MAX_NAMED_GROUPS = 20;
+
+  /** Bounds the responses that are in memory together. */
+  private static final int GROUPS_AT_ONCE = 100;
+
+  /**
+   * Deletes nothing.
+   *
+   * @throws AdminException if the topic is missing or internal
+   */
+  public static TopicDeletion plan(Admin admin, String name) {
+    TopicDescription topic = deletable(admin, name);
+    TopicContent content = TopicContent.read(admin, topic);
+    ListGroupsResult listed = admin.listGroups(new ListGroupsOptions());
+    List<GroupListing> all = List.copyOf(Blocking.await(listed.valid()));
+    SortedSet<String> readers = new TreeSet<>();
+    boolean isComplete = Blocking.await(listed.errors()).isEmpty();
+    for (int i = 0; i < all.size(); i += GROUPS_AT_ONCE) {
+      List<GroupListing> some = all.subList(i, Math.min(all.size(), i + GROUPS_AT_ONCE));
+      isComplete &= addReaders(admin, name, some, readers);
+    }
+    return new TopicDeletion(
+        name,
+        topic.topicId(),
+        topic.partitions().size(),
+        content.offsets(),
+        content.unknownPartitions(),
+        content.bytes(admin).map(sizes -> sizes.values().stream().mapToLong(it -> it).sum()),
+        readers.stream().limit(MAX_NAMED_GROUPS).toList(),
+        readers.size(),
+        !isComplete);
+  }
+
+  /** Returns whether all coordinators have responded. */
+  private static boolean addReaders(
+      Admin admin, String topic, List<GroupListing> groups, Set<String> readers) {
+    ListConsumerGroupOffsetsResult committed =
+        admin.listConsumerGroupOffsets(
+            groups.stream()
+                .map(GroupListing::groupId)
+                .distinct()
+                .collect(Collectors.toMap(id -> id, _ -> new ListConsumerGroupOffsetsSpec())));
+    Map<String, KafkaFuture<ConsumerGroupDescription>> described =
+        admin
+            .describeConsumerGroups(
+                groups.stream()
+                    .filter(group -> !group.groupState().equals(Optional.of(GroupState.EMPTY)))
+                    .map(GroupListing::groupId)
+                    .toList())
+            .describedGroups();
+    boolean isComplete = true;
+    for (GroupListing group : groups) {
+      String id = group.groupId();
+      try {
+        if (Blocking.await(committed.partitionsToOffsetAndMetadata(id)).keySet().stream()
+                .anyMatch(partition -> partition.topic().equals(topic))
+            || (described.containsKey(id) && isAssigned(Blocking.await(described, id), topic))) {
+          readers.add(id);
+        }
+      } catch (GroupIdNotFoundException | GroupAuthorizationException | IllegalArgumentException e) {
+        // The group is gone or hidden, or its members are not consumers.
+      } catch (ApiException e) {
+        isComplete = false;
+      }
+    }
+    return isComplete;
+  }
+
+  private static boolean isAssigned(ConsumerGroupDescription group, String topic) {
+    return group.members().stream()
+        .flatMap(member -> member.assignment().topicPartitions().stream())
+        .anyMatch(partition -> partition.topic().equals(topic));
+  }
+
+  /**
+   * Deletes the topic of a plan by its id, so never a successor with the same name.
+   *
+   * @throws AdminException if the topic is missing, internal or recreated
+   */
+  public static void confirm(Admin admin, String name, Uuid id) {
+    Topics.requireSame(deletable(admin, name), id);
+    Blocking.await(admin.deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all());
+  }
+
+  private static TopicDescription deletable(Admin admin, String name) {
+    TopicDescription topic = Topics.describe(admin, name);
+    if (topic.isInternal()) {
+      throw new AdminException(
+          ("%s is an internal topic: it holds groups, committed offsets or transactions."
+                  + " Only 'barnabas topics delete --force' deletes it.")
+              .formatted(name));
+    }
+    return topic;
+  }
+}

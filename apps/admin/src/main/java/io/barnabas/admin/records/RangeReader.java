@@ -1,0 +1,184 @@
+package io.barnabas.admin.records;
+
+import io.barnabas.admin.AdminException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/** Reads a range of one partition forward, and accounts for every offset. Not thread-safe. */
+final class RangeReader {
+  /** What the readers of one call share. */
+  record Context(
+      TopicFetcher fetcher, RecordFilter filter, ScanBudget budget, int maxRecordBytes) {}
+
+  /** A record that the filter takes, with this reader's counts before and after it. */
+  record Match(ScannedRecord record, Scanned before, Scanned after) {
+    long offset() {
+      return record.kept().offset();
+    }
+  }
+
+  private final Context context;
+  private final TopicPartition partition;
+  private final long from;
+  private final long to;
+  private long next;
+  private long records;
+  private long bytes;
+  private long markers;
+  private long aborted;
+  private long deleted;
+  private long tooLarge;
+  private long partlySearched;
+
+  RangeReader(Context context, TopicPartition partition, long from, long to) {
+    this.context = context;
+    this.partition = partition;
+    this.from = from;
+    this.to = to;
+    next = from;
+  }
+
+  /** The first offset that is not read yet. */
+  long next() {
+    return next;
+  }
+
+  boolean isDone() {
+    return next >= to;
+  }
+
+  Scanned scanned() {
+    return new Scanned(
+        next - from, records, bytes, markers, aborted, deleted, tooLarge, partlySearched);
+  }
+
+  /**
+   * Fetches once, and passes at least one offset unless the partition is unavailable.
+   *
+   * @param matches takes each match, and says whether to go on
+   * @return why the partition is unavailable; empty if it is available
+   */
+  Optional<String> read(int fetchBytes, Predicate<Match> matches) {
+    switch (context.fetcher().fetch(partition, next, fetchBytes)) {
+      case TopicFetcher.Batches batches -> readBatches(batches, matches);
+      case TopicFetcher.Deleted(long nextOffset) -> deleted += skipTo(nextOffset);
+      // The batch's last offset is in the response, which was not read.
+      case TopicFetcher.TooLarge() -> tooLarge += skipTo(next + 1);
+      case TopicFetcher.Unavailable(String reason) -> {
+        context.budget().excuseWait();
+        return Optional.of(reason);
+      }
+    }
+    context.budget().checkTime();
+    return Optional.empty();
+  }
+
+  /** Returns the number of offsets that it passed. */
+  private long skipTo(long offset) {
+    long before = next;
+    next = Math.clamp(offset, next, to);
+    return next - before;
+  }
+
+  private void readBatches(TopicFetcher.Batches fetched, Predicate<Match> matches) {
+    PriorityQueue<AbortedTransaction> later =
+        new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
+    later.addAll(fetched.aborted());
+    Set<Long> abortedProducers = new HashSet<>();
+    int position = fetched.bytes().position();
+    for (RecordBatch batch : MemoryRecords.readableRecords(fetched.bytes()).batches()) {
+      ByteBuffer batchBytes = fetched.bytes().slice(position, batch.sizeInBytes());
+      position += batch.sizeInBytes();
+      while (!later.isEmpty() && later.element().firstOffset() <= batch.lastOffset()) {
+        abortedProducers.add(later.remove().producerId());
+      }
+      skipTo(batch.baseOffset());
+      if (isDone()) {
+        return;
+      }
+      if (batch.isControlBatch()) {
+        abortedProducers.remove(batch.producerId());
+        markers += skip(batch);
+      } else if (batch.isTransactional() && abortedProducers.contains(batch.producerId())) {
+        aborted += skip(batch);
+      } else if (!BatchDecoder.fits(batch, batchBytes, context.maxRecordBytes())) {
+        tooLarge += skip(batch);
+      } else if (!readRecords(batch, batchBytes, matches)) {
+        return;
+      }
+    }
+  }
+
+  private long skip(RecordBatch batch) {
+    context.budget().spend(batch.sizeInBytes());
+    return skipTo(batch.nextOffset());
+  }
+
+  /** Returns whether to go on with the next batch. */
+  private boolean readRecords(RecordBatch batch, ByteBuffer batchBytes, Predicate<Match> matches) {
+    try (BatchDecoder decoder = decoder(batch, batchBytes)) {
+      while (decoder.hasNext()) {
+        ScannedRecord record = decoder.next();
+        context.budget().spend(decoder.recordBytes());
+        if (record.kept().offset() >= next) {
+          skipTo(record.kept().offset());
+          if (isDone()
+              || !offer(record, decoder.recordBytes(), matches)
+              || context.budget().isOverdue()) {
+            return false;
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw unreadable(batch, e);
+    }
+    skipTo(batch.nextOffset());
+    return true;
+  }
+
+  private BatchDecoder decoder(RecordBatch batch, ByteBuffer batchBytes) {
+    try {
+      batch.ensureValid();
+      return new BatchDecoder(
+          partition, (DefaultRecordBatch) batch, batchBytes, context.maxRecordBytes());
+    } catch (KafkaException e) {
+      throw unreadable(batch, e);
+    }
+  }
+
+  private AdminException unreadable(RecordBatch batch, Exception cause) {
+    return new AdminException(
+        "The batch at offset %s of %s is corrupt: check its files with 'barnabas log verify'."
+            .formatted(batch.baseOffset(), partition),
+        cause);
+  }
+
+  private boolean offer(ScannedRecord record, int recordBytes, Predicate<Match> matches) {
+    if (!context.filter().matches(record.kept())) {
+      partlySearched += record.isWhole() ? 0 : 1;
+      count(recordBytes);
+      return true;
+    }
+    Scanned before = scanned();
+    count(recordBytes);
+    return matches.test(new Match(record, before, scanned()));
+  }
+
+  private void count(int recordBytes) {
+    next++;
+    records++;
+    bytes += recordBytes;
+  }
+}

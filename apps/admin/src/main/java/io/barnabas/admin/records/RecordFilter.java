@@ -1,0 +1,111 @@
+package io.barnabas.admin.records;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.barnabas.admin.InvalidArgumentException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/** Conditions that a record must all meet. Texts are compared as UTF-8, and case matters. */
+public final class RecordFilter {
+  public static final RecordFilter ALL = new RecordFilter(List.of());
+
+  /** These two bound the work for one record. */
+  static final int MAX_CONDITION_BYTES = 1_024;
+
+  private static final int MAX_CONDITIONS = 16;
+
+  private final List<Predicate<ConsumerRecord<byte[], byte[]>>> conditions;
+
+  private RecordFilter(List<Predicate<ConsumerRecord<byte[], byte[]>>> conditions) {
+    this.conditions = conditions;
+  }
+
+  /**
+   * Parses a user's conditions.
+   *
+   * @param key the whole key
+   * @param headers each NAME=VALUE, or NAME for any value
+   * @param texts each a part of the key, of the value or of a header's value
+   * @param fields each as {@link JsonField} parses it
+   * @throws InvalidArgumentException if one is malformed or too long, or if there are too many
+   */
+  public static RecordFilter of(
+      Optional<String> key, List<String> headers, List<String> texts, List<String> fields) {
+    checkSize(
+        Stream.of(key.stream().toList(), headers, texts, fields).flatMap(List::stream).toList());
+    // The cheapest come first.
+    List<Predicate<ConsumerRecord<byte[], byte[]>>> conditions = new ArrayList<>();
+    key.map(text -> text.getBytes(UTF_8))
+        .ifPresent(bytes -> conditions.add(record -> Arrays.equals(record.key(), bytes)));
+    headers.forEach(header -> conditions.add(hasHeader(header)));
+    texts.forEach(text -> conditions.add(hasText(text)));
+    for (String text : fields) {
+      JsonField field = JsonField.parse(text);
+      conditions.add(record -> record.value() != null && field.isIn(record.value()));
+    }
+    return new RecordFilter(conditions);
+  }
+
+  private static void checkSize(List<String> conditions) {
+    if (conditions.size() > MAX_CONDITIONS
+        || conditions.stream()
+            .anyMatch(each -> each.getBytes(UTF_8).length > MAX_CONDITION_BYTES)) {
+      throw new InvalidArgumentException(
+          "A search takes at most %s filters of %s bytes each."
+              .formatted(MAX_CONDITIONS, MAX_CONDITION_BYTES));
+    }
+  }
+
+  private static Predicate<ConsumerRecord<byte[], byte[]>> hasHeader(String condition) {
+    String[] parts = condition.split("=", 2);
+    byte @Nullable [] value = parts.length == 2 ? parts[1].getBytes(UTF_8) : null;
+    return record -> {
+      for (Header header : record.headers()) {
+        if (header.key().equals(parts[0])
+            && (value == null || Arrays.equals(header.value(), value))) {
+          return true;
+        }
+      }
+      return false;
+    };
+  }
+
+  private static Predicate<ConsumerRecord<byte[], byte[]>> hasText(String text) {
+    String wanted = new String(text.getBytes(UTF_8), ISO_8859_1);
+    return record -> {
+      boolean found = contains(record.value(), wanted) || contains(record.key(), wanted);
+      for (Header header : record.headers()) {
+        found = found || contains(header.value(), wanted);
+      }
+      return found;
+    };
+  }
+
+  /** Latin-1 makes one character of each byte, and the JDK searches strings with vectors. */
+  private static boolean contains(byte @Nullable [] bytes, String latin1) {
+    return bytes != null && new String(bytes, ISO_8859_1).contains(latin1);
+  }
+
+  /** Whether every record matches. */
+  public boolean isEmpty() {
+    return conditions.isEmpty();
+  }
+
+  public boolean matches(ConsumerRecord<byte[], byte[]> record) {
+    for (Predicate<ConsumerRecord<byte[], byte[]>> condition : conditions) {
+      if (!condition.test(record)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

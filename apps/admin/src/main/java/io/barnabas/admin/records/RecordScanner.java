@@ -1,0 +1,245 @@
+package io.barnabas.admin.records;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.records.ScanCursor.Range;
+import io.barnabas.admin.records.ScanPage.Stop;
+import io.barnabas.admin.records.ScanRequest.Order;
+import io.barnabas.admin.topics.PartitionChoice;
+import io.barnabas.admin.topics.Topics;
+import io.barnabas.admin.transactions.BlockingTransactions;
+import io.barnabas.admin.units.Amounts;
+import java.io.Closeable;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Browses, searches and exports the records of a topic. It joins no group, and needs only the
+ * operation Read on the topic. Not thread-safe.
+ */
+public final class RecordScanner implements Closeable {
+  /** A response, a codec's block, a record, its headers, a copy as text, and the page. */
+  private static final int BUFFERS = 6;
+
+  /** A batch of the default {@code max.message.bytes} always fits. */
+  private static final int MIN_BUFFER_BYTES = PartitionScan.MAX_FETCH_BYTES + (256 << 10);
+
+  private static final int MAX_BUFFER_BYTES = 64 << 20;
+  private static final int NAMED_PARTITIONS = 5;
+
+  /** An export waits for a new leader, or for its quota, this many times in a row. */
+  private static final int EXPORT_PAUSES = 40;
+
+  private static final long EXPORT_PAUSE_MS = 250;
+
+  private final Admin admin;
+  private final NodeClient client;
+  private final int bufferBytes;
+
+  /**
+   * A scanner without connections.
+   *
+   * @param admin stays the caller's
+   * @param properties as for an admin client
+   * @param memoryBytes the most heap for records. It decides how large a batch may be
+   */
+  public RecordScanner(Admin admin, Properties properties, long memoryBytes) {
+    this.admin = admin;
+    bufferBytes = Math.clamp(memoryBytes / BUFFERS, MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
+    client = new NodeClient(properties, true, bufferBytes);
+  }
+
+  /**
+   * Scans until the page is full, a limit is reached, or no offsets are left.
+   *
+   * @param cursor of the last page; empty for the first
+   * @throws AdminException if the topic is missing, or was recreated since the last page
+   */
+  public ScanPage page(ScanRequest request, Optional<String> cursor, PageLimits limits) {
+    Optional<ScanCursor> last = cursor.map(ScanCursor::decode);
+    TopicDescription topic = Topics.describe(admin, request.topic());
+    last.ifPresent(it -> Topics.requireSame(topic, it.topicId()));
+    Set<TopicPartition> chosen = choose(topic, request);
+    Map<Integer, Range> known = last.isPresent() ? last.get().ranges() : Map.of();
+    SortedMap<Integer, Range> ranges = ScanRanges.read(admin, request, chosen, known);
+
+    PageBuffer page = new PageBuffer(limits, request.order() == Order.NEWEST_FIRST);
+    ScanBudget budget = new ScanBudget(limits.scanBytes(), PageLimits.SCAN_MS);
+    RangeReader.Context context = context(topic, request, budget);
+    List<PartitionScan> scans = new ArrayList<>();
+    ranges.forEach(
+        (number, range) ->
+            scans.add(
+                new PartitionScan(context, new TopicPartition(topic.name(), number), range, page)));
+    takeTurns(scans, request.order(), budget);
+
+    Scanned scanned = last.map(ScanCursor::scanned).orElse(Scanned.NOTHING);
+    for (PartitionScan scan : scans) {
+      scanned = scanned.plus(scan.scanned());
+      ranges.put(scan.partition(), scan.range());
+    }
+    List<String> unavailable = unavailable(chosen, ranges.keySet(), scans);
+    Stop stop = stop(scans, page, !unavailable.isEmpty());
+    List<String> warnings = new ArrayList<>(unavailable);
+    warnings.addAll(scanned.warnings());
+    if (request.isolation() == IsolationLevel.READ_COMMITTED
+        && (last.isEmpty() || stop == Stop.END)) {
+      warnings.addAll(BlockingTransactions.describe(admin, chosen));
+    }
+    return new ScanPage(
+        page.records(),
+        stop,
+        stop == Stop.END && request.order() != Order.FOLLOW
+            ? Optional.empty()
+            : Optional.of(new ScanCursor(topic.topicId(), scanned, ranges).encode()),
+        scanned,
+        ranges.values().stream().mapToLong(Range::offsets).sum(),
+        scanned.notes(),
+        warnings);
+  }
+
+  private static Set<TopicPartition> choose(TopicDescription topic, ScanRequest request) {
+    Set<TopicPartition> chosen = new PartitionChoice(topic.name(), request.partitions()).of(topic);
+    if (chosen.size() > ScanCursor.MAX_PARTITIONS) {
+      throw new AdminException(
+          "A scan takes at most %s: choose some."
+              .formatted(Amounts.count(ScanCursor.MAX_PARTITIONS, "partition")));
+    }
+    return chosen;
+  }
+
+  private RangeReader.Context context(
+      TopicDescription topic, ScanRequest request, ScanBudget budget) {
+    TopicFetcher fetcher = new TopicFetcher(admin, client, topic, request.isolation());
+    return new RangeReader.Context(fetcher, request.filter(), budget, bufferBytes);
+  }
+
+  private static void takeTurns(List<PartitionScan> scans, Order order, ScanBudget budget) {
+    Deque<PartitionScan> turns = new ArrayDeque<>(scans);
+    while (!turns.isEmpty() && !budget.isSpent()) {
+      PartitionScan scan = turns.removeFirst();
+      if (scan.canStep()) {
+        if (order == Order.NEWEST_FIRST) {
+          scan.stepBackward();
+        } else {
+          scan.stepForward();
+        }
+        turns.addLast(scan);
+      }
+    }
+  }
+
+  private static Stop stop(List<PartitionScan> scans, PageBuffer page, boolean hasUnavailable) {
+    if (page.hasOverflowed()) {
+      return Stop.PAGE_FULL;
+    }
+    if (scans.stream().anyMatch(PartitionScan::canStep)) {
+      return Stop.SCAN_LIMIT;
+    }
+    return hasUnavailable ? Stop.UNAVAILABLE : Stop.END;
+  }
+
+  /** One sentence for each reason why partitions cannot be read. */
+  private static List<String> unavailable(
+      Set<TopicPartition> chosen, Set<Integer> withRange, List<PartitionScan> scans) {
+    SortedMap<Integer, String> reasons = new TreeMap<>();
+    chosen.stream()
+        .filter(id -> !withRange.contains(id.partition()))
+        .forEach(id -> reasons.put(id.partition(), "no leader responds"));
+    scans.forEach(scan -> scan.unavailable().ifPresent(it -> reasons.put(scan.partition(), it)));
+    return reasons.keySet().stream()
+        .collect(Collectors.groupingBy(reasons::get, TreeMap::new, Collectors.toList()))
+        .entrySet()
+        .stream()
+        .map(each -> "%s cannot be read now: %s.".formatted(named(each.getValue()), each.getKey()))
+        .toList();
+  }
+
+  private static String named(List<Integer> partitions) {
+    int more = partitions.size() - NAMED_PARTITIONS;
+    return (partitions.size() == 1 ? "Partition " : "Partitions ")
+        + partitions.stream()
+            .limit(NAMED_PARTITIONS)
+            .map(String::valueOf)
+            .collect(Collectors.joining(", "))
+        + (more > 0 ? " and " + Amounts.count(more) + " more" : "");
+  }
+
+  /**
+   * Passes all matching records whole, one partition after the other and oldest first.
+   *
+   * @throws AdminException as soon as the export would be incomplete
+   */
+  public void export(ScanRequest request, Consumer<RecordLine> lines) {
+    TopicDescription topic = Topics.describe(admin, request.topic());
+    Set<TopicPartition> chosen = choose(topic, request);
+    SortedMap<Integer, Range> ranges = ScanRanges.read(admin, request, chosen, Map.of());
+    if (ranges.size() < chosen.size()) {
+      throw new AdminException(unavailable(chosen, ranges.keySet(), List.of()).getFirst());
+    }
+    ScanBudget endless = new ScanBudget(Long.MAX_VALUE, Long.MAX_VALUE);
+    RangeReader.Context context = context(topic, request, endless);
+    ranges.forEach(
+        (number, range) -> {
+          TopicPartition id = new TopicPartition(topic.name(), number);
+          export(context, id, new RangeReader(context, id, range.from(), range.to()), lines);
+        });
+  }
+
+  private static void export(
+      RangeReader.Context context,
+      TopicPartition id,
+      RangeReader reader,
+      Consumer<RecordLine> lines) {
+    int pauses = 0;
+    while (!reader.isDone()) {
+      Optional<String> unavailable =
+          reader.read(
+              PartitionScan.MAX_FETCH_BYTES,
+              match -> {
+                lines.accept(line(id, match));
+                return true;
+              });
+      List<String> missed = reader.scanned().warnings();
+      if (!missed.isEmpty()) {
+        throw new AdminException("The export stops in %s. %s".formatted(id, missed.getFirst()));
+      }
+      pauses = unavailable.isEmpty() ? 0 : pauses + 1;
+      if (pauses > EXPORT_PAUSES) {
+        throw new AdminException("The export stops in %s: %s.".formatted(id, unavailable.get()));
+      } else if (pauses > 0) {
+        Blocking.sleep(EXPORT_PAUSE_MS);
+        context.fetcher().findLeaders();
+      }
+    }
+  }
+
+  private static RecordLine line(TopicPartition id, RangeReader.Match match) {
+    if (!match.record().isWhole()) {
+      throw new AdminException(
+          "The record at offset %s of %s is too large for a node's heap: export it with %s."
+              .formatted(match.offset(), id, "'barnabas consume --json'"));
+    }
+    return RecordLine.of(match.record().kept());
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

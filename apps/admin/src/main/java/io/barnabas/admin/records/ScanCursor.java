@@ -1,0 +1,85 @@
+package io.barnabas.admin.records;
+
+import io.barnabas.admin.InvalidArgumentException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+
+/**
+ * Where a scan goes on. The client keeps it, so a node keeps nothing between calls, and any node
+ * can take the next one.
+ *
+ * @param ranges by partition; one that is missing has had no leader to tell its range yet
+ */
+record ScanCursor(Uuid topicId, Scanned scanned, SortedMap<Integer, Range> ranges) {
+  /** Bounds the memory of a scan, and keeps a cursor within a request's body. */
+  static final int MAX_PARTITIONS = 20_000;
+
+  private static final int MAX_NUMBER_BYTES = 10;
+  private static final int HEAD_NUMBERS = 10;
+  private static final int RANGE_NUMBERS = 4;
+
+  /**
+   * The offsets that are left to scan in a partition.
+   *
+   * @param window how many offsets the next backward step takes; 0 before the first
+   */
+  record Range(long from, long to, long window) {
+    long offsets() {
+      return to - from;
+    }
+  }
+
+  String encode() {
+    ByteBuffer out =
+        ByteBuffer.allocate(MAX_NUMBER_BYTES * (HEAD_NUMBERS + RANGE_NUMBERS * ranges.size()));
+    out.putLong(topicId.getMostSignificantBits()).putLong(topicId.getLeastSignificantBits());
+    put(out, scanned.offsets(), scanned.records(), scanned.bytes(), scanned.markers());
+    put(out, scanned.aborted(), scanned.deleted(), scanned.tooLarge(), scanned.partlySearched());
+    ranges.forEach((number, it) -> put(out, number, it.from(), it.offsets(), it.window()));
+    return Base64.getUrlEncoder()
+        .withoutPadding()
+        .encodeToString(Arrays.copyOf(out.array(), out.position()));
+  }
+
+  private static void put(ByteBuffer out, long... numbers) {
+    Arrays.stream(numbers).forEach(number -> ByteUtils.writeVarlong(number, out));
+  }
+
+  /**
+   * Reads what {@link #encode} wrote.
+   *
+   * @throws InvalidArgumentException if the text is no cursor
+   */
+  static ScanCursor decode(String text) {
+    try {
+      ByteBuffer in = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
+      Uuid topicId = new Uuid(in.getLong(), in.getLong());
+      Scanned scanned =
+          new Scanned(get(in), get(in), get(in), get(in), get(in), get(in), get(in), get(in));
+      SortedMap<Integer, Range> ranges = new TreeMap<>();
+      while (in.hasRemaining() && ranges.size() < MAX_PARTITIONS) {
+        int partition = Math.toIntExact(get(in));
+        long from = get(in);
+        ranges.put(partition, new Range(from, Math.addExact(from, get(in)), get(in)));
+      }
+      return new ScanCursor(topicId, scanned, ranges);
+    } catch (IllegalArgumentException | BufferUnderflowException | ArithmeticException e) {
+      throw new InvalidArgumentException(
+          "The cursor is malformed: pass the one of the last page, or none to start again.");
+    }
+  }
+
+  private static long get(ByteBuffer in) {
+    long number = ByteUtils.readVarlong(in);
+    if (number < 0) {
+      throw new IllegalArgumentException("a number is negative");
+    }
+    return number;
+  }
+}

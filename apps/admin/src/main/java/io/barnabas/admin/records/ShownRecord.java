@@ -1,0 +1,68 @@
+package io.barnabas.admin.records;
+
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.record.TimestampType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record for display. A null key or value is absent, and an empty one has no bytes.
+ *
+ * @param omittedHeaders how many headers were too large or too many to show
+ */
+public record ShownRecord(
+    int partition,
+    long offset,
+    long timestamp,
+    TimestampType timestampType,
+    Optional<ShownBytes> key,
+    Optional<ShownBytes> value,
+    List<ShownHeader> headers,
+    int omittedHeaders) {
+  private static final int MAX_CHARACTER_BYTES = 4;
+
+  public record ShownHeader(String name, Optional<ShownBytes> value) {}
+
+  /**
+   * Bytes as text if they are UTF-8, and otherwise in base 64.
+   *
+   * @param bytes the size in the log
+   * @param isTruncated whether only the start is here
+   */
+  public record ShownBytes(
+      Optional<String> text, Optional<String> base64, int bytes, boolean isTruncated) {}
+
+  static ShownRecord of(ScannedRecord scanned) {
+    ConsumerRecord<byte[], byte[]> record = scanned.kept();
+    return new ShownRecord(
+        record.partition(),
+        record.offset(),
+        record.timestamp(),
+        record.timestampType(),
+        shown(record.key(), record.serializedKeySize()),
+        shown(record.value(), record.serializedValueSize()),
+        Arrays.stream(record.headers().toArray())
+            .map(it -> new ShownHeader(it.key(), shown(it.value(), ScannedRecord.length(it.value()))))
+            .toList(),
+        scanned.omittedHeaders());
+  }
+
+  private static Optional<ShownBytes> shown(byte @Nullable [] start, int size) {
+    if (start == null) {
+      return Optional.empty();
+    }
+    boolean isTruncated = start.length < size;
+    Optional<String> text = RecordContent.text(start);
+    // Truncation may have split the last character.
+    int mostSplit = isTruncated ? Math.min(MAX_CHARACTER_BYTES, start.length) - 1 : 0;
+    for (int split = 1; text.isEmpty() && split <= mostSplit; split++) {
+      text = RecordContent.text(Arrays.copyOf(start, start.length - split));
+    }
+    Optional<String> base64 =
+        text.isEmpty() ? Optional.of(Base64.getEncoder().encodeToString(start)) : Optional.empty();
+    return Optional.of(new ShownBytes(text, base64, size, isTruncated));
+  }
+}

@@ -1,0 +1,140 @@
+package io.barnabas.console.api;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.changes.OffsetsChange;
+import io.barnabas.admin.changes.SettingsChange;
+import io.barnabas.admin.changes.TopicDeletion;
+import io.barnabas.admin.config.TopicSettingView;
+import io.barnabas.admin.topics.LogPosition;
+import io.barnabas.admin.topics.OffsetReset;
+import io.barnabas.admin.topics.Topics;
+import io.barnabas.console.endpoint.Caller;
+import io.barnabas.console.endpoint.Endpoint;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Creates, configures and deletes topics, and resets offsets. A change that can lose data has a
+ * preview, and takes a part of the preview's result as its input.
+ */
+final class ChangeEndpoints {
+  record Named(String topic) {}
+
+  record NewTopic(
+      String topic,
+      Optional<Integer> partitions,
+      Optional<Short> replicas,
+      Map<String, String> settings) {}
+
+  record Growth(String topic, int partitions) {}
+
+  record Deletion(String topic, Uuid id) {}
+
+  record Settings(List<TopicSettingView> settings) {}
+
+  record WantedSettings(String topic, Map<String, String> set, List<String> unset) {}
+
+  record ConfirmedSettings(String topic, Uuid id, List<SettingsChange.Change> changes) {}
+
+  /** As the options of {@code barnabas groups reset}. */
+  record WantedOffsets(
+      String group, List<String> topics, Optional<String> to, OptionalLong shiftBy) {}
+
+  private ChangeEndpoints() {}
+
+  static List<Endpoint<?, ?>> topics() {
+    return List.of(
+        Endpoint.post(
+            "/topics",
+            "Creates a topic.",
+            NewTopic.class,
+            Topics.Created.class,
+            (caller, in) ->
+                Topics.create(
+                        caller.admin(),
+                        List.of(in.topic()),
+                        in.partitions(),
+                        in.replicas(),
+                        in.settings())
+                    .await(in.topic())),
+        Endpoint.post(
+            "/topics/{topic}/partitions",
+            "Adds partitions, up to this total.",
+            Growth.class,
+            Topics.Grown.class,
+            (caller, in) -> Topics.addPartitions(caller.admin(), in.topic(), in.partitions())),
+        Endpoint.state(
+            "/topics/{topic}/deletion",
+            "What is lost if the topic is deleted, and the id that its deletion needs.",
+            Named.class,
+            TopicDeletion.class,
+            (caller, in) -> TopicDeletion.plan(caller.admin(), in.topic())),
+        Endpoint.delete(
+            "/topics/{topic}",
+            "Deletes the topic, if it still has this id.",
+            Deletion.class,
+            Deletion.class,
+            (caller, in) -> {
+              TopicDeletion.confirm(caller.admin(), in.topic(), in.id());
+              return in;
+            }));
+  }
+
+  static List<Endpoint<?, ?>> settings() {
+    return List.of(
+        Endpoint.state(
+            "/topics/{topic}/settings",
+            "The topic's settings, each with its origin, default and description.",
+            Named.class,
+            Settings.class,
+            (caller, in) -> new Settings(TopicSettingView.list(caller.admin(), in.topic()))),
+        Endpoint.post(
+            "/topics/{topic}/settings/preview",
+            "Validates a change of settings, and says which records it would delete.",
+            WantedSettings.class,
+            SettingsChange.class,
+            (caller, in) -> SettingsChange.plan(caller.admin(), in.topic(), in.set(), in.unset())),
+        Endpoint.post(
+            "/topics/{topic}/settings",
+            "Applies the changes of a preview, unless the topic or these settings have changed.",
+            ConfirmedSettings.class,
+            ConfirmedSettings.class,
+            (caller, in) -> {
+              SettingsChange.confirm(caller.admin(), in.topic(), in.id(), in.changes());
+              return in;
+            }));
+  }
+
+  static List<Endpoint<?, ?>> offsets() {
+    return List.of(
+        Endpoint.post(
+            "/offset-resets/preview",
+            "A group's old and new offsets, and how many records it would skip or repeat.",
+            WantedOffsets.class,
+            OffsetsChange.class,
+            ChangeEndpoints::previewReset),
+        Endpoint.post(
+            "/offset-resets",
+            "Commits the offsets of a preview, unless the group or its topics have changed.",
+            OffsetsChange.class,
+            OffsetsChange.class,
+            (caller, change) -> {
+              change.confirm(caller.admin());
+              return change;
+            }));
+  }
+
+  private static OffsetsChange previewReset(Caller caller, WantedOffsets in) {
+    if (in.to().isPresent() == in.shiftBy().isPresent()) {
+      throw new InvalidArgumentException("Say where to, either with 'to' or with 'shiftBy'.");
+    }
+    OffsetReset reset =
+        in.to().isPresent()
+            ? new OffsetReset.To(LogPosition.parse(in.to().get()))
+            : new OffsetReset.By(in.shiftBy().getAsLong());
+    return OffsetsChange.plan(caller.admin(), in.group(), in.topics(), reset);
+  }
+}
