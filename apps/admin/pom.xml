@@ -30,5 +30,10 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>barnabas-world-simulated</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -253,6 +253,63 @@ class RecordCommandsTest {
   }
 
   @Test
+  void consumeSearchesAndSaysHowMuchItHasScanned() throws Exception {
+    terminal.output("topics create searched");
+    terminal.output(
+        "produce searched --format json "
+            + file(
+                """
+                {"key":"a","value":"{\\"id\\":9007199254740992}","timestamp":1795266000000}
+                {"key":"ab","value":"{\\"id\\":9007199254740993}","timestamp":1795266001000}
+                {"key":"a","value":null,"timestamp":1795266002000,"headers":[{"name":"h","value":"x"}]}
+                {"valueBase64":"/wBuZWVkbGU=","timestamp":1795266003000}
+                """));
+    assertThat(offsets("--key a")).containsExactly("0", "2");
+    assertThat(offsets("--key a --header h=x")).containsExactly("2");
+    assertThat(offsets("--field id=9007199254740993")).containsExactly("1");
+    assertThat(offsets("--contains needle --max 1")).containsExactly("3");
+    assertThat(offsets("--from 1 --until 3")).containsExactly("1", "2");
+    assertThat(offsets("--until 2026-11-21T13:00:01Z")).containsExactly("0");
+    assertThat(offsets("--until 2 --group until")).containsExactly("0", "1");
+    assertThat(offsets("--group until")).containsExactly("2", "3");
+    assertThat(terminal.errors(0, "consume searched --key ab"))
+        .matches("Scanned 4 records \\(58 B\\) in .* s; 1 matched.\n");
+    assertThat(terminal.errors(0, "consume searched --key ab --until 1 --json"))
+        .isEqualTo("{\"scanned\":{\"records\":1,\"bytes\":24,\"matches\":0}}\n");
+    assertThat(terminal.errors(0, "consume searched --committed")).isEmpty();
+    assertThat(terminal.errors(2, "consume searched --key a --group g")).contains("would skip");
+    assertThat(terminal.errors(2, "consume searched --until 1 --follow")).contains("--follow");
+  }
+
+  private static List<String> offsets(String options) {
+    return terminal
+        .output("consume searched --offsets " + options)
+        .lines()
+        .map(line -> line.split("\t", -1)[1])
+        .toList();
+  }
+
+  @Test
+  void consumeNamesTheTransactionThatHoldsItUp() throws Exception {
+    terminal.output("topics create held");
+    try (Producer<byte[], byte[]> producer = producer(Map.of("transactional.id", "pay-svc-1"))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("held", new byte[1])).get();
+      terminal.output("produce held " + file("a\nb\n"));
+      assertThat(terminal.run("consume held --committed"))
+          .isEqualTo(
+              new Terminal.Result(
+                  0,
+                  "",
+                  "held-0 is held up by the transaction pay-svc-1: 3 records from offset 0 on"
+                      + " cannot be read until it ends.\n"));
+      producer.abortTransaction();
+    }
+    terminal.await("consume held --committed", "a\nb\n"::equals);
+  }
+
+  @Test
   void anAclForATopicWithAStarIsRefused() {
     assertThat(terminal.errors(2, "acls create --user carol --topic ord* read"))
         .contains("--prefix");

@@ -106,7 +106,9 @@ public record TopicDeletion(
             || (described.containsKey(id) && isAssigned(Blocking.await(described, id), topic))) {
           readers.add(id);
         }
-      } catch (GroupIdNotFoundException | GroupAuthorizationException | IllegalArgumentException e) {
+      } catch (GroupIdNotFoundException
+          | GroupAuthorizationException
+          | IllegalArgumentException e) {
         // The group is gone or hidden, or its members are not consumers.
       } catch (ApiException e) {
         isComplete = false;

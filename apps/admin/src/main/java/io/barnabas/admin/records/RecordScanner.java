@@ -157,15 +157,15 @@ public final class RecordScanner implements Closeable {
   /** One sentence for each reason why partitions cannot be read. */
   private static List<String> unavailable(
       Set<TopicPartition> chosen, Set<Integer> withRange, List<PartitionScan> scans) {
-    SortedMap<Integer, String> reasons = new TreeMap<>();
+    Map<Integer, String> reasons = new TreeMap<>();
     chosen.stream()
         .filter(id -> !withRange.contains(id.partition()))
         .forEach(id -> reasons.put(id.partition(), "no leader responds"));
     scans.forEach(scan -> scan.unavailable().ifPresent(it -> reasons.put(scan.partition(), it)));
-    return reasons.keySet().stream()
-        .collect(Collectors.groupingBy(reasons::get, TreeMap::new, Collectors.toList()))
-        .entrySet()
-        .stream()
+    Map<String, List<Integer>> byReason = new TreeMap<>();
+    reasons.forEach(
+        (number, it) -> byReason.computeIfAbsent(it, _ -> new ArrayList<>()).add(number));
+    return byReason.entrySet().stream()
         .map(each -> "%s cannot be read now: %s.".formatted(named(each.getValue()), each.getKey()))
         .toList();
   }

@@ -29,7 +29,8 @@ public record ScanRequest(
 
   public ScanRequest {
     if (order == Order.FOLLOW && !(until instanceof LogPosition.End)) {
-      throw new InvalidArgumentException("A scan that follows a topic has no end: leave out until.");
+      throw new InvalidArgumentException(
+          "A scan that follows a topic has no end: leave out until.");
     }
   }
 }

@@ -45,7 +45,9 @@ public record ShownRecord(
         shown(record.key(), record.serializedKeySize()),
         shown(record.value(), record.serializedValueSize()),
         Arrays.stream(record.headers().toArray())
-            .map(it -> new ShownHeader(it.key(), shown(it.value(), ScannedRecord.length(it.value()))))
+            .map(
+                it ->
+                    new ShownHeader(it.key(), shown(it.value(), ScannedRecord.length(it.value()))))
             .toList(),
         scanned.omittedHeaders());
   }

@@ -201,7 +201,8 @@ public final class ConsumeCommand extends ClientCommand {
   }
 
   /** Keeps the ends of the partitions that the group has given to this member. */
-  private record Share(Consumer<byte[], byte[]> consumer, LogPosition stop, Map<TopicPartition, Long> ends)
+  private record Share(
+      Consumer<byte[], byte[]> consumer, LogPosition stop, Map<TopicPartition, Long> ends)
       implements ConsumerRebalanceListener {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> given) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -45,7 +46,11 @@ final class ChangeEndpoints {
 
   private ChangeEndpoints() {}
 
-  static List<Endpoint<?, ?>> topics() {
+  static List<Endpoint<?, ?>> all() {
+    return Stream.of(topics(), settings(), offsets()).flatMap(List::stream).toList();
+  }
+
+  private static List<Endpoint<?, ?>> topics() {
     return List.of(
         Endpoint.post(
             "/topics",
@@ -83,7 +88,7 @@ final class ChangeEndpoints {
             }));
   }
 
-  static List<Endpoint<?, ?>> settings() {
+  private static List<Endpoint<?, ?>> settings() {
     return List.of(
         Endpoint.state(
             "/topics/{topic}/settings",
@@ -108,7 +113,7 @@ final class ChangeEndpoints {
             }));
   }
 
-  static List<Endpoint<?, ?>> offsets() {
+  private static List<Endpoint<?, ?>> offsets() {
     return List.of(
         Endpoint.post(
             "/offset-resets/preview",

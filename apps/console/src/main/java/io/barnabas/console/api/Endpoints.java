@@ -10,6 +10,8 @@ public final class Endpoints {
 
   public static List<Endpoint<?, ?>> all() {
     List<Endpoint<?, ?>> all = new ArrayList<>();
+    all.addAll(RecordEndpoints.all());
+    all.addAll(ChangeEndpoints.all());
     return List.copyOf(all);
   }
 }
