@@ -261,7 +261,8 @@ class RecordCommandsTest {
                 """
                 {"key":"a","value":"{\\"id\\":9007199254740992}","timestamp":1795266000000}
                 {"key":"ab","value":"{\\"id\\":9007199254740993}","timestamp":1795266001000}
-                {"key":"a","value":null,"timestamp":1795266002000,"headers":[{"name":"h","value":"x"}]}
+                {"key":"a","value":null,"timestamp":1795266002000,\
+                "headers":[{"name":"h","value":"x"}]}
                 {"valueBase64":"/wBuZWVkbGU=","timestamp":1795266003000}
                 """));
     assertThat(offsets("--key a")).containsExactly("0", "2");

@@ -40,7 +40,8 @@ class BatchDecoderTest {
       written.add(
           new SimpleRecord(random.nextLong(1L << 50), bytes(random), bytes(random), headers));
     }
-    CompressionType type = CompressionType.values()[(int) (seed % CompressionType.values().length)];
+    CompressionType type =
+        CompressionType.forId(Math.floorMod(seed, CompressionType.values().length));
     MemoryRecords records =
         MemoryRecords.withRecords(
             1L << 60, Compression.of(type).build(), written.toArray(SimpleRecord[]::new));
