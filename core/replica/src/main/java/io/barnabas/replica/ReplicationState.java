@@ -298,7 +298,8 @@ public final class ReplicationState {
       return List.of();
     }
     try {
-      return List.of();
+      LeaderState leads = leading;
+      return leads == null ? List.of() : leads.positions(context.clock().nanoTime());
     } finally {
       lock.unlock();
     }
