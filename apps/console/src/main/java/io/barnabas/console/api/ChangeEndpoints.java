@@ -4,6 +4,7 @@ import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.changes.OffsetsChange;
 import io.barnabas.admin.changes.SettingsChange;
 import io.barnabas.admin.changes.TopicDeletion;
+import io.barnabas.admin.config.ResourceSettings;
 import io.barnabas.admin.config.TopicSettingView;
 import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.admin.topics.OffsetReset;
@@ -29,6 +30,8 @@ final class ChangeEndpoints {
       Optional<Integer> partitions,
       Optional<Short> replicas,
       Map<String, String> settings) {}
+
+  record CreatedTopic(String topic, Uuid id, int partitions, int replicas, List<String> warnings) {}
 
   record Growth(String topic, int partitions) {}
 
@@ -56,15 +59,8 @@ final class ChangeEndpoints {
             "/topics",
             "Creates a topic.",
             NewTopic.class,
-            Topics.Created.class,
-            (caller, in) ->
-                Topics.create(
-                        caller.admin(),
-                        List.of(in.topic()),
-                        in.partitions(),
-                        in.replicas(),
-                        in.settings())
-                    .await(in.topic())),
+            CreatedTopic.class,
+            ChangeEndpoints::create),
         Endpoint.post(
             "/topics/{topic}/partitions",
             "Adds partitions, up to this total.",
@@ -130,6 +126,15 @@ final class ChangeEndpoints {
               change.confirm(caller.admin());
               return change;
             }));
+  }
+
+  private static CreatedTopic create(Caller caller, NewTopic in) {
+    Topics.Created topic =
+        Topics.create(
+                caller.admin(), List.of(in.topic()), in.partitions(), in.replicas(), in.settings())
+            .await(in.topic());
+    List<String> warnings = ResourceSettings.retentionWarnings(in.settings());
+    return new CreatedTopic(in.topic(), topic.id(), topic.partitions(), topic.replicas(), warnings);
   }
 
   private static OffsetsChange previewReset(Caller caller, WantedOffsets in) {

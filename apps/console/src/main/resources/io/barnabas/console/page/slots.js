@@ -1,9 +1,13 @@
 // Where each page has its place: its address, its entry in the navigation, and what it adds to other pages.
+import { ResetOffsets } from './pages/changes/offsets.js';
+import { TopicSettings } from './pages/changes/settings.js';
+import { AddPartitions, CreateTopic, DeleteTopic } from './pages/changes/topics.js';
 import { ClusterPage } from './pages/cluster/cluster.js';
 import { NodePage } from './pages/cluster/node.js';
 import { EventsPage } from './pages/events/events.js';
 import { GroupPage } from './pages/groups/group.js';
 import { GroupsPage, TopicGroups } from './pages/groups/groups.js';
+import { TopicRecords } from './pages/records/records.js';
 import { PartitionPage } from './pages/topics/partition.js';
 import { ProblemPartitionsPage, TopicPage } from './pages/topics/topic.js';
 import { TopicsPage } from './pages/topics/topics.js';
@@ -11,13 +15,15 @@ import { html } from './kit.js';
 
 /** The tabs of a topic after "Partitions", at topics/NAME/PATH. Each component gets {topic}. */
 const topicTabs = [
+  { path: 'records', label: 'Records', component: TopicRecords },
   { path: 'groups', label: 'Groups', component: TopicGroups },
+  { path: 'settings', label: 'Settings', component: TopicSettings },
 ];
 
 /** Components at the top right of the list of topics, of a topic (with {topic}), and of a group (with {group}). */
-const topicsActions = [];
-const topicActions = [];
-const groupActions = [];
+const topicsActions = [CreateTopic];
+const topicActions = [AddPartitions, DeleteTopic];
+const groupActions = [ResetOffsets];
 
 const topicPage = (params) => html`<${TopicPage} ...${params} tabs=${topicTabs} actions=${topicActions} />`;
 

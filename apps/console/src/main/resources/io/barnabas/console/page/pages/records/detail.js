@@ -1,0 +1,80 @@
+import { Badge, Code, Facts, Notice, Segments, big, format, href, html, useEffect, useMemo, useState } from '../../kit.js';
+import { indentJson, toBase64, toHex, toHexDump, visible } from './bytes.js';
+import { search } from './scan.js';
+
+/** The most that the API shows of one value. */
+const DETAIL_BYTES = 128 * 1024;
+const LINE_CHARACTERS = 240;
+const LINE_HEX_BYTES = 24;
+
+/** A key, a value or a header on one line. `absent` is the word for null. */
+export function Excerpt({ content, absent = 'null' }) {
+  if (content === null) return html`<${Badge}>${absent}<//>`;
+  if (content.bytes === 0) return html`<${Badge}>empty<//>`;
+  if (content.text === null) {
+    return html`<span class="excerpt mono"><${Badge}>binary<//> ${toHex(content, LINE_HEX_BYTES)}${content.bytes > LINE_HEX_BYTES && ' …'}</span>`;
+  }
+  const isShortened = content.truncated || content.text.length > LINE_CHARACTERS;
+  return html`<bdi class="excerpt mono">${visible(content.text.slice(0, LINE_CHARACTERS))}${isShortened && '…'}</bdi>`;
+}
+
+/** A list shows only the start of large records, so this asks for more of one. */
+function useLarger(topic, listed, range) {
+  const [state, setState] = useState({ record: listed });
+  useEffect(() => {
+    if (!listed.key?.truncated && !listed.value?.truncated && listed.omittedHeaders === 0) return undefined;
+    const request = new AbortController();
+    search(topic, { ...range, partition: [listed.partition], maxFieldBytes: DETAIL_BYTES }, request.signal).then(
+      ({ records: [record], warnings }) => setState(record ? { record } : { record: listed, problem: warnings[0] ?? 'The record has been deleted meanwhile.' }),
+      (error) => request.signal.aborted || setState({ record: listed, problem: error.message }),
+    );
+    return () => request.abort();
+  }, []);
+  return state;
+}
+
+export function RecordDetail({ topic, listed }) {
+  const range = { from: listed.offset, until: String(big(listed.offset) + 1n) };
+  const { record, problem } = useLarger(topic, listed, range);
+  const { partition, key, value, headers, omittedHeaders } = record;
+  const facts = [
+    ['Timestamp', html`${format.exactTime(record.timestamp)} <span class="muted">${record.timestamp} ms, ${record.timestampType}</span>`],
+    ['Links', html`<span class="inline">
+      <a href=${href(['topics', topic, 'records'], { partition, ...range })}>This record</a>
+      <a href=${href(['topics', topic, 'records'], { partition, from: range.from, order: 'oldest' })}>Read on from here</a>
+      ${key?.text && !key.truncated && html`<a href=${href(['topics', topic, 'records'], { key: key.text })}>All with this key</a>`}
+    </span>`],
+  ];
+  return html`<div class="stack record">
+    ${problem && html`<${Notice} tone="warn">${problem}<//>`}
+    <${Facts} items=${facts} />
+    <${Content} title="Key" content=${key} />
+    <${Content} title="Value" content=${value} absent="null (a tombstone)" />
+    ${headers.map((header, index) => html`<${Content} key=${index} title=${html`Header <bdi class="mono">${visible(header.name)}</bdi>`} content=${header.value} />`)}
+    ${omittedHeaders > 0 && html`<p class="muted">Too large or too many to show: ${format.count(omittedHeaders, 'header')}.</p>`}
+    ${(key?.truncated || value?.truncated || omittedHeaders > 0) &&
+    html`<${Code} text="barnabas consume --json --partition ${partition} --from ${range.from} --max 1 -- ${topic}" />`}
+  </div>`;
+}
+
+function Content({ title, content, absent }) {
+  const [chosen, choose] = useState();
+  const json = useMemo(() => (content?.text ? indentJson(content.text) : null), [content]);
+  if (!content?.bytes) return html`<div class="content"><header><h3>${title}</h3><${Excerpt} content=${content} absent=${absent} /></header></div>`;
+  const views = {
+    ...(json && { JSON: () => visible(json) }),
+    ...(content.text !== null && { Text: () => visible(content.text) }),
+    Hex: () => toHexDump(content),
+    Base64: () => toBase64(content),
+  };
+  const view = chosen in views ? chosen : Object.keys(views)[0];
+  return html`<div class="content">
+    <header>
+      <h3>${title}</h3>
+      <span class="muted">${format.bytes(content.bytes)}</span>
+      ${content.truncated && html`<${Badge} tone="warn">Only the start is shown<//>`}
+      <${Segments} label="Format" value=${view} onChange=${choose} options=${Object.keys(views)} />
+    </header>
+    <pre tabindex="0">${views[view]()}</pre>
+  </div>`;
+}

@@ -1,0 +1,159 @@
+// The tab "Records" of a topic. Its address holds the order, the range and the filters.
+import {
+  Button, CheckField, Empty, FormRow, Meter, Notice, Segments, Table, TextField, Toolbar,
+  big, download, format, html, useAction, useEffect, useQuery, useSession, useState,
+} from '../../kit.js';
+import { Excerpt, RecordDetail } from './detail.js';
+import { ProduceDialog } from './produce.js';
+import { MAX_ROWS, recordsPath, useScan } from './scan.js';
+
+const ORDERS = { newest: 'NEWEST_FIRST', oldest: 'OLDEST_FIRST', live: 'FOLLOW' };
+const FILTERS = ['contains', 'key', 'header', 'field'];
+const FIELDS = [...FILTERS, 'partition', 'from', 'until', 'committed'];
+
+const COLUMNS = [
+  { key: 'timestamp', title: 'Time', cell: (record) => html`<time>${format.exactTime(record.timestamp)}</time>` },
+  { key: 'partition', title: 'Partition', numeric: true },
+  { key: 'offset', title: 'Offset', numeric: true, cell: (record) => format.number(record.offset) },
+  { key: 'key', title: 'Key', cell: (record) => html`<div class="key"><${Excerpt} content=${record.key} /></div>` },
+  { key: 'value', title: 'Value', wide: true, cell: (record) => html`<${Excerpt} content=${record.value} absent="tombstone" />` },
+  { key: 'size', title: 'Size', numeric: true, cell: (record) => format.bytes(record.value?.bytes) },
+];
+
+/** The node would read a time without a zone in its own zone, but this page shows the browser's. */
+function position(text) {
+  const [, day, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?))?$/.exec(text?.trim()) ?? [];
+  return (day && new Date(`${day}T${time}`).toJSON()) || text?.trim() || undefined;
+}
+
+function selection(query, order) {
+  const list = (text) => (text ? [text] : []);
+  return {
+    partition: (query.partition?.match(/[^\s,]+/g) ?? []).map((each) => (/^\d+$/.test(each) ? Number(each) : each)),
+    from: position(query.from),
+    until: order === 'live' ? undefined : position(query.until),
+    committed: query.committed === 'true',
+    key: query.key || undefined,
+    header: list(query.header),
+    contains: list(query.contains),
+    field: list(query.field),
+  };
+}
+
+export function TopicRecords({ topic }) {
+  const { allowed, refusal } = useSession();
+  return allowed.records ? html`<${Records} topic=${topic} />` : html`<div class="card"><${Empty} icon="lock" title="Records are not served here">${refusal}<//></div>`;
+}
+
+function Records({ topic }) {
+  const [query, setQuery] = useQuery();
+  const [restarts, setRestarts] = useState(0);
+  const [isProducing, setProducing] = useState(false);
+  const { allowed } = useSession();
+  const order = Object.hasOwn(ORDERS, query.order) ? query.order : 'newest';
+  const chosen = selection(query, order);
+  const scan = useScan(topic, { ...chosen, order: ORDERS[order] }, restarts);
+  const restart = () => setRestarts((count) => count + 1);
+  const exporting = useAction(() => download(`${recordsPath(topic)}/export`, chosen, `${topic}.jsonl`));
+  const isSearch = FILTERS.some((name) => query[name]);
+  const setOrder = (next) => (next === order ? restart() : setQuery({ order: next === 'newest' ? '' : next }));
+
+  return html`<div class="stack records">
+    <${SearchForm} query=${query} isLive=${order === 'live'} onSubmit=${(draft) => (setQuery(draft), restart())} />
+    <${Toolbar}>
+      <${Segments} label="Order" value=${order} onChange=${setOrder} options=${[['newest', 'Newest'], ['oldest', 'Oldest'], ['live', 'Live']]} />
+      <${Progress} scan=${scan} isLive=${order === 'live'} isSearch=${isSearch} />
+      <div class="actions">
+        <${Button} icon="restart" label="Start again" onClick=${restart} />
+        <${Button} icon="download" title="All records that match, as JSON lines" disabled=${exporting.busy} onClick=${() => exporting.run()}>
+          ${exporting.busy ? 'Exporting…' : 'Export'}
+        <//>
+        ${allowed.changes && html`<${Button} icon="plus" onClick=${() => setProducing(true)}>Produce<//>`}
+      </div>
+    <//>
+    ${exporting.error && html`<${Notice} tone="bad">${exportFailure(exporting.error)}<//>`}
+    <${Results} topic=${topic} scan=${scan} isLive=${order === 'live'} isSearch=${isSearch} />
+    ${isProducing && html`<${ProduceDialog} topic=${topic} onClose=${() => setProducing(false)} onDone=${() => order === 'live' || restart()} />`}
+  </div>`;
+}
+
+/** A download that has begun can only break off; it cannot say why. */
+function exportFailure({ status, message }) {
+  return status === 0 ? 'The export broke off, and nothing was saved. "barnabas consume --json" also exports very large records.' : message;
+}
+
+function SearchForm({ query, isLive, onSubmit }) {
+  const given = Object.fromEntries(FIELDS.map((name) => [name, query[name] ?? '']));
+  const [draft, setDraft] = useState(given);
+  useEffect(() => setDraft(given), [JSON.stringify(given)]);
+  const field = (name) => ({ value: draft[name], onChange: (value) => setDraft((last) => ({ ...last, [name]: value })) });
+  const submit = (event) => {
+    event.preventDefault();
+    onSubmit(draft);
+  };
+  const clear = () => onSubmit(Object.fromEntries(FIELDS.map((name) => [name, ''])));
+  return html`<form class="card padded search" role="search" onSubmit=${submit}>
+    <${TextField} label="Contains" data-filter placeholder="Text in key, value or headers" title="Case matters." ...${field('contains')} />
+    <${TextField} label="Key" placeholder="The whole key" ...${field('key')} />
+    <${TextField} label="Header" placeholder="name=value" ...${field('header')} />
+    <${TextField} label="JSON field" placeholder="customer.id=42" ...${field('field')} />
+    <${TextField} label="Partitions" placeholder="All, or 0, 3" ...${field('partition')} />
+    <${TextField} label="From" placeholder="Offset, 2h, or ${format.day(Date.now())} 09:00" ...${field('from')} />
+    <${TextField} label="Before" placeholder="Offset or time" disabled=${isLive} ...${field('until')} />
+    <${FormRow}>
+      <${CheckField} label="Committed only" title="read_committed" value=${draft.committed === 'true'} onChange=${(on) => field('committed').onChange(on ? 'true' : '')} />
+      <div class="actions">
+        ${FIELDS.some((name) => given[name]) && html`<${Button} kind="quiet" onClick=${clear}>Clear<//>`}
+        <${Button} type="submit" kind="primary" icon="search">Search<//>
+      </div>
+    <//>
+  </form>`;
+}
+
+function Progress({ scan: { page, rows, dropped, isRunning, stop, resume }, isLive, isSearch }) {
+  const control = isRunning
+    ? (isLive || page) && html`<${Button} icon="pause" onClick=${stop}>${isLive ? 'Pause' : 'Stop'}<//>`
+    : page?.cursor && (isLive || page.stop !== 'PAGE_FULL') && html`<${Button} icon="play" onClick=${resume}>Continue<//>`;
+  if (!page) return control;
+  const { scanned, remainingOffsets } = page;
+  const total = big(scanned.offsets) + big(remainingOffsets);
+  const found = isSearch ? `${format.count(rows.length + dropped, 'match', 'matches')}. ` : '';
+  const behind = remainingOffsets === '0' ? '' : `; ${format.count(remainingOffsets, 'offset')} behind`;
+  const share = isLive ? behind : `, ${format.number(scanned.offsets)} of ${format.count(String(total), 'offset')}`;
+  return html`${control}
+    <span class="inline progress" role=${isRunning ? undefined : 'status'}>
+      ${!isLive && total > 0n && html`<${Meter} label="Scanned" value=${Number(scanned.offsets) / Number(total)} />`}
+      <span>${found}Scanned ${format.count(scanned.records, 'record')} (${format.bytes(scanned.bytes)})${share}.</span>
+    </span>`;
+}
+
+function emptyText({ page, isRunning }, isLive, isSearch) {
+  if (isLive) return isRunning ? `Waiting for ${isSearch ? 'matching' : 'new'} records.` : 'Paused.';
+  if (page.stop === 'END') return isSearch ? 'No record matches.' : 'There are no records in this range.';
+  return isRunning ? 'Searching…' : 'Nothing was found so far. The scan is not complete.';
+}
+
+function Results({ topic, scan, isLive, isSearch }) {
+  const { page, rows, dropped, isRunning, error, resume } = scan;
+  if (!page && error?.status === 403) return html`<div class="card"><${Empty} icon="lock" title="Not authorized">${error.message}<//></div>`;
+  const failure = error && html`<${Notice} tone="bad">${error.message}<//>`;
+  if (!page) return failure || (isRunning && html`<div class="card loading" role="status" aria-busy="true"><i /><i /><i /></div>`);
+  const notes = [...page.notes, dropped > 0 && `Only the last ${MAX_ROWS} records stay on this page.`].filter(Boolean);
+  const hasMore = !isLive && page.cursor && rows.length > 0;
+  const footer = (notes.length > 0 || hasMore) && html`<div class="pager">
+    <span class="notes">${notes.join(' ')}</span>
+    ${hasMore && html`<${Button} icon="down" disabled=${isRunning} onClick=${resume}>Load more<//>`}
+  </div>`;
+  return html`${failure}
+    ${page.warnings.length > 0 && html`<${Notice} tone="warn">${page.warnings.map((text) => html`<p key=${text}>${text}</p>`)}<//>`}
+    <${Table}
+      label="Records"
+      rows=${rows}
+      rowKey=${(record) => `${record.partition}:${record.offset}`}
+      columns=${COLUMNS}
+      pageSize=${MAX_ROWS}
+      empty=${emptyText(scan, isLive, isSearch)}
+      detail=${(record) => html`<${RecordDetail} topic=${topic} listed=${record} />`}
+      footer=${footer}
+    />`;
+}
