@@ -2,13 +2,20 @@ package io.barnabas.admin.cluster;
 
 import io.barnabas.admin.units.Amounts;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What to do about one problem of a cluster.
  *
  * @param nodes the nodes that the problem is about
+ * @param directory the log directory that it is about
  */
-public record Advice(Problem problem, List<Integer> nodes, String sentence) {
+public record Advice(
+    Problem problem, List<Integer> nodes, Optional<String> directory, String sentence) {
+  Advice(Problem problem, List<Integer> nodes, String sentence) {
+    this(problem, nodes, Optional.empty(), sentence);
+  }
+
   public enum Problem {
     NO_ACTIVE_CONTROLLER,
     BROKER_FENCED,

@@ -7,6 +7,7 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -159,6 +160,7 @@ final class ClusterAdvice {
           new Advice(
               Problem.DISK_FAILED,
               List.of(node),
+              Optional.of(path),
               "Replace the failed disk of %s on node %s, and restart the node."
                   .formatted(path, node)));
     }
@@ -167,6 +169,7 @@ final class ClusterAdvice {
           new Advice(
               Problem.DISK_FULL,
               List.of(node),
+              Optional.of(path),
               ("Free space on the full disk of %s on node %s: 'barnabas cluster disks --topics'"
                    + " shows the largest topics, and 'barnabas topics trim' deletes old records.")
                   .formatted(path, node)));

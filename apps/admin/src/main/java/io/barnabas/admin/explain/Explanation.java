@@ -25,7 +25,7 @@ public record Explanation(
     List<String> facts,
     List<Event> events,
     List<Unknown> unknowns) {
-  private static final int MAX_EVENTS = 8;
+  public static final int MAX_EVENTS = 8;
 
   public Explanation {
     findings = List.copyOf(findings);

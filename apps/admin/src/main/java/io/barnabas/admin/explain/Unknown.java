@@ -1,7 +1,10 @@
 package io.barnabas.admin.explain;
 
+import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.client.MissingNode;
 import java.util.List;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
  * Something that an explanation could not find out, so that a cause may be missing from it.
@@ -25,6 +28,13 @@ public record Unknown(Reason reason, String text) {
   /** The gaps that nodes leave if they give no report. */
   public static List<Unknown> of(List<MissingNode> missing) {
     return missing.stream().map(node -> new Unknown(reason(node), node.message())).toList();
+  }
+
+  /** The gap that a failed request leaves. */
+  public static Unknown of(String sentence, ApiException failure) {
+    return new Unknown(
+        failure instanceof AuthorizationException ? Reason.NOT_AUTHORIZED : Reason.NO_RESPONSE,
+        sentence + " " + ErrorMessages.of(failure));
   }
 
   private static Reason reason(MissingNode node) {

@@ -50,6 +50,11 @@ public final class Amounts {
     return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", amount, BYTE_UNITS[unit]);
   }
 
+  /** A rate such as {@code 3.2 MiB/s}. */
+  public static String rate(double bytesPerSecond) {
+    return bytes(Math.round(bytesPerSecond)) + "/s";
+  }
+
   /** A duration such as {@code 0.25 s}. */
   public static String seconds(long nanos) {
     return String.format(Locale.ROOT, "%.2f s", nanos / 1e9);

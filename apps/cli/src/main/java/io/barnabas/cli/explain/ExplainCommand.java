@@ -1,12 +1,17 @@
 package io.barnabas.cli.explain;
 
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.cluster.ClusterExplainer;
+import io.barnabas.admin.explain.topic.TopicExplainer;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
 import io.barnabas.cli.options.CommandGroup;
 import io.barnabas.cli.text.Output;
+import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /** {@code barnabas explain}. */
 @Command(
@@ -15,7 +20,12 @@ import picocli.CommandLine.Command;
       "Say what is wrong, since when, why, and what to do.",
       "The exit code is 0 if no problem is found, 3 if one is, and 1 if the command fails."
     },
-    subcommands = {})
+    subcommands = {
+      ExplainCommand.OfCluster.class,
+      ExplainCommand.OfNode.class,
+      ExplainCommand.OfTopic.class,
+      ExplainCommand.OfPartition.class
+    })
 public final class ExplainCommand extends CommandGroup {
   private static final int UNHEALTHY = 3;
 
@@ -39,6 +49,67 @@ public final class ExplainCommand extends CommandGroup {
     @Override
     protected final int exitCode() {
       return isHealthy ? 0 : UNHEALTHY;
+    }
+  }
+
+  @Command(
+      name = "cluster",
+      description = "The problems of nodes, disks and partitions, with their causes.")
+  static final class OfCluster extends Subject {
+    @Override
+    Explanation explain(ClientFactory cluster, Reports reports) {
+      try (NodeProbe probe = cluster.askedNode();
+          Admin admin = cluster.admin()) {
+        return ClusterExplainer.cluster(probe, admin, reports);
+      }
+    }
+  }
+
+  @Command(
+      name = "node",
+      description = "Why a node is fenced, what fills its disks, and what loads it.")
+  static final class OfNode extends Subject {
+    @Parameters(paramLabel = "NODE", description = "The node.id of the node.")
+    private int node;
+
+    @Override
+    Explanation explain(ClientFactory cluster, Reports reports) {
+      try (NodeProbe probe = cluster.askedNode()) {
+        return ClusterExplainer.node(probe, reports, node);
+      }
+    }
+  }
+
+  @Command(
+      name = "topic",
+      description =
+          "Why partitions are offline or under-replicated, why leaders changed, and why old records"
+              + " are still there.")
+  static final class OfTopic extends Subject {
+    @Parameters(paramLabel = "TOPIC", description = "The topic.")
+    private String topic = "";
+
+    @Override
+    Explanation explain(ClientFactory cluster, Reports reports) {
+      try (Admin admin = cluster.admin()) {
+        return TopicExplainer.topic(admin, reports, topic);
+      }
+    }
+  }
+
+  @Command(name = "partition", description = "The same as for a topic, for one partition.")
+  static final class OfPartition extends Subject {
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
+    private String topic = "";
+
+    @Parameters(index = "1", paramLabel = "N", description = "The number of the partition.")
+    private int partition;
+
+    @Override
+    Explanation explain(ClientFactory cluster, Reports reports) {
+      try (Admin admin = cluster.admin()) {
+        return TopicExplainer.partition(admin, reports, topic, partition);
+      }
     }
   }
 }

@@ -1,0 +1,48 @@
+package io.barnabas.admin.events;
+
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.explain.Unknown;
+import io.barnabas.reports.events.Event;
+import io.barnabas.reports.events.EventsQuery;
+import io.barnabas.reports.events.EventsReport;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Node;
+
+/** The controller's events, of which every broker has a copy. */
+public record ClusterHistory(Answers<EventsReport> answers) {
+  /** A broker that is cut off from the controllers has an old copy, so several are asked. */
+  private static final int COPIES = 3;
+
+  public static ClusterHistory read(Reports reports, EventsQuery query) {
+    List<Integer> some =
+        reports.brokers().stream()
+            .filter(node -> !node.isFenced())
+            .map(Node::id)
+            .limit(COPIES)
+            .toList();
+    Answers<EventsReport> answers = reports.ask(some, query);
+    return new ClusterHistory(answers.byNode().isEmpty() ? reports.askAny(query) : answers);
+  }
+
+  Optional<EventsReport> newest() {
+    return answers.byNode().values().stream().max(Comparator.comparingLong(EventsReport::cursor));
+  }
+
+  /** Oldest first. */
+  public List<Event> events() {
+    return newest().map(EventsReport::events).orElse(List.of());
+  }
+
+  public List<Unknown> unknowns() {
+    return newest()
+        .map(
+            report ->
+                report.unavailable().stream()
+                    .map(sentence -> new Unknown(Unknown.Reason.NO_HISTORY, sentence))
+                    .toList())
+        .orElseGet(() -> Unknown.of(answers.missing()));
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The history of a cluster as one list: the controller's events and those of the groups. Start at
+ * {@link io.barnabas.admin.events.ClusterHistory}.
+ */
+@NullMarked
+package io.barnabas.admin.events;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,38 @@
+package io.barnabas.admin.explain.cluster;
+
+import static io.barnabas.admin.explain.Severity.ERROR;
+import static io.barnabas.admin.explain.Severity.NOTE;
+import static io.barnabas.admin.explain.Severity.WARNING;
+
+import io.barnabas.admin.explain.Cause;
+import io.barnabas.admin.explain.Severity;
+
+/** The causes of findings about nodes. Those that they share with partitions are topic causes. */
+public enum ClusterCause implements Cause {
+  NO_ACTIVE_CONTROLLER(ERROR),
+  VOTER_SILENT(WARNING),
+  NOT_A_VOTER(WARNING),
+  TOO_FEW_VOTERS(WARNING),
+  /** For the cluster this is a note, because only this machine may be cut off from the node. */
+  NODE_SILENT(WARNING),
+  /** No report names the cause. */
+  PARTITIONS_OFFLINE(ERROR),
+  /** No report names the cause, or it is a reassignment. */
+  PARTITIONS_UNDER_REPLICATED(WARNING),
+  SINGLE_REPLICA(NOTE),
+  /** For the cluster this is a note, because it is a forecast. */
+  DISK_FILLING(WARNING),
+  DISK_USAGE(NOTE),
+  NODE_LOAD(NOTE);
+
+  private final Severity severity;
+
+  ClusterCause(Severity severity) {
+    this.severity = severity;
+  }
+
+  @Override
+  public Severity severity() {
+    return severity;
+  }
+}

@@ -1,0 +1,258 @@
+package io.barnabas.admin.explain.cluster;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.ClusterHealth;
+import io.barnabas.admin.cluster.ClusterView;
+import io.barnabas.admin.cluster.ClusterView.Member;
+import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.admin.events.ClusterHistory;
+import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.explain.topic.BrokerStates;
+import io.barnabas.admin.explain.topic.ClientFindings;
+import io.barnabas.admin.explain.topic.ReplicaFindings;
+import io.barnabas.admin.explain.topic.ReplicaFindings.AtNode;
+import io.barnabas.admin.explain.topic.TopicCause;
+import io.barnabas.admin.topics.PartitionPage;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.admin.units.Times;
+import io.barnabas.reports.clients.ClientsQuery;
+import io.barnabas.reports.clients.ClientsReport;
+import io.barnabas.reports.events.EventKind;
+import io.barnabas.reports.events.EventsQuery;
+import io.barnabas.reports.node.DiskReport;
+import io.barnabas.reports.node.DiskState;
+import io.barnabas.reports.node.NodeQuery;
+import io.barnabas.reports.node.NodeReport;
+import io.barnabas.reports.replicas.PartitionsQuery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.errors.ApiException;
+
+/**
+ * Asks the nodes about the cluster or one node, and puts the findings together. The cluster's
+ * problems are those of {@link ClusterHealth}. What clients do wrong is only noted.
+ */
+public final class ClusterExplainer {
+  private static final int TRANSACTIONS_LIMIT_MS = 2_000;
+
+  /** The events of partitions would crowd these out. */
+  private static final Set<EventKind> OF_NODES =
+      Set.of(
+          EventKind.BROKER_REGISTERED,
+          EventKind.BROKER_UNFENCED,
+          EventKind.BROKER_FENCED,
+          EventKind.BROKER_SHUTTING_DOWN,
+          EventKind.BROKER_UNREGISTERED,
+          EventKind.DISK_IMPAIRED,
+          EventKind.DISK_RECOVERED,
+          EventKind.CONTROLLER_CHANGED);
+
+  private final Reports reports;
+  private final ClusterHealth health;
+  private final BrokerStates brokers;
+  private final Answers<NodeReport> nodes;
+  private final Explanation.Builder out;
+
+  private ClusterExplainer(String subject, Reports reports, ClusterHealth health) {
+    this.reports = reports;
+    this.health = health;
+    nodes = reports.askAll(new NodeQuery());
+    brokers = BrokerStates.read(reports);
+    out = Explanation.of(subject, nodes.first().map(NodeReport::timeMs).orElseGet(Times::nowMs));
+  }
+
+  public static Explanation cluster(NodeProbe probe, Admin admin, Reports reports) {
+    ClusterHealth health = ClusterHealth.read(probe);
+    return health
+        .view()
+        .map(view -> new ClusterExplainer("The cluster", reports, health).cluster(admin, view))
+        .orElseGet(() -> starting("The cluster", health));
+  }
+
+  /**
+   * Explains a broker or a voter.
+   *
+   * @throws AdminException if the cluster has no such node
+   */
+  public static Explanation node(NodeProbe probe, Reports reports, int id) {
+    ClusterHealth health = ClusterHealth.read(probe);
+    return health
+        .view()
+        .map(view -> member(view, id))
+        .map(member -> new ClusterExplainer("Node " + id, reports, health).node(member))
+        .orElseGet(() -> starting("Node " + id, health));
+  }
+
+  private static Member member(ClusterView view, int id) {
+    return view.members().stream()
+        .filter(member -> member.id() == id)
+        .findFirst()
+        .orElseThrow(
+            () -> new AdminException("The cluster has no broker or voter %s.".formatted(id)));
+  }
+
+  /** A starting node knows only its quorum. */
+  private static Explanation starting(String subject, ClusterHealth health) {
+    BrokerStates none = new BrokerStates(List.of(), List.of());
+    List<AtNode> found = new HealthFindings(health, none, Map.of(), List.of()).all();
+    return Explanation.of(subject, Times.nowMs())
+        .findings(found.stream().map(AtNode::finding).toList())
+        .build();
+  }
+
+  private Explanation cluster(Admin admin, ClusterView view) {
+    for (AtNode each : problems()) {
+      boolean isOnlySilent = each.finding().is(ClusterCause.NODE_SILENT) && health.isHealthy();
+      out.finding(isOnlySilent ? each.finding().as(Severity.NOTE) : each.finding());
+    }
+    List<Finding> notes = new ArrayList<>();
+    nodes
+        .byNode()
+        .forEach(
+            (id, report) ->
+                report.disks().stream()
+                    .filter(UsageFindings::fillsSoon)
+                    .forEach(disk -> notes.add(UsageFindings.disk(id, disk))));
+    if (!nodes.byNode().isEmpty()) {
+      notes.addAll(
+          ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
+    }
+    // Kafka's admin client would wait for a silent broker.
+    if (view.members().stream().noneMatch(member -> member.state() == Member.State.SILENT)) {
+      notes.addAll(longTransactions(admin));
+    }
+    notes.forEach(note -> out.finding(note.as(Severity.NOTE)));
+    out.fact(
+        "It has %s, %s and %s, of which %s offline and %s under-replicated."
+            .formatted(
+                Amounts.count(view.members().size(), "node"),
+                Amounts.count(health.topics().orElseThrow(), "topic"),
+                Amounts.count(health.partitions().orElseThrow(), "partition"),
+                view.withoutLeader() == 1 ? "1 is" : Amounts.count(view.withoutLeader()) + " are",
+                Amounts.count(view.underReplicated())));
+    view.activeController()
+        .ifPresent(id -> out.fact("Node %s is the active controller.".formatted(id)));
+    out.unknowns(brokers.gaps(nodes.missing()));
+    return withEvents(EventsQuery.latest(Explanation.MAX_EVENTS));
+  }
+
+  private List<Finding> longTransactions(Admin admin) {
+    ListTransactionsOptions options =
+        new ListTransactionsOptions()
+            .filterStates(List.of(TransactionState.ONGOING))
+            .filterOnDuration(ClientFindings.LONG_TRANSACTION_MS)
+            .timeoutMs(TRANSACTIONS_LIMIT_MS);
+    try {
+      List<String> ids =
+          Blocking.await(admin.listTransactions(options).all()).stream()
+              .map(TransactionListing::transactionalId)
+              .sorted()
+              .toList();
+      if (ids.isEmpty()) {
+        return List.of();
+      }
+      String what =
+          ("%s open for more than %s, such as '%s'. Consumers with read_committed wait"
+                  + " for open transactions.")
+              .formatted(
+                  Amounts.countIs(ids.size(), "transaction"),
+                  Amounts.duration(ClientFindings.LONG_TRANSACTION_MS),
+                  ids.getFirst());
+      return List.of(
+          Finding.of(TopicCause.OPEN_TRANSACTION, what)
+              .step("See which partitions wait.", ShellCommand.of("transactions list")));
+    } catch (ApiException e) {
+      out.unknowns(List.of(Unknown.of("Transactions cannot be listed.", e)));
+      return List.of();
+    }
+  }
+
+  private Explanation node(Member member) {
+    int id = member.id();
+    List<Finding> problems =
+        problems().stream()
+            .filter(
+                each ->
+                    each.node().equals(OptionalInt.of(id))
+                        || each.finding().is(ClusterCause.NO_ACTIVE_CONTROLLER))
+            .map(AtNode::finding)
+            .toList();
+    out.findings(problems);
+    if (member.state() == Member.State.SILENT
+        && problems.stream().allMatch(it -> it.is(ClusterCause.NO_ACTIVE_CONTROLLER))) {
+      out.finding(
+          Finding.of(ClusterCause.NODE_SILENT, "Node %s does not respond.".formatted(id))
+              .step("Start it, or see its log output if it runs."));
+    }
+    Optional<NodeReport> report = Optional.ofNullable(nodes.byNode().get(id));
+    report.ifPresent(it -> addUsage(id, it));
+    out.fact(
+        "Its roles are %s%s."
+            .formatted(
+                Amounts.list(member.roles()),
+                member.isActiveController() ? ", and it is the active controller" : ""));
+    if (member.isBroker()) {
+      out.fact(
+          "It has %s, and leads %s."
+              .formatted(
+                  Amounts.count(member.replicas(), "replica"),
+                  Amounts.count(member.leads(), "partition")));
+    }
+    report.ifPresent(
+        it ->
+            out.fact(
+                "It has run for %s.".formatted(Amounts.duration(it.timeMs() - it.startedMs()))));
+    out.unknowns(brokers.gaps(nodes.missing().stream().filter(it -> it.node() == id).toList()));
+    return withEvents(EventsQuery.latest(Explanation.MAX_EVENTS).ofNode(id));
+  }
+
+  private void addUsage(int id, NodeReport report) {
+    for (DiskReport disk : report.disks()) {
+      if (disk.state() == DiskState.OK) {
+        out.finding(UsageFindings.disk(id, disk));
+      }
+    }
+    Answers<ClientsReport> clients = reports.ask(id, ClientsQuery.top(UsageFindings.MAX_NAMED));
+    UsageFindings.load(id, report, clients.first().map(ClientsReport::clients).orElse(List.of()))
+        .ifPresent(out::finding);
+    out.unknowns(brokers.gaps(clients.missing()));
+  }
+
+  private List<AtNode> problems() {
+    List<AtNode> replicas = List.of();
+    boolean areWell = health.withoutLeader().orElse(0L) + health.underReplicated().orElse(0L) == 0;
+    if (!areWell && !nodes.byNode().isEmpty()) {
+      PartitionPage page =
+          PartitionPage.read(
+              reports, new PartitionsQuery(Optional.empty(), true, 0, PartitionsQuery.MAX_LIMIT));
+      replicas = ReplicaFindings.of(page, brokers);
+      if (page.total() > page.partitions().size()) {
+        out.unknown(
+            Unknown.Reason.TRUNCATED,
+            "Only %s of the %s unhealthy partitions were examined."
+                .formatted(page.partitions().size(), Amounts.count(page.total())));
+      }
+    }
+    return new HealthFindings(health, brokers, nodes.byNode(), replicas).all();
+  }
+
+  private Explanation withEvents(EventsQuery query) {
+    ClusterHistory history = ClusterHistory.read(reports, query.ofKinds(OF_NODES));
+    return out.events(history.events()).unknowns(history.unknowns()).build();
+  }
+}

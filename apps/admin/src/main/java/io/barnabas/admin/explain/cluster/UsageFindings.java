@@ -1,0 +1,166 @@
+package io.barnabas.admin.explain.cluster;
+
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.clients.ClientReport;
+import io.barnabas.reports.node.DiskReport;
+import io.barnabas.reports.node.DiskReport.TopicUsage;
+import io.barnabas.reports.node.DiskState;
+import io.barnabas.reports.node.NodeReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What fills the disks of a node, and what loads it. */
+final class UsageFindings {
+  static final int MAX_NAMED = 3;
+
+  /** A burst says little about the coming hours. */
+  private static final long MIN_WINDOW_MS = Duration.ofMinutes(5).toMillis();
+
+  private static final long SOON_MS = Duration.ofHours(6).toMillis();
+
+  /** A forecast that is further away says nothing. */
+  private static final long HORIZON_MS = Duration.ofDays(30).toMillis();
+
+  private UsageFindings() {}
+
+  /** A warning if the disk will soon be full, else a note. */
+  static Finding disk(int node, DiskReport disk) {
+    String what =
+        "%s on node %s has %s in %s%s."
+            .formatted(
+                disk.directory(),
+                node,
+                Amounts.bytes(disk.bytes()),
+                Amounts.count(disk.replicas(), "replica"),
+                disk.usableBytes().isPresent() && disk.totalBytes().isPresent()
+                    ? "; its disk has %s of %s free"
+                        .formatted(
+                            Amounts.bytes(disk.usableBytes().getAsLong()),
+                            Amounts.bytes(disk.totalBytes().getAsLong()))
+                    : "");
+    if (!fillsSoon(disk)) {
+      return Finding.of(ClusterCause.DISK_USAGE, what)
+          .details(Stream.concat(topics(disk).stream(), forecast(disk).stream()).toList());
+    }
+    Finding finding =
+        Finding.of(
+                ClusterCause.DISK_FILLING,
+                "The disk of %s on node %s is filling up.".formatted(disk.directory(), node))
+            .because(forecast(disk).orElseThrow())
+            .details(topics(disk));
+    return withTopic(finding, "fastest growing", disk.fastestGrowing());
+  }
+
+  static boolean fillsSoon(DiskReport disk) {
+    return disk.state() == DiskState.OK
+        && disk.windowMs() >= MIN_WINDOW_MS
+        && disk.untilFullMs().orElse(Long.MAX_VALUE) < SOON_MS;
+  }
+
+  /** Adds what fills a full disk. */
+  static Finding withUsage(Finding finding, DiskReport disk) {
+    long others = disk.totalBytes().orElse(0) - disk.usableBytes().orElse(0) - disk.bytes();
+    Finding detailed = finding.details(topics(disk));
+    return others > disk.bytes()
+        ? detailed.because(
+            "The replicas in this directory take only %s. Other files and reserved blocks take %s."
+                .formatted(Amounts.bytes(disk.bytes()), Amounts.bytes(others)))
+        : withTopic(detailed, "largest", disk.largest());
+  }
+
+  private static Finding withTopic(Finding finding, String which, List<TopicUsage> topics) {
+    return topics.isEmpty()
+        ? finding
+        : finding.step(
+            "See what keeps the records of the %s topic.".formatted(which),
+            ShellCommand.of("explain topic", topics.getFirst().topic()));
+  }
+
+  private static Optional<String> forecast(DiskReport disk) {
+    return disk.untilFullMs().stream()
+        .filter(untilMs -> untilMs < HORIZON_MS)
+        .mapToObj(
+            untilMs ->
+                ("It grew by %s in the last %s. At that rate, and unless retention frees"
+                        + " space, the disk is full in %s.")
+                    .formatted(
+                        Amounts.rate(disk.growthBytesPerSecond()),
+                        Amounts.duration(disk.windowMs()),
+                        Amounts.duration(untilMs)))
+        .findFirst();
+  }
+
+  /** The largest topics, and the fastest growing one. */
+  private static List<String> topics(DiskReport disk) {
+    return Stream.concat(
+            disk.largest().stream().limit(MAX_NAMED), disk.fastestGrowing().stream().limit(1))
+        .distinct()
+        .filter(each -> each.bytes() > 0)
+        .map(
+            each ->
+                "Topic %s has %s%s."
+                    .formatted(
+                        each.topic(),
+                        Amounts.bytes(each.bytes()),
+                        each.growthBytesPerSecond() >= 1
+                            ? ", and grows by " + Amounts.rate(each.growthBytesPerSecond())
+                            : ""))
+        .toList();
+  }
+
+  /**
+   * The busiest topics and clients; empty if clients move no records.
+   *
+   * @param clients the busiest first
+   */
+  static Optional<Finding> load(int node, NodeReport report, List<ClientReport> clients) {
+    if (report.rates().bytesInPerSecond() + report.rates().bytesOutPerSecond() < 1) {
+      return Optional.empty();
+    }
+    List<String> details = new ArrayList<>();
+    for (NodeReport.TopicRates topic : report.busiest().stream().limit(MAX_NAMED).toList()) {
+      details.add(
+          "Topic %s: %s."
+              .formatted(
+                  topic.topic(),
+                  traffic(topic.rates().bytesInPerSecond(), topic.rates().bytesOutPerSecond())));
+    }
+    List<ClientReport> busy =
+        clients.stream().filter(each -> each.rates().bytesPerSecond() >= 1).toList();
+    for (ClientReport client : busy) {
+      details.add(
+          "Client '%s' (%s at %s): %s, %s/s."
+              .formatted(
+                  client.key().clientId(),
+                  client.key().principal(),
+                  client.key().host(),
+                  traffic(client.rates().bytesInPerSecond(), client.rates().bytesOutPerSecond()),
+                  Amounts.count(Math.round(client.rates().requestsPerSecond()), "request")));
+    }
+    Finding finding =
+        Finding.of(
+                ClusterCause.NODE_LOAD,
+                "The clients of node %s move %s."
+                    .formatted(
+                        node,
+                        traffic(
+                            report.rates().bytesInPerSecond(), report.rates().bytesOutPerSecond())))
+            .details(details);
+    return Optional.of(
+        busy.isEmpty()
+            ? finding
+            : finding.step(
+                "See the busiest client.",
+                ShellCommand.of("explain client", busy.getFirst().key().clientId())));
+  }
+
+  private static String traffic(double bytesInPerSecond, double bytesOutPerSecond) {
+    return "%s in and %s out"
+        .formatted(Amounts.rate(bytesInPerSecond), Amounts.rate(bytesOutPerSecond));
+  }
+}

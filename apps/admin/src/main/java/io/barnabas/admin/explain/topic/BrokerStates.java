@@ -1,0 +1,87 @@
+package io.barnabas.admin.explain.topic;
+
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.Advice;
+import io.barnabas.admin.events.ClusterHistory;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Unknown;
+import io.barnabas.reports.events.Event;
+import io.barnabas.reports.events.EventKind;
+import io.barnabas.reports.events.EventsQuery;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.apache.kafka.common.Node;
+
+/**
+ * The registered brokers, and the events that explain their states.
+ *
+ * @param events oldest first
+ */
+public record BrokerStates(List<Node> brokers, List<Event> events) {
+  private static final Set<EventKind> LIFECYCLE =
+      Set.of(EventKind.BROKER_REGISTERED, EventKind.BROKER_UNFENCED, EventKind.BROKER_FENCED);
+
+  public static BrokerStates read(Reports reports) {
+    Set<EventKind> kinds = EnumSet.of(EventKind.DISK_IMPAIRED, EventKind.DISK_RECOVERED);
+    kinds.addAll(LIFECYCLE);
+    ClusterHistory history =
+        ClusterHistory.read(
+            reports, EventsQuery.latest(EventsQuery.MAX_LIMIT).ofKinds(kinds).current());
+    return new BrokerStates(reports.brokers(), history.events());
+  }
+
+  /** The gaps that missing reports leave. A fenced broker is expected to be silent. */
+  public List<Unknown> gaps(List<MissingNode> missing) {
+    return Unknown.of(
+        missing.stream().filter(it -> !it.isSilent() || !isFenced(it.node())).toList());
+  }
+
+  boolean isRegistered(int node) {
+    return brokers.stream().anyMatch(broker -> broker.id() == node);
+  }
+
+  boolean isFenced(int node) {
+    return brokers.stream().anyMatch(broker -> broker.id() == node && broker.isFenced());
+  }
+
+  /** The event since which a broker is fenced. */
+  private Optional<Event> fencing(int node) {
+    return latest(node, LIFECYCLE).filter(event -> event.kind() != EventKind.BROKER_UNFENCED);
+  }
+
+  /** A sentence on a fenced broker, with the cause if the history has it. */
+  String whyFenced(int node) {
+    return fencing(node)
+        .map(
+            event ->
+                event.kind() == EventKind.BROKER_FENCED
+                    ? "Node %s is fenced, because %s.".formatted(node, event.reason())
+                    : "Node %s has started, and is fenced until it has caught up with the metadata."
+                        .formatted(node))
+        .orElse("Node %s is fenced.".formatted(node));
+  }
+
+  /** The finding about a fenced broker itself. */
+  public Finding fenced(int node) {
+    Finding finding =
+        Finding.of(TopicCause.BROKER_FENCED, whyFenced(node))
+            .step(Advice.onFenced(List.of(node)).sentence());
+    return fencing(node).map(event -> finding.since(event.timeMs())).orElse(finding);
+  }
+
+  /** The event that reported a problem with a disk of this broker, unless it has recovered. */
+  public Optional<Event> diskProblem(int node) {
+    return latest(node, Set.of(EventKind.DISK_IMPAIRED, EventKind.DISK_RECOVERED))
+        .filter(event -> event.kind() == EventKind.DISK_IMPAIRED);
+  }
+
+  private Optional<Event> latest(int node, Set<EventKind> kinds) {
+    return events.reversed().stream()
+        .filter(event -> kinds.contains(event.kind()) && event.node().equals(OptionalInt.of(node)))
+        .findFirst();
+  }
+}

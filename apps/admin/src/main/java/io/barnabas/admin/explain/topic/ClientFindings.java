@@ -1,0 +1,138 @@
+package io.barnabas.admin.explain.topic;
+
+import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.transactions.HeldUpPartition;
+import io.barnabas.admin.transactions.TransactionSummary;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.clients.ClientReport;
+import io.barnabas.reports.clients.ClientsReport;
+import io.barnabas.reports.clients.Refusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+
+/** What clients do to a topic: refused writes and long transactions. Other commands say more. */
+public final class ClientFindings {
+  /** A transaction that is open for longer is worth a note. */
+  public static final long LONG_TRANSACTION_MS = Duration.ofSeconds(10).toMillis();
+
+  /** The default of transaction.timeout.ms. */
+  private static final long TOO_LONG_TRANSACTION_MS = Duration.ofMinutes(1).toMillis();
+
+  private static final long RECENT_MS = Duration.ofMinutes(1).toMillis();
+  private static final int MAX_FINDINGS = 3;
+
+  /** Every election causes these, and producers retry them at once. */
+  private static final Set<String> ROUTINE =
+      Set.of(
+          "NOT_LEADER_OR_FOLLOWER",
+          "LEADER_NOT_AVAILABLE",
+          "FENCED_LEADER_EPOCH",
+          "UNKNOWN_TOPIC_OR_PARTITION",
+          "UNKNOWN_TOPIC_ID",
+          "CONCURRENT_TRANSACTIONS",
+          "OUT_OF_ORDER_SEQUENCE_NUMBER");
+
+  private record Refused(String clientId, Refusal refusal) {}
+
+  private ClientFindings() {}
+
+  /** The writes that were refused in the last minute, by error, the latest first. */
+  public static List<Finding> refusedWrites(
+      Answers<ClientsReport> answers, Predicate<Refusal> concerns) {
+    List<Refused> all = new ArrayList<>();
+    for (ClientsReport report : answers.byNode().values()) {
+      for (ClientReport client : report.clients()) {
+        client.refusals().stream()
+            .filter(each -> each.api().equals("Produce") && !ROUTINE.contains(each.error()))
+            .filter(each -> report.timeMs() - each.lastMs() < RECENT_MS)
+            .filter(concerns)
+            .forEach(each -> all.add(new Refused(client.key().clientId(), each)));
+      }
+    }
+    all.sort(Comparator.comparingLong((Refused each) -> each.refusal().lastMs()).reversed());
+    Map<String, List<Refused>> byError = new LinkedHashMap<>();
+    all.forEach(
+        it -> byError.computeIfAbsent(it.refusal().error(), _ -> new ArrayList<>()).add(it));
+    return byError.values().stream().limit(MAX_FINDINGS).map(ClientFindings::refused).toList();
+  }
+
+  private static Finding refused(List<Refused> alike) {
+    Refused latest = alike.getFirst();
+    long others = alike.stream().map(Refused::clientId).distinct().count() - 1;
+    Finding finding =
+        Finding.of(
+                TopicCause.WRITES_REFUSED,
+                "In the last minute, writes of the client '%s'%s were refused with %s%s."
+                    .formatted(
+                        latest.clientId(),
+                        latest.refusal().topic().map(topic -> " to " + topic).orElse(""),
+                        latest.refusal().error(),
+                        others == 0
+                            ? ""
+                            : ", as were those of " + Amounts.count(others, "other client")))
+            .since(alike.stream().mapToLong(each -> each.refusal().firstMs()).min())
+            .step("See the client.", ShellCommand.of("explain client", latest.clientId()));
+    return latest
+        .refusal()
+        .message()
+        .map(ErrorMessages::sentence)
+        .map(finding::because)
+        .orElse(finding);
+  }
+
+  /** The long transactions that hold up these partitions, the oldest first. */
+  static List<Finding> openTransactions(
+      List<TransactionSummary> transactions, Set<TopicPartition> partitions) {
+    List<Finding> findings = new ArrayList<>();
+    for (TransactionSummary transaction : transactions) {
+      List<HeldUpPartition> held =
+          transaction.holdsUp().stream().filter(each -> partitions.contains(each.id())).toList();
+      if (!held.isEmpty() && transaction.openForMs().orElse(0) > LONG_TRANSACTION_MS) {
+        findings.add(open(transaction, held));
+      }
+    }
+    return findings.stream().limit(MAX_FINDINGS).toList();
+  }
+
+  private static Finding open(TransactionSummary transaction, List<HeldUpPartition> held) {
+    Finding finding =
+        Finding.of(
+                TopicCause.OPEN_TRANSACTION,
+                "Consumers with read_committed cannot read the last %s of %s."
+                    .formatted(
+                        Amounts.count(
+                            held.stream().mapToLong(HeldUpPartition::records).sum(), "record"),
+                        new PartitionNames(held.stream().map(HeldUpPartition::id).toList())))
+            .since(transaction.sinceMs());
+    boolean isTooLong = transaction.openForMs().orElse(0) > TOO_LONG_TRANSACTION_MS;
+    Finding rated = finding.as(isTooLong ? Severity.WARNING : Severity.NOTE);
+    return transaction
+        .transaction()
+        .map(
+            id ->
+                rated
+                    .because("The transaction '%s' is open.".formatted(id))
+                    .step(
+                        "If its producer is gone, abort it.",
+                        ShellCommand.of("transactions abort", id)))
+        .orElseGet(
+            () ->
+                rated
+                    .because(
+                        ("The producer %s has an open transaction. It hangs, or this user"
+                                + " may not describe its transactional id.")
+                            .formatted(transaction.producer()))
+                    .step("See the transactions.", ShellCommand.of("transactions list")));
+  }
+}

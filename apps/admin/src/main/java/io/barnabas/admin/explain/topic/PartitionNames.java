@@ -1,0 +1,23 @@
+package io.barnabas.admin.explain.topic;
+
+import io.barnabas.admin.units.Amounts;
+import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+
+/** One or more partitions as the subject of a sentence. */
+record PartitionNames(List<TopicPartition> all) {
+  private static final int MAX_NAMED = 3;
+
+  /** The names with the fitting form of a verb, such as {@code a-0 and a-1 are}. */
+  String with(String singular, String plural) {
+    return this + " " + (all.size() == 1 ? singular : plural);
+  }
+
+  @Override
+  public String toString() {
+    return all.size() <= MAX_NAMED
+        ? Amounts.list(all)
+        : "%s, %s and %s more partitions"
+            .formatted(all.get(0), all.get(1), Amounts.count(all.size() - 2L));
+  }
+}

@@ -1,0 +1,215 @@
+package io.barnabas.admin.explain.topic;
+
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Step;
+import io.barnabas.admin.topics.PartitionPage;
+import io.barnabas.admin.topics.PartitionView;
+import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.events.Event;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Why partitions are offline or under-replicated. Partitions with the same symptom, node and cause
+ * share a finding, which has the numbers of the first.
+ */
+public final class ReplicaFindings {
+  /** A finding, and the node whose replicas it is about. */
+  public record AtNode(OptionalInt node, Finding finding) {}
+
+  /** Worst first. */
+  private enum Symptom {
+    OFFLINE,
+    LEADER_REFUSES,
+    UNDER_MIN_ISR,
+    LEADER_SILENT,
+    UNDER_REPLICATED,
+    DELAYED,
+    REASSIGNING
+  }
+
+  private record Key(Symptom symptom, OptionalInt node, TopicCause cause) {}
+
+  private record Case(
+      Key key, PartitionView partition, Diagnosis diagnosis, Optional<Event> since) {
+    TopicPartition id() {
+      return new TopicPartition(partition.topic(), partition.partition());
+    }
+  }
+
+  private ReplicaFindings() {}
+
+  public static List<AtNode> of(PartitionPage page, BrokerStates brokers) {
+    List<Integer> silent =
+        page.missing().stream().filter(MissingNode::isSilent).map(MissingNode::node).toList();
+    Map<Key, List<Case>> alike = new LinkedHashMap<>();
+    page.partitions().stream()
+        .flatMap(
+            each -> each.leader().isEmpty() ? offline(each, brokers) : led(each, brokers, silent))
+        .sorted(Comparator.comparing(each -> each.key().symptom()))
+        .forEach(each -> alike.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each));
+    return alike.values().stream().map(ReplicaFindings::finding).toList();
+  }
+
+  /** Only the replicas that could lead are causes. If the metadata names none, any may be one. */
+  private static Stream<Case> offline(PartitionView partition, BrokerStates brokers) {
+    boolean namesNone = partition.isr().isEmpty() && partition.elr().isEmpty();
+    List<Case> cases = new ArrayList<>();
+    for (ReplicaPosition replica : partition.replicas()) {
+      if (namesNone || mayLead(partition, replica)) {
+        Diagnosis.ofNode(replica, brokers)
+            .map(it -> at(Symptom.OFFLINE, partition, replica, it, partition.leaderEvent()))
+            .ifPresent(cases::add);
+      }
+    }
+    if (cases.isEmpty()) {
+      Diagnosis diagnosis =
+          new Diagnosis(
+              TopicCause.NO_ELIGIBLE_REPLICA,
+              "No replica that is known to have all acknowledged records can lead.",
+              List.of(Step.of("See the log output of the active controller.")));
+      Key key = new Key(Symptom.OFFLINE, OptionalInt.empty(), diagnosis.cause());
+      cases.add(new Case(key, partition, diagnosis, partition.leaderEvent()));
+    }
+    return cases.stream();
+  }
+
+  private static boolean mayLead(PartitionView partition, ReplicaPosition replica) {
+    return partition.isr().contains(replica.node()) || partition.elr().contains(replica.node());
+  }
+
+  private static Stream<Case> led(
+      PartitionView partition, BrokerStates brokers, List<Integer> silent) {
+    boolean isUnderMinIsr = partition.isr().size() < partition.minIsr();
+    List<Case> cases = new ArrayList<>();
+    for (ReplicaPosition replica : partition.replicas()) {
+      Optional<Diagnosis> ofNode = Diagnosis.ofNode(replica, brokers);
+      if (replica.isInSync()) {
+        Symptom symptom = replica.isLeader() ? Symptom.LEADER_REFUSES : Symptom.DELAYED;
+        ofNode
+            .map(it -> at(symptom, partition, replica, it, brokers.diskProblem(replica.node())))
+            .or(() -> silentLeader(partition, replica).filter(_ -> silent.contains(replica.node())))
+            .ifPresent(cases::add);
+        continue;
+      }
+      Diagnosis diagnosis = ofNode.orElseGet(() -> Diagnosis.ofFollower(replica));
+      Symptom symptom =
+          diagnosis.cause() == TopicCause.REASSIGNING
+              ? Symptom.REASSIGNING
+              : isUnderMinIsr ? Symptom.UNDER_MIN_ISR : Symptom.UNDER_REPLICATED;
+      cases.add(at(symptom, partition, replica, diagnosis, replica.outOfSyncEvent()));
+    }
+    return cases.stream();
+  }
+
+  private static Optional<Case> silentLeader(PartitionView partition, ReplicaPosition replica) {
+    return replica.isLeader()
+        ? Optional.of(
+            at(
+                Symptom.LEADER_SILENT,
+                partition,
+                replica,
+                Diagnosis.ofSilent(replica.node()),
+                Optional.empty()))
+        : Optional.empty();
+  }
+
+  private static Case at(
+      Symptom symptom,
+      PartitionView partition,
+      ReplicaPosition replica,
+      Diagnosis diagnosis,
+      Optional<Event> since) {
+    Key key = new Key(symptom, OptionalInt.of(replica.node()), diagnosis.cause());
+    return new Case(key, partition, diagnosis, since);
+  }
+
+  private static AtNode finding(List<Case> cases) {
+    Case first = cases.getFirst();
+    Key key = first.key();
+    PartitionNames names = new PartitionNames(cases.stream().map(Case::id).toList());
+    Finding finding =
+        Finding.of(key.cause(), what(key, names))
+            .as(severity(key.symptom()))
+            .since(
+                cases.stream()
+                    .flatMap(each -> each.since().stream())
+                    .mapToLong(Event::timeMs)
+                    .min())
+            .because(first.diagnosis().why())
+            .steps(first.diagnosis().steps());
+    return new AtNode(key.node(), withEvidence(finding, first));
+  }
+
+  private static String what(Key key, PartitionNames names) {
+    String subject = names.with("is", "are");
+    int node = key.node().orElse(-1);
+    return switch (key.symptom()) {
+      case OFFLINE -> subject + " offline: there is no leader.";
+      case LEADER_REFUSES -> "%s led by node %s, which cannot write.".formatted(subject, node);
+      case UNDER_MIN_ISR ->
+          "%s below min.insync.replicas, and acks=all is refused: node %s is not in the ISR."
+              .formatted(subject, node);
+      case LEADER_SILENT -> "%s led by node %s, which does not respond.".formatted(subject, node);
+      case UNDER_REPLICATED ->
+          "%s under-replicated: node %s is not in the ISR.".formatted(subject, node);
+      case DELAYED ->
+          "%s node %s in the ISR, which cannot write, so acks=all waits."
+              .formatted(names.with("has", "have"), node);
+      case REASSIGNING -> "%s being reassigned to node %s.".formatted(subject, node);
+    };
+  }
+
+  private static Severity severity(Symptom symptom) {
+    return switch (symptom) {
+      case OFFLINE, LEADER_REFUSES, UNDER_MIN_ISR -> Severity.ERROR;
+      case LEADER_SILENT, UNDER_REPLICATED, DELAYED -> Severity.WARNING;
+      case REASSIGNING -> Severity.NOTE;
+    };
+  }
+
+  private static Finding withEvidence(Finding finding, Case first) {
+    PartitionView partition = first.partition();
+    if (first.key().symptom() != Symptom.OFFLINE) {
+      // The cause at that time may differ from the present one, as after a restart.
+      return finding.details(
+          first
+              .since()
+              .filter(event -> event.topic().isPresent())
+              .filter(event -> !first.diagnosis().why().contains(event.reason()))
+              .stream()
+              .map(
+                  event ->
+                      "It is out of the ISR of %s because %s."
+                          .formatted(first.id(), event.reason()))
+              .toList());
+    }
+    List<Integer> running =
+        partition.replicas().stream()
+            .filter(each -> each.source() == PartitionView.Source.OWN && !mayLead(partition, each))
+            .map(ReplicaPosition::node)
+            .toList();
+    return running.isEmpty()
+        ? finding
+        : finding
+            .details(
+                List.of(
+                    "%s also has a replica on %s, which may lack acknowledged records."
+                        .formatted(first.id(), Amounts.nodes(running))))
+            .step(
+                "As a last resort, elect such a replica. The records that it lacks are lost.",
+                ShellCommand.of(
+                    "cluster elect-unclean", partition.topic() + ":" + partition.partition()));
+  }
+}

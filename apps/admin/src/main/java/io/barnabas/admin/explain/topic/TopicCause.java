@@ -1,0 +1,71 @@
+package io.barnabas.admin.explain.topic;
+
+import static io.barnabas.admin.explain.Severity.ERROR;
+import static io.barnabas.admin.explain.Severity.NOTE;
+import static io.barnabas.admin.explain.Severity.WARNING;
+
+import io.barnabas.admin.explain.Cause;
+import io.barnabas.admin.explain.Severity;
+
+/**
+ * The causes of findings about partitions. A replica's cause is an error if it leaves its partition
+ * offline or below min.insync.replicas.
+ */
+public enum TopicCause implements Cause {
+  BROKER_FENCED(WARNING),
+  BROKER_UNREGISTERED(WARNING),
+  DISK_FULL(WARNING),
+  DISK_HUNG(WARNING),
+  DISK_FAILED(WARNING),
+  /** The node runs, but cannot open the replica. */
+  REPLICA_OFFLINE(WARNING),
+  FOLLOWER_FETCH_FAILS(WARNING),
+  FOLLOWER_NOT_FETCHING(WARNING),
+  /** The follower fetches the same records again and again. */
+  FOLLOWER_STUCK(WARNING),
+  FOLLOWER_THROTTLED(WARNING),
+  FOLLOWER_BEHIND(WARNING),
+  /** The replica is outside the ISR, and no report says what keeps it there. */
+  REPLICA_OUT_OF_SYNC(WARNING),
+  NO_ELIGIBLE_REPLICA(ERROR),
+  LEADER_SILENT(WARNING),
+  REASSIGNING(NOTE),
+
+  LEADER_FAILED(NOTE),
+  LEADER_SHUT_DOWN(NOTE),
+  LEADER_STORAGE_FAILED(NOTE),
+  LEADER_RETURNED(NOTE),
+  LEADER_REASSIGNED(NOTE),
+  PREFERRED_ELECTION(NOTE),
+  UNCLEAN_ELECTION(NOTE),
+  /** For another reason than those above. */
+  LEADER_CHANGED(NOTE),
+
+  RETENTION_NEXT_CHECK(NOTE),
+  RETENTION_ACTIVE_SEGMENT(NOTE),
+  RETENTION_WHOLE_SEGMENT(NOTE),
+  RETENTION_FUTURE_TIMESTAMP(NOTE),
+  RETENTION_NOT_REPLICATED(NOTE),
+  COMPACTION_ACTIVE_SEGMENT(NOTE),
+  COMPACTION_DIRTY_RATIO(NOTE),
+  COMPACTION_MIN_LAG(NOTE),
+  COMPACTION_OPEN_TRANSACTION(NOTE),
+  COMPACTION_NOT_REPLICATED(NOTE),
+  COMPACTION_MOVING(NOTE),
+  COMPACTION_OFF(WARNING),
+  COMPACTION_FAILED(WARNING),
+
+  WRITES_REFUSED(WARNING),
+  OPEN_TRANSACTION(WARNING);
+
+  private final Severity severity;
+
+  TopicCause(Severity severity) {
+    this.severity = severity;
+  }
+
+  @Override
+  public Severity severity() {
+    return severity;
+  }
+}

@@ -1,0 +1,182 @@
+package io.barnabas.admin.explain.topic;
+
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.events.ClusterHistory;
+import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.topics.PartitionPage;
+import io.barnabas.admin.topics.PartitionView;
+import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
+import io.barnabas.admin.transactions.TransactionSummary;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.clients.ClientsQuery;
+import io.barnabas.reports.clients.ClientsReport;
+import io.barnabas.reports.events.EventsQuery;
+import io.barnabas.reports.replicas.PartitionsQuery;
+import io.barnabas.reports.replicas.RetentionQuery;
+import io.barnabas.reports.replicas.RetentionReport;
+import io.barnabas.reports.replicas.TopicReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+
+/** Asks the nodes about a topic or one of its partitions, and puts the findings together. */
+public final class TopicExplainer {
+  private final Admin admin;
+  private final Reports reports;
+  private final String topic;
+  private final OptionalInt partition;
+
+  private TopicExplainer(Admin admin, Reports reports, String topic, OptionalInt partition) {
+    this.admin = admin;
+    this.reports = reports;
+    this.topic = topic;
+    this.partition = partition;
+  }
+
+  public static Explanation partition(Admin admin, Reports reports, String topic, int partition) {
+    PartitionPage page = PartitionPage.read(reports, topic, partition);
+    Explanation.Builder out =
+        Explanation.of("Partition " + new TopicPartition(topic, partition), page.timeMs());
+    facts(page.partitions().getFirst()).forEach(out::fact);
+    return new TopicExplainer(admin, reports, topic, OptionalInt.of(partition))
+        .explain(out, page, page);
+  }
+
+  public static Explanation topic(Admin admin, Reports reports, String topic) {
+    PartitionPage page = page(reports, topic, false);
+    Explanation.Builder out = Explanation.of("Topic " + topic, page.timeMs());
+    page.topic().ifPresent(sums -> facts(sums).forEach(out::fact));
+    PartitionPage problems = page;
+    if (page.total() > page.partitions().size()) {
+      PartitionPage unhealthy = page(reports, topic, true);
+      problems = unhealthy.total() > 0 ? unhealthy : page;
+      out.unknown(
+          Unknown.Reason.TRUNCATED,
+          "At most %s of the %s partitions were examined for each question."
+              .formatted(PartitionsQuery.MAX_LIMIT, Amounts.count(page.total())));
+    }
+    return new TopicExplainer(admin, reports, topic, OptionalInt.empty())
+        .explain(out, page, problems);
+  }
+
+  private static PartitionPage page(Reports reports, String topic, boolean problemsOnly) {
+    return PartitionPage.read(
+        reports,
+        new PartitionsQuery(Optional.of(topic), problemsOnly, 0, PartitionsQuery.MAX_LIMIT));
+  }
+
+  private Explanation explain(Explanation.Builder out, PartitionPage page, PartitionPage problems) {
+    BrokerStates brokers = BrokerStates.read(reports);
+    ReplicaFindings.of(problems, brokers).forEach(each -> out.finding(each.finding()));
+    out.unknowns(brokers.gaps(page.missing()));
+    addRefusedWrites(out, brokers);
+    addTransactions(out, page, brokers);
+    out.findings(LeaderFindings.of(page.partitions()));
+    addRetention(out, brokers);
+    ClusterHistory history =
+        ClusterHistory.read(
+            reports, EventsQuery.latest(Explanation.MAX_EVENTS).ofTopic(topic, partition));
+    return out.events(history.events()).unknowns(history.unknowns()).build();
+  }
+
+  private void addRefusedWrites(Explanation.Builder out, BrokerStates brokers) {
+    Answers<ClientsReport> clients =
+        reports.askAll(ClientsQuery.all().ofTopics(List.of(topic)).refused());
+    out.findings(
+            ClientFindings.refusedWrites(
+                clients,
+                refusal ->
+                    refusal.topic().equals(Optional.of(topic))
+                        && (partition.isEmpty() || refusal.partition().equals(partition))))
+        .unknowns(brokers.gaps(clients.missing()));
+    if (clients.byNode().values().stream().anyMatch(ClientsReport::ownOnly)) {
+      out.unknown(
+          Unknown.Reason.NOT_AUTHORIZED,
+          "The clients of other users are left out: they need Describe on the cluster.");
+    }
+  }
+
+  private void addTransactions(Explanation.Builder out, PartitionPage page, BrokerStates brokers) {
+    Set<TopicPartition> held =
+        page.partitions().stream()
+            .filter(each -> each.replicas().stream().anyMatch(TopicExplainer::holdsBack))
+            .map(each -> new TopicPartition(topic, each.partition()))
+            .collect(Collectors.toSet());
+    // Kafka's admin client would wait for a silent broker.
+    if (held.isEmpty()
+        || brokers.gaps(page.missing()).stream()
+            .anyMatch(it -> it.reason() == Unknown.Reason.NO_RESPONSE)) {
+      return;
+    }
+    try {
+      out.findings(ClientFindings.openTransactions(TransactionSummary.all(admin, false), held));
+    } catch (ApiException e) {
+      out.unknowns(List.of(Unknown.of("Transactions cannot be listed.", e)));
+    }
+  }
+
+  private static boolean holdsBack(ReplicaPosition replica) {
+    return replica.isLeader()
+        && replica.lastStableOffset().orElse(0L) < replica.highWatermark().orElse(0L);
+  }
+
+  private void addRetention(Explanation.Builder out, BrokerStates brokers) {
+    Answers<RetentionReport> answers = reports.askAll(new RetentionQuery(topic, partition));
+    List<RetentionReport> all = List.copyOf(answers.byNode().values());
+    RetentionFindings retention =
+        new RetentionFindings(
+            topic,
+            partition,
+            all.stream().flatMap(each -> each.partitions().stream()).toList(),
+            all.stream().mapToLong(RetentionReport::timeMs).max().orElse(0));
+    out.findings(retention.findings()).unknowns(brokers.gaps(answers.missing()));
+    retention.facts().forEach(out::fact);
+  }
+
+  private static List<String> facts(TopicReport topic) {
+    return List.of(
+        "It has %s with %s, and %s in all."
+            .formatted(
+                Amounts.count(topic.partitions().total(), "partition"),
+                Amounts.count(topic.replicationFactor(), "replica"),
+                Amounts.bytes(topic.bytes())),
+        "Clients write %s and read %s."
+            .formatted(
+                Amounts.rate(topic.rates().bytesInPerSecond()),
+                Amounts.rate(topic.rates().bytesOutPerSecond())));
+  }
+
+  private static List<String> facts(PartitionView partition) {
+    String replicas =
+        "The replicas are on %s. %s"
+            .formatted(
+                Amounts.nodes(partition.replicas().stream().map(ReplicaPosition::node).toList()),
+                partition.isr().isEmpty()
+                    ? "The ISR is empty."
+                    : "The ISR has %s; acks=all needs %s."
+                        .formatted(Amounts.nodes(partition.isr()), partition.minIsr()));
+    return partition.replicas().stream()
+        .filter(each -> each.isLeader() && each.highWatermark().isPresent())
+        .findFirst()
+        .map(
+            leader ->
+                List.of(
+                    replicas,
+                    ("Node %s leads in epoch %s: log start offset %s, high watermark %s,"
+                            + " log end offset %s.")
+                        .formatted(
+                            leader.node(),
+                            partition.leaderEpoch(),
+                            leader.logStartOffset().orElseThrow(),
+                            leader.highWatermark().orElseThrow(),
+                            leader.logEndOffset().orElseThrow())))
+        .orElse(List.of(replicas));
+  }
+}

@@ -1,0 +1,184 @@
+package io.barnabas.conformance;
+
+import static io.barnabas.conformance.Situation.commands;
+import static io.barnabas.conformance.Situation.finding;
+import static io.barnabas.conformance.Situation.problems;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.explain.cluster.ClusterCause;
+import io.barnabas.admin.explain.topic.TopicCause;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Test;
+
+/** The situations of partitions, topics and nodes; see {@link ExplainTest}. */
+interface ClusterSituations {
+  @Test
+  default void question9AReplicaOnAKilledNode(Situation situation) throws Exception {
+    List<Integer> nodes = activeControllerFirst(situation);
+    int lost = nodes.getLast();
+    String wide = situation.topic(new NewTopic("invoices", Map.of(0, nodes)));
+    String strict =
+        situation.topic(
+            new NewTopic("ledger", Map.of(0, nodes)).configs(Map.of("min.insync.replicas", "3")));
+    String single = situation.topic(new NewTopic("drafts", Map.of(0, List.of(lost))));
+    assertThat(situation.explain(Explanation::isHealthy, "partition", wide, "0").findings())
+        .isEmpty();
+
+    long killedMs = System.currentTimeMillis();
+    situation.cluster().node(lost).kill();
+
+    Explanation underReplicated =
+        situation.explain(TopicCause.BROKER_FENCED, "partition", wide, "0");
+    assertThat(causes(underReplicated)).containsExactly("BROKER_FENCED");
+    Finding finding = underReplicated.findings().getFirst();
+    assertThat(finding.severity()).isEqualTo(Severity.WARNING);
+    assertThat(finding.what()).contains("under-replicated", "node " + lost);
+    assertThat(finding.why().orElseThrow()).contains("lost its connection");
+    assertThat(finding.sinceMs().orElseThrow()).isBetween(killedMs, underReplicated.timeMs());
+
+    assertThat(situation.explain(TopicCause.BROKER_FENCED, "topic", strict).findings())
+        .singleElement()
+        .matches(
+            it -> it.severity() == Severity.ERROR && it.what().contains("acks=all is refused"));
+    assertThat(situation.explain(TopicCause.BROKER_FENCED, "topic", single).findings())
+        .singleElement()
+        .matches(it -> it.severity() == Severity.ERROR && it.what().contains("is offline"));
+
+    Explanation cluster = situation.explain(TopicCause.BROKER_FENCED, "cluster");
+    assertThat(problems(cluster)).containsExactly("BROKER_FENCED");
+    assertThat(cluster.findings().getFirst().details()).anyMatch(it -> it.contains("drafts-0"));
+    CommandLine.Result status = situation.run(List.of("cluster", "status"));
+    assertThat(status.exitCode()).isEqualTo(3);
+    assertThat(status.output()).contains(cluster.findings().getFirst().steps().getFirst().text());
+    assertThat(problems(situation.explain(TopicCause.BROKER_FENCED, "node", "" + lost)))
+        .containsExactly("BROKER_FENCED");
+
+    situation.restartNodes();
+    assertThat(problems(situation.explain(Explanation::isHealthy, "cluster"))).isEmpty();
+    situation.admin().deleteTopics(List.of(single)).all().get();
+  }
+
+  @Test
+  default void question10ALeaderThatWasStoppedAndThenKilled(Situation situation) throws Exception {
+    List<Integer> nodes = activeControllerFirst(situation).reversed();
+    int preferred = nodes.getFirst();
+    String topic = situation.topic(new NewTopic("shipments", Map.of(0, nodes)));
+
+    situation.cluster().node(preferred).stop();
+    situation.restartNodes();
+    Explanation stopped = situation.explain(Explanation::isHealthy, "partition", topic, "0");
+    assertThat(causes(stopped)).containsExactly("LEADER_SHUT_DOWN");
+    Finding handover = stopped.findings().getFirst();
+    assertThat(handover.what()).contains("from node " + preferred);
+
+    assertThat(situation.runSuggested(commands(handover).getFirst()).exitCode()).isZero();
+    assertThat(causes(situation.explain(TopicCause.PREFERRED_ELECTION, "topic", topic)))
+        .containsExactly("PREFERRED_ELECTION");
+
+    situation.cluster().node(preferred).kill();
+    assertThat(
+            causes(
+                situation.explain(
+                    it -> it.has(TopicCause.LEADER_FAILED) && it.has(TopicCause.BROKER_FENCED),
+                    "topic",
+                    topic)))
+        .containsExactly("BROKER_FENCED", "LEADER_FAILED");
+  }
+
+  @Test
+  default void question11OldRecordsThatRetentionKeeps(Situation situation) throws Exception {
+    long nowMs = System.currentTimeMillis();
+    long dayMs = Duration.ofDays(1).toMillis();
+    Map<String, String> hour = Map.of("retention.ms", "3600000");
+    String active = written(situation, "clicks", hour, nowMs - dayMs, nowMs);
+    String due = written(situation, "visits", hour, nowMs - dayMs);
+    String future =
+        written(
+            situation,
+            "sensors",
+            Map.of("retention.ms", "3600000", "message.timestamp.after.max.ms", "" + 6 * dayMs),
+            nowMs - dayMs,
+            nowMs + 5 * dayMs);
+    String compacted =
+        written(situation, "prices", Map.of("cleanup.policy", "compact"), nowMs, nowMs);
+    String young = written(situation, "views", hour, nowMs);
+
+    Explanation kept = situation.explain(TopicCause.RETENTION_ACTIVE_SEGMENT, "topic", active);
+    assertThat(causes(kept)).containsExactly("RETENTION_ACTIVE_SEGMENT");
+    assertThat(causes(situation.explain(TopicCause.RETENTION_NEXT_CHECK, "topic", due)))
+        .containsExactly("RETENTION_NEXT_CHECK");
+    assertThat(causes(situation.explain(TopicCause.RETENTION_FUTURE_TIMESTAMP, "topic", future)))
+        .containsExactly("RETENTION_FUTURE_TIMESTAMP");
+    assertThat(causes(situation.explain(TopicCause.COMPACTION_ACTIVE_SEGMENT, "topic", compacted)))
+        .containsExactly("COMPACTION_ACTIVE_SEGMENT");
+    assertThat(situation.explain(Explanation::isHealthy, "topic", young).findings()).isEmpty();
+
+    List<String> remedies = commands(kept.findings().getFirst());
+    assertThat(situation.runSuggested(remedies.getFirst()).output()).contains("segment.ms=900000");
+    assertThat(situation.runSuggested(remedies.getLast() + " --json").output())
+        .contains("\"then\":1");
+  }
+
+  @Test
+  default void question12ATopicThatFillsANodeAndTheClientThatLoadsIt(Situation situation)
+      throws Exception {
+    String topic = situation.topic(new NewTopic("video", Map.of(0, List.of(1, 2, 3))));
+    try (KafkaProducer<byte[], byte[]> producer =
+        situation.clients().producer(Map.of("client.id", "camera's feed"))) {
+      for (int i = 0; i < 60; i++) {
+        producer.send(new ProducerRecord<>(topic, new byte[500_000])).get();
+      }
+      Explanation node =
+          situation.explain(
+              it -> {
+                var _ = producer.send(new ProducerRecord<>(topic, new byte[500_000]));
+                return it.isHealthy()
+                    && it.has(ClusterCause.NODE_LOAD)
+                    && finding(it, ClusterCause.NODE_LOAD).details().getFirst().contains(topic);
+              },
+              "node",
+              "1");
+      assertThat(causes(node)).containsExactly("DISK_USAGE", "NODE_LOAD");
+      assertThat(finding(node, ClusterCause.DISK_USAGE).details().getFirst())
+          .startsWith("Topic video has ");
+      assertThat(commands(finding(node, ClusterCause.NODE_LOAD)))
+          .containsExactly("barnabas explain client 'camera'\\''s feed'");
+    } finally {
+      situation.admin().deleteTopics(List.of(topic)).all().get();
+    }
+  }
+
+  private static List<String> causes(Explanation explanation) {
+    return explanation.findings().stream().map(Finding::cause).toList();
+  }
+
+  /** The loss of the active controller has other causes than that of a broker. */
+  static List<Integer> activeControllerFirst(Situation situation) throws Exception {
+    int active = situation.admin().describeMetadataQuorum().quorumInfo().get().leaderId();
+    return situation.cluster().ids().stream()
+        .sorted(Comparator.comparing(id -> id != active))
+        .toList();
+  }
+
+  /** A new topic with one record for each timestamp. */
+  private static String written(
+      Situation situation, String name, Map<String, String> configs, long... timestampsMs)
+      throws Exception {
+    String topic = situation.topic(name, 1, configs);
+    try (KafkaProducer<byte[], byte[]> producer = situation.clients().producer(Map.of())) {
+      for (long timestampMs : timestampsMs) {
+        producer.send(new ProducerRecord<>(topic, 0, timestampMs, new byte[1], new byte[1])).get();
+      }
+    }
+    return topic;
+  }
+}
