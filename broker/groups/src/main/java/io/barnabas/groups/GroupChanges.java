@@ -24,12 +24,7 @@ final class GroupChanges implements Auditor {
   @Override
   public boolean covers(ApiMessage request, Call call) {
     return !(request instanceof OffsetCommitRequestData commit)
-        || (commit.memberId().isEmpty() && isOfTool(call));
-  }
-
-  /** A consumer that assigns its own partitions sends the same commits. Only its name differs. */
-  private static boolean isOfTool(Call call) {
-    return call.clientId().startsWith("adminclient-") || call.clientId().equals("barnabas-cli");
+        || (commit.memberId().isEmpty() && Groups.client(call).isAdmin());
   }
 
   @Override

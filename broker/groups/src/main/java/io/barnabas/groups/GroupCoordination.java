@@ -21,6 +21,9 @@ public final class GroupCoordination {
   /** Well below the largest batch that a topic takes by default. */
   private static final int MAX_BATCH_BYTES = 512 * 1024;
 
+  /** Long histories may take a tenth of the heap for groups. */
+  private static final int HISTORY_DIVISOR = 10;
+
   private GroupCoordination() {}
 
   /** The coordinator has no groups until it gets an image. */
@@ -39,7 +42,8 @@ public final class GroupCoordination {
         new GroupMachine(
             GroupCoordinatorSettings.limits(values),
             ConsumerGroupSettings.limits(values),
-            StreamsGroupSettings.limits(values)),
+            StreamsGroupSettings.limits(values),
+            maxStateBytes / HISTORY_DIVISOR / values.get(GroupCoordinatorSettings.PARTITIONS)),
         new CoordinatorOptions(
             Topic.GROUP_METADATA_TOPIC_NAME,
             values.get(GroupCoordinatorSettings.COMMIT_TIMEOUT_MS),

@@ -3,6 +3,7 @@ package io.barnabas.groups;
 import io.barnabas.api.Feature;
 import io.barnabas.api.InternalTopic;
 import io.barnabas.api.Lifecycle;
+import io.barnabas.api.Reporter;
 import io.barnabas.api.Route;
 import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.pipeline.InternalClient;
@@ -11,10 +12,13 @@ import io.barnabas.control.Controller;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.groups.reports.GroupReporters;
+import io.barnabas.groups.reports.LagSampler;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.replica.manager.Replicas;
 import io.barnabas.settings.NewTopicSettings;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +27,9 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Classic, consumer and streams groups, and the offsets that they commit, also in transactions. */
 public final class GroupsFeature implements Feature {
+  /** Samples of the lag may take a tenth on top of the heap for groups. */
+  private static final int SAMPLES_DIVISOR = 10;
+
   private final World world;
   private final NodeSettings settings;
   private final Controller controller;
@@ -30,6 +37,7 @@ public final class GroupsFeature implements Feature {
   private final InternalClient client;
   private final TransactionVerifier verifier;
   private final Groups groups;
+  private final LagSampler lags;
 
   /** Coordinates no group before it starts. */
   public GroupsFeature(
@@ -46,6 +54,8 @@ public final class GroupsFeature implements Feature {
     this.client = client;
     this.verifier = verifier;
     groups = new Groups(GroupCoordination.of(world, settings, replicas));
+    lags =
+        new LagSampler(world, coordinator(), replicas, HeapShare.GROUPS.bytes() / SAMPLES_DIVISOR);
   }
 
   /** The group coordinator, for metrics and for the markers of transactions. */
@@ -77,6 +87,11 @@ public final class GroupsFeature implements Feature {
   }
 
   @Override
+  public List<Reporter<?, ?>> reporters() {
+    return GroupReporters.of(world, coordinator(), replicas, lags);
+  }
+
+  @Override
   public List<InternalTopic> topics() {
     return List.of(
         new InternalTopic(
@@ -97,5 +112,10 @@ public final class GroupsFeature implements Feature {
   @Override
   public void start(Lifecycle lifecycle) {
     controller.onImage(lifecycle.add("The group coordinator", coordinator())::accept);
+  }
+
+  @Override
+  public void startTasks(Lifecycle lifecycle) {
+    lifecycle.add("The sampling of lag", lags.start());
   }
 }

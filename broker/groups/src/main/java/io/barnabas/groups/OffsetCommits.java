@@ -64,11 +64,16 @@ final class OffsetCommits {
       call.answer(answer.apply(unknown));
       return;
     }
+    boolean isOutsider = transaction.isEmpty() && request.memberId().isEmpty();
     groups.<OffsetCommitResponseData>decide(
         call,
         AclOperation.READ,
         known.groupId(),
-        new GroupCommand.Commit(known, version, transaction),
+        new GroupCommand.Commit(
+            known,
+            version,
+            transaction,
+            isOutsider ? Optional.of(Groups.client(call)) : Optional.empty()),
         decided -> answer.apply(with(decided, unknown)),
         error -> answer.apply(with(refusal(known, error), unknown)));
   }

@@ -48,7 +48,8 @@ final class OffsetDeleteHandler extends Handler<OffsetDeleteRequestData> {
         AclOperation.DELETE,
         request.groupId(),
         new GroupCommand.DeleteOffsets(
-            new OffsetDeleteRequestData().setGroupId(request.groupId()).setTopics(known)),
+            new OffsetDeleteRequestData().setGroupId(request.groupId()).setTopics(known),
+            Groups.client(call)),
         answer -> {
           if (answer.errorCode() == Errors.NONE.code()) {
             unknown.topics().forEach(topic -> answer.topics().add(topic.duplicate()));

@@ -1,5 +1,7 @@
 package io.barnabas.coordinator;
 
+import java.util.function.Supplier;
+
 /**
  * An action that follows from a decision, besides its records and the new state.
  *
@@ -29,4 +31,11 @@ public sealed interface Effect<T> {
 
   /** Forgets a timer. Nothing happens if there is none. */
   record CancelTimer<T>(T timer) implements Effect<T> {}
+
+  /**
+   * Logs a line at INFO, once all decisions until now are replicated.
+   *
+   * @param source names the logger
+   */
+  record Log<T>(Class<?> source, Supplier<String> line) implements Effect<T> {}
 }

@@ -210,7 +210,7 @@ class CommandLineTest {
         .contains(
             "\"state\":\"Empty\",",
             "\"lag\":7,\"members\":[],",
-            "\"committed\":3,\"end\":10,\"lag\":7,\"member\":null}");
+            "\"committed\":3,\"end\":10,\"lag\":7,\"member\":null,\"start\":0,\"lagMs\":");
     CommandLine.Result oneOfTwo =
         run(new byte[0], "groups", "describe", group, "no-" + group, "--json");
     assertThat(oneOfTwo.exitCode()).isEqualTo(1);

@@ -1,22 +1,20 @@
 package io.barnabas.admin.groups;
 
 import io.barnabas.admin.AdminException;
+import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.NodeClient;
-import io.barnabas.admin.topics.PartitionOffsets;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.transactions.TransactionSummary;
+import io.barnabas.reports.groups.GroupReport;
+import io.barnabas.reports.groups.LagTrend;
 import io.barnabas.reports.json.Json;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -28,6 +26,12 @@ import org.apache.kafka.common.TopicPartition;
  * @param lag the sum over the partitions with a committed offset and a leader
  * @param members by their ids
  * @param recordsWithoutCommit the records of the other partitions, which the lag leaves out
+ * @param generation or epoch
+ * @param lagMs the highest of the partitions
+ * @param samples the last hour of the lag in offsets, oldest first
+ * @param transactions those that hold up partitions with unread records
+ * @param rebalances the recent ones, newest first
+ * @param missing the coordinator, if it gave no report. Only Kafka's own facts are known then
  */
 public record GroupView(
     String group,
@@ -38,25 +42,31 @@ public record GroupView(
     long lag,
     List<Member> members,
     long recordsWithoutCommit,
-    List<Partition> partitions) {
+    List<Partition> partitions,
+    OptionalInt generation,
+    OptionalLong lagMs,
+    Optional<LagTrend> trend,
+    List<Sample> samples,
+    List<TransactionSummary> transactions,
+    List<GroupRebalance> rebalances,
+    List<MissingNode> missing,
+    @Json.Ignore Optional<GroupReport> report) {
+  /**
+   * A member.
+   *
+   * @param lastCommitMs the last commit for any partition that it owns
+   * @param awaited what a running rebalance waits for from it
+   */
   public record Member(
       String member,
       Optional<String> instance,
       String client,
       String host,
       Optional<Integer> epoch,
-      List<TopicPartition> owns) {
-    private static Member of(MemberDescription member) {
-      // Kafka's brokers put a slash before the host.
-      return new Member(
-          member.consumerId(),
-          member.groupInstanceId(),
-          member.clientId(),
-          member.host().replaceFirst("^/", ""),
-          member.memberEpoch(),
-          member.assignment().topicPartitions().stream().sorted(PartitionOffsets.ORDER).toList());
-    }
-  }
+      List<TopicPartition> owns,
+      OptionalLong lastHeartbeatMs,
+      OptionalLong lastCommitMs,
+      Optional<GroupReport.Awaited> awaited) {}
 
   /**
    * The progress of a group in a partition.
@@ -64,61 +74,35 @@ public record GroupView(
    * @param end the high watermark; empty if no leader responds
    * @param lag see {@link UnreadRecords}; empty without a committed offset or an end
    * @param member the partition's owner
+   * @param start the log start offset
+   * @param lagMs the age of the first unread record, by its timestamp
+   * @param pendingCommit whether an open transaction has committed an offset
    */
   public record Partition(
       @Json.Inline TopicPartition id,
       OptionalLong committed,
       OptionalLong end,
       OptionalLong lag,
-      Optional<String> member) {}
+      Optional<String> member,
+      OptionalLong start,
+      OptionalLong lagMs,
+      OptionalLong lastCommitMs,
+      boolean pendingCommit) {}
+
+  public record Sample(long timeMs, long lag) {}
 
   /**
    * Asks the cluster for a group.
    *
    * @throws AdminException if there is no such group
    */
-  public static GroupView read(Admin admin, NodeClient client, String name) {
-    ConsumerGroupDescription group =
-        GroupErrors.about(name, () -> GroupDescriptions.of(admin, name));
-    List<Member> members =
-        group.members().stream()
-            .map(Member::of)
-            .sorted(Comparator.comparing(Member::member))
-            .toList();
-    Map<TopicPartition, String> owners = new HashMap<>();
-    members.forEach(member -> member.owns().forEach(id -> owners.put(id, member.member())));
-    Map<TopicPartition, OffsetAndMetadata> answers = answers(admin, name);
-    Map<TopicPartition, Long> committed = offsets(answers);
-    SortedSet<TopicPartition> all = new TreeSet<>(PartitionOffsets.ORDER);
-    // Some clients commit a negative offset. Kafka's client then reports the partition without one.
-    all.addAll(answers.keySet());
-    all.addAll(owners.keySet());
-    UnreadRecords unread = UnreadRecords.read(admin, client, all, committed);
-    all.addAll(unread.partitions());
-    List<Partition> partitions = new ArrayList<>();
-    long withoutCommit = 0;
-    for (TopicPartition id : all) {
-      OptionalLong count = PartitionOffsets.of(id, unread.counts());
-      boolean hasCommit = committed.containsKey(id);
-      withoutCommit += hasCommit ? 0 : count.orElse(0);
-      partitions.add(
-          new Partition(
-              id,
-              PartitionOffsets.of(id, committed),
-              PartitionOffsets.of(id, unread.ends()),
-              hasCommit ? count : OptionalLong.empty(),
-              Optional.ofNullable(owners.get(id))));
-    }
-    return new GroupView(
-        group.groupId(),
-        group.type(),
-        group.groupState(),
-        group.partitionAssignor(),
-        group.coordinator().id(),
-        partitions.stream().mapToLong(each -> each.lag().orElse(0)).sum(),
-        members,
-        withoutCommit,
-        partitions);
+  public static GroupView read(Admin admin, NodeClient client, Reports reports, String name) {
+    return new GroupReader(
+            admin,
+            client,
+            reports,
+            GroupErrors.about(name, () -> GroupDescriptions.of(admin, name)))
+        .view();
   }
 
   /** The committed offsets of a group; empty if there is no such group. */
@@ -126,12 +110,12 @@ public record GroupView(
     return offsets(answers(admin, group));
   }
 
-  private static Map<TopicPartition, OffsetAndMetadata> answers(Admin admin, String group) {
+  static Map<TopicPartition, OffsetAndMetadata> answers(Admin admin, String group) {
     return GroupErrors.await(
         group, admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
   }
 
-  private static Map<TopicPartition, Long> offsets(Map<TopicPartition, OffsetAndMetadata> answers) {
+  static Map<TopicPartition, Long> offsets(Map<TopicPartition, OffsetAndMetadata> answers) {
     return answers.entrySet().stream()
         .filter(answer -> answer.getValue() != null)
         .collect(Collectors.toMap(Map.Entry::getKey, answer -> answer.getValue().offset()));

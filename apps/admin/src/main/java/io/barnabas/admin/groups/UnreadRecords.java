@@ -7,8 +7,8 @@ import io.barnabas.admin.topics.Topics;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -21,49 +21,72 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * What a group has not read of its topics.
+ * Counts what groups have not read of some partitions.
  *
- * @param partitions all of these topics, and those that were asked for
- * @param ends the high watermarks, of the partitions that have a leader
- * @param counts the offsets behind the committed one, or all offsets without a commit. Deleted
- *     records do not count. Nor do transaction markers at the end, if this user may read the topic
+ * @param readable the partitions that have a leader, and that this user may read
+ * @param starts the log start offsets, of the partitions that have a leader
+ * @param ends their high watermarks
+ * @param markers the transaction markers at the ends of the readable partitions
  */
 record UnreadRecords(
     Set<TopicPartition> partitions,
+    Set<TopicPartition> readable,
+    Map<TopicPartition, Long> starts,
     Map<TopicPartition, Long> ends,
-    Map<TopicPartition, Long> counts) {
+    Map<TopicPartition, Long> markers) {
 
-  /** Asks the leaders of all partitions of the topics of these partitions. */
+  /**
+   * Asks the leaders.
+   *
+   * @param wholeTopics adds all partitions of these topics to the known ones
+   * @param committed the lowest offsets from which records will be counted
+   */
   static UnreadRecords read(
       Admin admin,
       NodeClient client,
       Set<TopicPartition> known,
+      Set<String> wholeTopics,
       Map<TopicPartition, Long> committed) {
     Set<TopicPartition> all = new HashSet<>(known);
     Map<TopicPartition, Node> readable = new HashMap<>();
-    Set<String> topics = known.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+    Set<String> topics = new HashSet<>(wholeTopics);
+    known.forEach(id -> topics.add(id.topic()));
     DescribeTopicsOptions options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
     admin
         .describeTopics(topics, options)
         .topicNameValues()
         .values()
         .forEach(topic -> add(topic, all, readable));
+    all.removeIf(id -> !known.contains(id) && !wholeTopics.contains(id.topic()));
     Map<TopicPartition, Long> starts = PartitionOffsets.read(admin, all, OffsetSpec.earliest());
     Map<TopicPartition, Long> ends = PartitionOffsets.read(admin, all, OffsetSpec.latest());
-    Map<TopicPartition, Long> counts = new HashMap<>();
     Map<TopicPartition, TrailingMarkers.Range> behind = new HashMap<>();
     ends.forEach(
         (id, end) -> {
           long from = Math.max(starts.getOrDefault(id, 0L), committed.getOrDefault(id, 0L));
-          counts.put(id, Math.max(0, end - from));
           Node leader = readable.get(id);
           if (from < end && leader != null) {
             behind.put(id, new TrailingMarkers.Range(leader, from, end));
           }
         });
-    TrailingMarkers.count(client, behind)
-        .forEach((id, markers) -> counts.merge(id, -markers, Long::sum));
-    return new UnreadRecords(all, ends, counts);
+    return new UnreadRecords(
+        all, readable.keySet(), starts, ends, TrailingMarkers.count(client, behind));
+  }
+
+  /** The first offset that a group has yet to read. */
+  long next(TopicPartition id, Map<TopicPartition, Long> committed) {
+    return Math.max(starts.getOrDefault(id, 0L), committed.getOrDefault(id, 0L));
+  }
+
+  /**
+   * The offsets behind the committed one, or all offsets without a commit. Deleted records do not
+   * count, nor do markers at the end. Empty if the partition has no leader.
+   */
+  OptionalLong count(TopicPartition id, Map<TopicPartition, Long> committed) {
+    Long end = ends.get(id);
+    return end == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.max(0, end - markers.getOrDefault(id, 0L) - next(id, committed)));
   }
 
   /** A fetch without the operation Read would be refused, and audited as a refusal. */

@@ -11,9 +11,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /**
@@ -53,14 +55,7 @@ public record TransactionSummary(
     List<TransactionSummary> all = new ArrayList<>();
     for (TransactionListing listing : Blocking.await(admin.listTransactions().all())) {
       if (!hasEnded(listing.state())) {
-        describe(admin, listing.transactionalId())
-            .ifPresent(
-                description -> {
-                  List<HeldUpPartition> own =
-                      unknown.stream().filter(each -> each.isPartOf(description)).toList();
-                  unknown.removeAll(own);
-                  all.add(of(listing.transactionalId(), description, own));
-                });
+        claim(admin, listing, unknown).ifPresent(all::add);
       } else if (withEnded) {
         all.add(
             new TransactionSummary(
@@ -73,13 +68,55 @@ public record TransactionSummary(
                 List.of()));
       }
     }
-    HeldUpPartition.stillHeld(admin, unknown).stream()
-        .collect(Collectors.groupingBy(each -> each.producer().producerId()))
-        .forEach((producerId, partitions) -> all.add(hanging(producerId, partitions)));
+    all.addAll(unclaimed(admin, unknown, HANGING));
     all.sort(
         Comparator.comparingLong(
             (TransactionSummary each) -> each.sinceMs().orElse(Long.MAX_VALUE)));
     return all;
+  }
+
+  /**
+   * The transactions that hold up any of these partitions. One that no coordinator shows to this
+   * user has the state Unknown: it hangs, or the user may not describe its id.
+   */
+  public static List<TransactionSummary> holdingUp(Admin admin, Set<TopicPartition> partitions) {
+    List<HeldUpPartition> unknown =
+        new ArrayList<>(partitions.isEmpty() ? List.of() : HeldUpPartition.of(admin, partitions));
+    if (unknown.isEmpty()) {
+      return List.of();
+    }
+    ListTransactionsOptions options =
+        new ListTransactionsOptions()
+            .filterProducerIds(unknown.stream().map(each -> each.producer().producerId()).toList());
+    List<TransactionSummary> all = new ArrayList<>();
+    for (TransactionListing listing : Blocking.await(admin.listTransactions(options).all())) {
+      claim(admin, listing, unknown).filter(each -> !each.holdsUp().isEmpty()).ifPresent(all::add);
+    }
+    all.addAll(unclaimed(admin, unknown, TransactionState.UNKNOWN.toString()));
+    return all;
+  }
+
+  /** Describes a transaction, and takes its partitions out of the unknown ones. */
+  private static Optional<TransactionSummary> claim(
+      Admin admin, TransactionListing listing, List<HeldUpPartition> unknown) {
+    return describe(admin, listing.transactionalId())
+        .map(
+            description -> {
+              List<HeldUpPartition> own =
+                  unknown.stream().filter(each -> each.isPartOf(description)).toList();
+              unknown.removeAll(own);
+              return of(listing.transactionalId(), description, own);
+            });
+  }
+
+  private static List<TransactionSummary> unclaimed(
+      Admin admin, List<HeldUpPartition> unknown, String state) {
+    return HeldUpPartition.stillHeld(admin, unknown).stream()
+        .collect(Collectors.groupingBy(each -> each.producer().producerId()))
+        .entrySet()
+        .stream()
+        .map(each -> withoutId(each.getKey(), each.getValue(), state))
+        .toList();
   }
 
   /** Whether an id in this state has no transaction that is open or ending. */
@@ -109,17 +146,12 @@ public record TransactionSummary(
         heldUp);
   }
 
-  private static TransactionSummary hanging(long producerId, List<HeldUpPartition> partitions) {
+  private static TransactionSummary withoutId(
+      long producerId, List<HeldUpPartition> partitions, String state) {
     OptionalLong sinceMs =
         partitions.stream().mapToLong(each -> each.producer().lastTimestamp()).min();
     return new TransactionSummary(
-        Optional.empty(),
-        HANGING,
-        sinceMs,
-        age(sinceMs),
-        producerId,
-        partitions.size(),
-        partitions);
+        Optional.empty(), state, sinceMs, age(sinceMs), producerId, partitions.size(), partitions);
   }
 
   private static OptionalLong age(OptionalLong sinceMs) {

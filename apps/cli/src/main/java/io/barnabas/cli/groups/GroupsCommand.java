@@ -4,6 +4,7 @@ import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
 import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.groups.GroupReset;
 import io.barnabas.admin.groups.GroupView;
 import io.barnabas.admin.groups.Groups;
@@ -122,53 +123,12 @@ public final class GroupsCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin();
-          NodeClient client = cluster.nodeClient()) {
-        Outcomes<GroupView> groups = name -> GroupView.read(admin, client, name);
-        watch.run(out, () -> showEach(names, groups, group -> print(out, group), out));
-      }
-    }
-
-    private void print(Output out, GroupView group) {
-      out.line(
-          "%s: %s, %s%s, %s, lag %s, coordinated by node %s"
-              .formatted(
-                  group.group(),
-                  group.type(),
-                  group.state(),
-                  group.assignor().isEmpty() ? "" : ", " + group.assignor(),
-                  Amounts.count(group.members().size(), "member"),
-                  Amounts.count(group.lag()),
-                  group.coordinator()));
-      if (withMembers && !group.members().isEmpty()) {
-        Table table = new Table("MEMBER", "INSTANCE", "CLIENT", "HOST", ">EPOCH", "OWNS");
-        for (GroupView.Member each : group.members()) {
-          table.add(
-              each.member(),
-              each.instance(),
-              each.client(),
-              each.host(),
-              each.epoch(),
-              each.owns().isEmpty() ? "-" : each.owns());
-        }
-        out.line(table);
-      }
-      if (!group.partitions().isEmpty()) {
-        Table table = new Table("TOPIC", ">PARTITION", ">COMMITTED", ">END", ">LAG", "MEMBER");
-        for (GroupView.Partition each : group.partitions()) {
-          table.add(
-              each.id().topic(),
-              each.id().partition(),
-              each.committed(),
-              each.end(),
-              each.lag(),
-              each.member());
-        }
-        out.line(table);
-      }
-      if (group.recordsWithoutCommit() > 0) {
-        out.line(
-            "The lag leaves out %s in partitions without a committed offset."
-                .formatted(Amounts.count(group.recordsWithoutCommit(), "record")));
+          NodeClient client = cluster.nodeClient();
+          Reports reports = cluster.reports()) {
+        Outcomes<GroupView> groups = name -> GroupView.read(admin, client, reports, name);
+        watch.run(
+            out,
+            () -> showEach(names, groups, group -> GroupText.print(out, group, withMembers), out));
       }
     }
   }

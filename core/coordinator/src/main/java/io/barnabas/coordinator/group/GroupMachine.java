@@ -18,6 +18,9 @@ import io.barnabas.coordinator.group.consumer.GroupDowngrade;
 import io.barnabas.coordinator.group.consumer.MixedJoins;
 import io.barnabas.coordinator.group.consumer.MixedMembers;
 import io.barnabas.coordinator.group.epoch.Membership;
+import io.barnabas.coordinator.group.history.GroupHistories;
+import io.barnabas.coordinator.group.history.GroupHistory;
+import io.barnabas.coordinator.group.history.HistoryRecords;
 import io.barnabas.coordinator.group.offset.DeletedTopics;
 import io.barnabas.coordinator.group.offset.OffsetManager;
 import io.barnabas.coordinator.group.state.ClassicGroup;
@@ -37,6 +40,9 @@ import io.barnabas.coordinator.group.streams.StreamsMembership;
 import io.barnabas.coordinator.group.streams.StreamsResult;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.ErrorMessages;
+import io.barnabas.metadata.Features;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +55,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** The groups of one partition of {@code __consumer_offsets}. Has no state of its own. */
 public final class GroupMachine implements StateMachine<GroupsState, GroupCommand, GroupTimer> {
   private final GroupLimits limits;
+  private final long historyBudgetBytes;
   private final StreamsHeartbeats streams;
   private final ClassicRebalance rebalance;
   private final ClassicJoins joining;
@@ -63,8 +70,23 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   /** One for each type of group with epochs. Each ignores the groups of other types. */
   private final List<Membership<?, ?, ?>> memberships;
 
+  /** A machine in which only each group's own limit bounds the histories. */
   public GroupMachine(
       GroupLimits limits, ConsumerLimits consumerLimits, StreamsLimits streamsLimits) {
+    this(limits, consumerLimits, streamsLimits, Long.MAX_VALUE);
+  }
+
+  /**
+   * A machine with a budget for histories.
+   *
+   * @param historyBudgetBytes for each partition; see {@link GroupHistories}
+   */
+  public GroupMachine(
+      GroupLimits limits,
+      ConsumerLimits consumerLimits,
+      StreamsLimits streamsLimits,
+      long historyBudgetBytes) {
+    this.historyBudgetBytes = historyBudgetBytes;
     this.limits = limits;
     rebalance = new ClassicRebalance(limits);
     joining = new ClassicJoins(limits, rebalance);
@@ -112,6 +134,13 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
           value
               .map(bytes -> state.with(ClassicRecords.decode(group, bytes)))
               .orElseGet(() -> withoutClassic(state, group));
+      case RecordKey.Other key when key.type() == HistoryRecords.KEY_TYPE ->
+          state.with(
+              state
+                  .histories()
+                  .with(
+                      key.fields().string(),
+                      value.map(HistoryRecords::decode).orElse(GroupHistory.NONE)));
       case RecordKey.Other key -> {
         GroupsState next = state;
         for (Membership<?, ?, ?> each : memberships) {
@@ -126,11 +155,20 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     return state.classic(group).isEmpty() ? state : state.without(group);
   }
 
+  /** Timers come without an image, so the state remembers whether histories may be stored. */
+  private GroupsState keepingHistories(GroupsState state, ClusterImage image) {
+    boolean isStored = Features.release(image) >= ReleaseLevels.HISTORY;
+    GroupHistories now = state.histories();
+    return now.isStored() == isStored && now.budgetBytes() == historyBudgetBytes
+        ? state
+        : state.with(now.keeping(historyBudgetBytes, isStored));
+  }
+
   /** Each member may be silent for its whole session from now on. */
   @Override
   public CoordinatorDecision<GroupsState, GroupTimer> loaded(
       GroupsState state, ClusterImage image, long nowMs) {
-    GroupStep step = new GroupStep(state, nowMs);
+    GroupStep step = new GroupStep(keepingHistories(state, image), nowMs);
     for (Group group : state.groups().values()) {
       if (group instanceof ClassicGroup classic) {
         classic.members().values().forEach(member -> step.heard(classic, member));
@@ -153,7 +191,8 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
   @Override
   public CoordinatorDecision<GroupsState, GroupTimer> decide(
       GroupsState state, GroupCommand command, long waiter, ClusterImage image, long nowMs) {
-    GroupStep step = new GroupStep(state, nowMs);
+    GroupStep step =
+        new GroupStep(state.histories().isStored() ? state : keepingHistories(state, image), nowMs);
     switch (command) {
       case GroupCommand.Join join -> join(step, join, waiter);
       case GroupCommand.Sync sync ->
@@ -186,7 +225,7 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
                   group -> mixedMembers.leave(step, leave.request(), group, waiter),
                   () -> members.leave(step, leave, waiter));
       case GroupCommand.Commit commit -> offsets.commit(step, commit, image, waiter);
-      case GroupCommand.DeleteOffsets delete -> offsets.delete(step, delete.request(), waiter);
+      case GroupCommand.DeleteOffsets delete -> offsets.delete(step, delete, waiter);
       case GroupCommand.DeleteGroup delete -> offsets.deleteGroup(step, delete.group(), waiter);
     }
     return step.decision();
@@ -237,15 +276,17 @@ public final class GroupMachine implements StateMachine<GroupsState, GroupComman
     switch (timer) {
       case GroupTimer.Session(String id, String member) -> {
         ifClassic(step, id, (s, group) -> rebalance.sessionTimedOut(s, group, member));
-        memberships.forEach(each -> each.timedOut(step, id, member));
+        memberships.forEach(each -> each.timedOut(step, id, member, GroupCause.SESSION_TIMEOUT));
       }
       case GroupTimer.Join(String id) -> ifClassic(step, id, rebalance::joinTimedOut);
       case GroupTimer.Gather(String id) -> ifClassic(step, id, rebalance::gathered);
       case GroupTimer.Sync(String id) -> ifClassic(step, id, rebalance::syncTimedOut);
       case GroupTimer.Revoke(String id, String member) ->
           memberships.forEach(each -> each.revokeTimedOut(step, id, member));
-      case GroupTimer.Rejoin(String id, String member) -> consumers.timedOut(step, id, member);
-      case GroupTimer.Resync(String id, String member) -> consumers.timedOut(step, id, member);
+      case GroupTimer.Rejoin(String id, String member) ->
+          consumers.timedOut(step, id, member, GroupCause.REJOIN_TIMEOUT);
+      case GroupTimer.Resync(String id, String member) ->
+          consumers.timedOut(step, id, member, GroupCause.SYNC_TIMEOUT);
       case GroupTimer.Forget _ -> DeletedTopics.forget(step);
       case GroupTimer.Adopt adopt -> DeletedTopics.adopt(step, adopt);
       case GroupTimer.Expiry _ -> {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Decides the commands of one partition and carries out the decisions. The records of several
  * decisions are appended as one batch, and the responses leave when it is replicated. If the batch
  * cannot be appended, none of its decisions counts. A defect in the decision of a command fails
- * only this command. For one thread, but for {@link #replicated} and {@link #newest}.
+ * only this command. For one thread, but for the methods that say otherwise.
  *
  * @param <T> names the timers
  */
@@ -117,6 +117,13 @@ final class CommandProcessor<S, C, T> {
     return state;
   }
 
+  /** How long ago a running timer was last set. For any thread. */
+  OptionalLong timerAgeMs(Object timer) {
+    return timers.setNanos(timer).stream()
+        .map(set -> TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - set))
+        .findAny();
+  }
+
   boolean isReady() {
     return ready;
   }
@@ -189,11 +196,11 @@ final class CommandProcessor<S, C, T> {
           timer,
           TimeUnit.NANOSECONDS.toSeconds(DEFECT_RETRY_NANOS),
           e);
-      timers.set(timer, world.clock().nanoTime() + DEFECT_RETRY_NANOS);
+      timers.set(timer, world.clock().nanoTime(), DEFECT_RETRY_NANOS);
       return;
     }
     if (carryOut(attempt).isPresent()) {
-      timers.set(timer, world.clock().nanoTime() + TIMER_RETRY_NANOS);
+      timers.set(timer, world.clock().nanoTime(), TIMER_RETRY_NANOS);
     }
   }
 
@@ -359,6 +366,12 @@ final class CommandProcessor<S, C, T> {
     attempt.effects.forEach(effect -> carryOut(effect, answers));
     // A response without records of its own may rest on some that are not replicated.
     unreplicated.add(end, state, answers, answerDeadline());
+    for (Effect<T> effect : attempt.effects) {
+      if (effect instanceof Effect.Log<T> log) {
+        unreplicated.whenReplicated(
+            () -> LoggerFactory.getLogger(log.source()).atInfo().log(log.line()));
+      }
+    }
     return Optional.empty();
   }
 
@@ -401,11 +414,12 @@ final class CommandProcessor<S, C, T> {
         }
       }
       case Effect.CancelTimer<T> cancel -> timers.cancel(cancel.timer());
+      case Effect.Log<T> _ -> {}
     }
   }
 
   private void setTimer(T timer, long delayMs) {
-    timers.set(timer, world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs));
+    timers.set(timer, world.clock().nanoTime(), TimeUnit.MILLISECONDS.toNanos(delayMs));
   }
 
   private void refuse(Asked<C> asked, ApiException reason) {

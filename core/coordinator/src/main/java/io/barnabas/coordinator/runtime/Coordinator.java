@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -248,6 +249,15 @@ public final class Coordinator<S, C> implements AutoCloseable {
    */
   public <R> R readNewest(String name, Function<S, R> reader) {
     return find(name).orElseThrow(() -> notCoordinator(name)).readNewest(reader);
+  }
+
+  /**
+   * How long ago the partition that coordinates a name last set a timer; empty if it does not run.
+   *
+   * @throws ApiException as {@link #read}
+   */
+  public OptionalLong timerAgeMs(String name, Object timer) {
+    return find(name).orElseThrow(() -> notCoordinator(name)).timerAgeMs(timer);
   }
 
   /**

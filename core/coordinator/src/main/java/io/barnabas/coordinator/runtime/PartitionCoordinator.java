@@ -452,6 +452,10 @@ final class PartitionCoordinator<S, C> {
     return reader.apply(served().processor().newest());
   }
 
+  OptionalLong timerAgeMs(Object timer) {
+    return served().processor().timerAgeMs(timer);
+  }
+
   private Serving<S, C> served() {
     Serving<S, C> served = serving;
     if (isEnded() || broken) {

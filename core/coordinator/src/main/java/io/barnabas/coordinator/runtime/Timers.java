@@ -1,33 +1,41 @@
 package io.barnabas.coordinator.runtime;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Timers on the clock of {@code nanoTime}. For one thread.
+ * Timers on the clock of {@code nanoTime}. For one thread, but for {@link #setNanos}.
  *
  * @param <T> names a timer: equal names are the same timer
  */
 final class Timers<T> {
   /** The number orders timers of the same moment. */
-  private record Timer<T>(long deadlineNanos, long number, T key) {}
+  private record Timer<T>(long setNanos, long deadlineNanos, long number, T key) {}
 
-  private final Map<T, Timer<T>> byKey = new HashMap<>();
+  private final Map<T, Timer<T>> byKey = new ConcurrentHashMap<>();
   private final TreeSet<Timer<T>> byDeadline =
       new TreeSet<>(
           Comparator.<Timer<T>>comparingLong(Timer::deadlineNanos).thenComparing(Timer::number));
   private long next;
 
-  void set(T key, long deadlineNanos) {
-    cancel(key);
-    Timer<T> timer = new Timer<>(deadlineNanos, next++, key);
-    byKey.put(key, timer);
+  void set(T key, long nowNanos, long delayNanos) {
+    Timer<T> timer = new Timer<>(nowNanos, nowNanos + delayNanos, next++, key);
+    Timer<T> replaced = byKey.put(key, timer);
+    if (replaced != null) {
+      byDeadline.remove(replaced);
+    }
     byDeadline.add(timer);
+  }
+
+  /** When a running timer was last set. For any thread. */
+  OptionalLong setNanos(Object key) {
+    Timer<T> timer = byKey.get(key);
+    return timer == null ? OptionalLong.empty() : OptionalLong.of(timer.setNanos());
   }
 
   boolean isSet(T key) {
@@ -44,7 +52,9 @@ final class Timers<T> {
   /** Puts off all timers. */
   void delay(long nanos) {
     List<Timer<T>> all = List.copyOf(byDeadline);
-    all.forEach(timer -> set(timer.key(), timer.deadlineNanos() + nanos));
+    all.forEach(
+        timer ->
+            set(timer.key(), timer.setNanos(), timer.deadlineNanos() - timer.setNanos() + nanos));
   }
 
   /** Removes and returns a timer that has run out. */

@@ -30,7 +30,11 @@ final class UnreplicatedStates<S> {
    */
   private record Waiting<S>(long endOffset, S state, List<Answer> answers, long deadlineNanos) {}
 
+  /** An action that runs when all below an offset is replicated, however late that is. */
+  private record Later(long endOffset, Runnable action) {}
+
   private final Deque<Waiting<S>> waiting = new ArrayDeque<>();
+  private final Deque<Later> actions = new ArrayDeque<>();
   private final Consumer<S> listener;
   private volatile S replicated;
 
@@ -71,8 +75,20 @@ final class UnreplicatedStates<S> {
     }
   }
 
+  /** Runs an action when the newest state is replicated; never, if the leadership ends before. */
+  void whenReplicated(Runnable action) {
+    if (waiting.isEmpty()) {
+      action.run();
+    } else {
+      actions.addLast(new Later(waiting.getLast().endOffset(), action));
+    }
+  }
+
   /** Sends the responses to all that is replicated now. */
   void advance(long highWatermark) {
+    while (!actions.isEmpty() && actions.peekFirst().endOffset() <= highWatermark) {
+      actions.removeFirst().action().run();
+    }
     while (!waiting.isEmpty() && waiting.peekFirst().endOffset() <= highWatermark) {
       Waiting<S> done = waiting.removeFirst();
       count(done.state());
@@ -108,6 +124,7 @@ final class UnreplicatedStates<S> {
   void end(ApiException reason) {
     waiting.forEach(each -> fail(each.answers(), reason));
     waiting.clear();
+    actions.clear();
   }
 
   private static void fail(List<Answer> answers, ApiException reason) {

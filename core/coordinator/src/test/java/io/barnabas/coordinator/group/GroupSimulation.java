@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.coordinator.group.state.ClassicGroup.State;
 import io.barnabas.coordinator.group.state.CommittedOffset;
 import io.barnabas.coordinator.group.state.GroupLimits;
+import io.barnabas.reports.groups.GroupEvent;
 import io.barnabas.world.Randomness;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
@@ -37,7 +38,8 @@ final class GroupSimulation {
   private final Randomness random;
   private final MachineDriver driver =
       new MachineDriver(
-          new GroupLimits(6_000, 60_000, 3_000, 100, 4_096, Long.MAX_VALUE / 2, 600_000));
+              new GroupLimits(6_000, 60_000, 3_000, 100, 4_096, Long.MAX_VALUE / 2, 600_000))
+          .storingHistories();
   private final Commands commands = new Commands();
   private final List<SimulatedMember> members = new ArrayList<>();
 
@@ -159,6 +161,16 @@ final class GroupSimulation {
       driver.advance(1_000);
     }
     assertThat(driver.group(Commands.GROUP).state()).isEqualTo(State.STABLE);
+    assertThat(driver.events(Commands.GROUP))
+        .map(GroupEvent::sequence)
+        .isSorted()
+        .doesNotHaveDuplicates();
+    assertThat(driver.logged())
+        .anyMatch(
+            line ->
+                line.startsWith(
+                    "Stabilized group g generation %s "
+                        .formatted(driver.group(Commands.GROUP).generation())));
     List<TopicPartition> owned = new ArrayList<>();
     members.forEach(member -> owned.addAll(member.owned().orElseThrow().keySet()));
     assertThat(owned).containsExactlyInAnyOrderElementsOf(PARTITIONS);

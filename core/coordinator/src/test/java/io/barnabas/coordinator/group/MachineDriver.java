@@ -24,8 +24,11 @@ import io.barnabas.coordinator.group.state.OffsetRecords;
 import io.barnabas.coordinator.group.streams.StreamsGroup;
 import io.barnabas.coordinator.group.streams.StreamsLimits;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.Features;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.settings.GroupBounds;
+import io.barnabas.reports.groups.GroupEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,6 +57,7 @@ public final class MachineDriver {
   private final Map<Long, Object> answers = new HashMap<>();
   private final Set<Long> unanswered = new HashSet<>();
   private final Set<String> deleted = new HashSet<>();
+  private final List<String> logged = new ArrayList<>();
   private ClusterImage image = Topics.NONE;
   private GroupsState state;
   private long nowMs = 1_000_000;
@@ -93,8 +97,28 @@ public final class MachineDriver {
     take(machine.loaded(state, ClusterImage.empty("c"), nowMs));
   }
 
+  /** Raises {@code barnabas.version} to the level at which histories have records. */
+  public MachineDriver storingHistories() {
+    change(
+        before ->
+            before.apply(
+                List.of(
+                    new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.HISTORY))));
+    return this;
+  }
+
+  /** A group's events, oldest first. */
+  public List<GroupEvent> events(String group) {
+    return state.histories().of(group).events();
+  }
+
   public GroupsState state() {
     return state;
+  }
+
+  /** The lines that the decisions had logged. */
+  public List<String> logged() {
+    return List.copyOf(logged);
   }
 
   public long nowMs() {
@@ -173,6 +197,7 @@ public final class MachineDriver {
         case Effect.StartTimer<GroupTimer>(GroupTimer key, long delayMs) ->
             timers.putIfAbsent(key, nowMs + delayMs);
         case Effect.CancelTimer<GroupTimer>(GroupTimer key) -> timers.remove(key);
+        case Effect.Log<GroupTimer> each -> logged.add(each.line().get());
       }
     }
   }
@@ -242,6 +267,16 @@ public final class MachineDriver {
   public void checkRecords() {
     GroupsState replayed = replayed();
     assertThat(replayed.offsets()).isEqualTo(state.offsets());
+    if (state.histories().isStored()) {
+      assertThat(replayed.histories().byGroup().keySet())
+          .isEqualTo(state.histories().byGroup().keySet());
+      state
+          .histories()
+          .byGroup()
+          .forEach(
+              (id, history) ->
+                  assertThat(replayed.histories().of(id).events()).isEqualTo(history.events()));
+    }
     assertThat(replayed.pending().byGroup().keySet()).isEqualTo(state.pending().byGroup().keySet());
     for (Group group : state.groups().values()) {
       switch (group) {

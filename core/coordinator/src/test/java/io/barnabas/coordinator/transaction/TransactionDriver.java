@@ -173,6 +173,7 @@ final class TransactionDriver {
         case Effect.StartTimer<TransactionTimer>(TransactionTimer key, long delayMs) ->
             timers.putIfAbsent(key, nowMs + delayMs);
         case Effect.CancelTimer<TransactionTimer>(TransactionTimer key) -> timers.remove(key);
+        case Effect.Log<TransactionTimer> _ -> {}
       }
     }
   }

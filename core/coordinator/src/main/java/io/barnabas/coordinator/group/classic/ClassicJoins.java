@@ -1,6 +1,7 @@
 package io.barnabas.coordinator.group.classic;
 
 import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.ClassicGroup;
 import io.barnabas.coordinator.group.state.ClassicGroup.Gathering;
 import io.barnabas.coordinator.group.state.ClassicGroup.State;
@@ -11,6 +12,7 @@ import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupLimits;
 import io.barnabas.coordinator.group.state.GroupStep;
 import io.barnabas.coordinator.group.state.GroupTimer;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +54,10 @@ public final class ClassicJoins {
 
     Optional<String> instanceId() {
       return Optional.ofNullable(data().groupInstanceId());
+    }
+
+    Trigger trigger(GroupCause cause, ClassicMember member) {
+      return Trigger.of(cause, member.name()).withReason(data().reason());
     }
 
     Newcomer as(String memberId) {
@@ -163,7 +169,7 @@ public final class ClassicJoins {
             .withGathering(
                 group.gathering().map(wait -> new Gathering(wait.delayMs(), wait.leftMs(), true)));
     step.timer(new GroupTimer.Session(group.id(), id), NEWCOMER_TIMEOUT_MS);
-    rebalance.changed(step, changed);
+    rebalance.changed(step, changed, request.trigger(GroupCause.MEMBER_JOINED, member));
   }
 
   /** A static member is back under a new id. The old id is fenced. */
@@ -176,11 +182,13 @@ public final class ClassicJoins {
     ClassicGroup changed = group.replacing(before.id(), member);
     step.heard(changed, member);
     boolean sameProtocol = changed.protocol().equals(Optional.of(changed.chooseProtocol()));
+    Trigger trigger = request.trigger(GroupCause.STATIC_MEMBER_REPLACED, member);
     if (group.is(State.STABLE) && sameProtocol) {
       step.store(changed);
+      step.history(group.id()).memberChanged(group.generation(), trigger);
       step.answer(request.waiter(), back(group, changed, request, id));
     } else {
-      rebalance.changed(step, changed.with(member.withJoinWaiter(request.waiter())));
+      rebalance.changed(step, changed.with(member.withJoinWaiter(request.waiter())), trigger);
     }
   }
 
@@ -225,6 +233,10 @@ public final class ClassicJoins {
       step.refuseSync(member, Errors.REBALANCE_IN_PROGRESS);
     }
     ready = ready.with(member.rejoining(request.as(id)).withJoinWaiter(request.waiter()));
-    rebalance.changed(step, ready);
+    boolean readsOtherTopics =
+        !group.is(State.PREPARING) && !ready.subscribedTopics().equals(group.subscribedTopics());
+    GroupCause cause =
+        readsOtherTopics ? GroupCause.SUBSCRIPTION_CHANGED : GroupCause.MEMBER_REJOINED;
+    rebalance.changed(step, ready, request.trigger(cause, member));
   }
 }

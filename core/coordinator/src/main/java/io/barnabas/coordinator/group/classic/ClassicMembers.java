@@ -1,12 +1,14 @@
 package io.barnabas.coordinator.group.classic;
 
 import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.ClassicGroup;
 import io.barnabas.coordinator.group.state.ClassicGroup.State;
 import io.barnabas.coordinator.group.state.ClassicMember;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupStep;
 import io.barnabas.coordinator.group.state.GroupTimer;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -100,6 +102,7 @@ public final class ClassicMembers {
       group = group.with(assigned);
     }
     step.store(group);
+    step.history(group.id()).stabilized(group.generation(), group.members().size());
     endOfSync(step, group);
   }
 
@@ -170,7 +173,7 @@ public final class ClassicMembers {
     ClassicGroup group = known.get();
     if (identity.memberId().isEmpty() && identity.groupInstanceId() != null) {
       Optional<ClassicMember> member = group.staticMember(identity.groupInstanceId());
-      member.ifPresent(each -> rebalance.remove(step, group, each));
+      member.ifPresent(each -> remove(step, group, each, identity));
       return member.isPresent() ? Errors.NONE : Errors.UNKNOWN_MEMBER_ID;
     } else if (group.pendingJoin().contains(identity.memberId())) {
       rebalance.dropNewcomer(step, group, identity.memberId());
@@ -179,8 +182,14 @@ public final class ClassicMembers {
     Errors wrong =
         group.check(identity.memberId(), Optional.ofNullable(identity.groupInstanceId()));
     if (wrong == Errors.NONE) {
-      rebalance.remove(step, group, group.member(identity.memberId()).orElseThrow());
+      remove(step, group, group.member(identity.memberId()).orElseThrow(), identity);
     }
     return wrong;
+  }
+
+  private void remove(
+      GroupStep step, ClassicGroup group, ClassicMember member, MemberIdentity identity) {
+    Trigger left = Trigger.of(GroupCause.MEMBER_LEFT, member.name()).withReason(identity.reason());
+    rebalance.remove(step, group, member, left);
   }
 }

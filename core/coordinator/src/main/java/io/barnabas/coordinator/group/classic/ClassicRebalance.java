@@ -1,6 +1,7 @@
 package io.barnabas.coordinator.group.classic;
 
 import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.ClassicGroup;
 import io.barnabas.coordinator.group.state.ClassicGroup.Gathering;
 import io.barnabas.coordinator.group.state.ClassicGroup.State;
@@ -8,6 +9,7 @@ import io.barnabas.coordinator.group.state.ClassicMember;
 import io.barnabas.coordinator.group.state.GroupLimits;
 import io.barnabas.coordinator.group.state.GroupStep;
 import io.barnabas.coordinator.group.state.GroupTimer;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,17 +27,26 @@ public final class ClassicRebalance {
   }
 
   /** Takes a group in which a member has joined, left or changed. */
-  void changed(GroupStep step, ClassicGroup group) {
+  void changed(GroupStep step, ClassicGroup group, Trigger trigger) {
     if (group.is(State.PREPARING)) {
+      // All members join during a rebalance. Only those that go are events.
+      if (trigger.cause().isTimeout() || trigger.cause() == GroupCause.MEMBER_LEFT) {
+        step.history(group.id()).memberChanged(group.generation(), trigger);
+      }
+      if (group.gathering().isEmpty() && group.allHaveJoined()) {
+        trigger.member().ifPresent(step.history(group.id())::waitedFor);
+      }
       step.keep(group);
       completeIfAllJoined(step, group);
     } else {
-      begin(step, group);
+      begin(step, group, trigger);
     }
   }
 
   /** Has all members join again. */
-  public void begin(GroupStep step, ClassicGroup before) {
+  public void begin(GroupStep step, ClassicGroup before, Trigger trigger) {
+    step.history(before.id())
+        .rebalanceStarted(before.generation(), before.is(State.COMPLETING), trigger);
     ClassicGroup group = before.is(State.COMPLETING) ? withoutAssignments(step, before) : before;
     step.cancel(new GroupTimer.Sync(group.id()));
     boolean first = group.is(State.EMPTY);
@@ -100,7 +111,12 @@ public final class ClassicRebalance {
   private void complete(GroupStep step, ClassicGroup before) {
     ClassicGroup group = before;
     for (ClassicMember member : before.members().values()) {
+      if (!member.awaitsJoin()) {
+        step.history(group.id()).waitedFor(member.name());
+      }
       if (!member.awaitsJoin() && !member.isStatic()) {
+        step.history(group.id())
+            .memberChanged(group.generation(), late(GroupCause.REJOIN_TIMEOUT, before, member));
         step.cancel(new GroupTimer.Session(group.id(), member.id()));
         group = group.without(member.id());
       }
@@ -117,10 +133,15 @@ public final class ClassicRebalance {
     group = led.get().nextGeneration(step.nowMs());
     if (group.is(State.EMPTY)) {
       step.store(group);
+      step.history(group.id()).stabilized(group.generation(), 0);
     } else {
       step.keep(announce(step, group));
       step.timer(new GroupTimer.Sync(group.id()), group.rebalanceTimeoutMs());
     }
+  }
+
+  private static Trigger late(GroupCause cause, ClassicGroup group, ClassicMember member) {
+    return Trigger.of(cause, member.name()).after(group.rebalanceTimeoutMs());
   }
 
   /** Empty if there are members and none of them could lead. */
@@ -173,11 +194,11 @@ public final class ClassicRebalance {
     return members;
   }
 
-  void remove(GroupStep step, ClassicGroup group, ClassicMember member) {
+  void remove(GroupStep step, ClassicGroup group, ClassicMember member, Trigger trigger) {
     step.refuseJoin(member, "", Errors.UNKNOWN_MEMBER_ID);
     step.refuseSync(member, Errors.UNKNOWN_MEMBER_ID);
     step.cancel(new GroupTimer.Session(group.id(), member.id()));
-    changed(step, group.without(member.id()));
+    changed(step, group.without(member.id()), trigger);
   }
 
   /** A member, or a newcomer that was given an id, has been silent for too long. */
@@ -190,7 +211,12 @@ public final class ClassicRebalance {
     // A member that waits for a response is not silent. But a newcomer may have gone away.
     if (member.isPresent()
         && (member.get().isNew() || !(member.get().awaitsJoin() || member.get().awaitsSync()))) {
-      remove(step, group, member.get());
+      Trigger silent = Trigger.of(GroupCause.SESSION_TIMEOUT, member.get().name());
+      remove(
+          step,
+          group,
+          member.get(),
+          member.get().isNew() ? silent : silent.after(member.get().sessionTimeoutMs()));
     }
   }
 
@@ -211,10 +237,14 @@ public final class ClassicRebalance {
       return;
     }
     ClassicGroup group = before;
+    List<Trigger> removals = new ArrayList<>();
     for (String memberId : before.pendingSync()) {
       step.cancel(new GroupTimer.Session(group.id(), memberId));
       group = group.without(memberId);
+      removals.add(late(GroupCause.SYNC_TIMEOUT, before, before.member(memberId).orElseThrow()));
     }
-    begin(step, group);
+    Trigger last = removals.removeLast();
+    removals.forEach(each -> step.history(before.id()).memberChanged(before.generation(), each));
+    begin(step, group, last);
   }
 }

@@ -10,6 +10,7 @@ import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupStep;
 import io.barnabas.coordinator.group.state.GroupTimer;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class ConsumerHeartbeats {
     if (request.memberEpoch() == EpochMember.AWAY) {
       members.away(step, group, member);
     } else {
-      members.remove(step, group, List.of(member));
+      members.remove(step, group, member, GroupCause.MEMBER_LEFT);
     }
     return new ConsumerGroupHeartbeatResponseData()
         .setMemberId(request.memberId())
@@ -103,7 +104,7 @@ public final class ConsumerHeartbeats {
             image,
             image.topicIds() == command.image().topicIds() ? command.matches() : Optional.empty(),
             command.isVisible());
-    group = members.update(step, found.group(), before, said, seen);
+    group = members.update(step, found.group(), before, said, seen, null);
     ConsumerSettings settings = ConsumerSettings.of(image, group.id(), limits);
     group = members.retarget(step, group, settings, image);
     OwnedPartitions ownedPartitions =

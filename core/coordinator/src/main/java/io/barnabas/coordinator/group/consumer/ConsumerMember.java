@@ -3,6 +3,8 @@ package io.barnabas.coordinator.group.consumer;
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.coordinator.group.epoch.CurrentAssignment;
 import io.barnabas.coordinator.group.epoch.EpochMember;
+import io.barnabas.coordinator.group.history.Trigger;
+import io.barnabas.reports.groups.MemberName;
 import java.util.Optional;
 
 /** A member of a consumer group: its metadata and its current assignment. */
@@ -24,6 +26,11 @@ public record ConsumerMember(
   @Override
   public Optional<String> instanceId() {
     return metadata.instanceId();
+  }
+
+  @Override
+  public MemberName name() {
+    return Trigger.name(id, metadata.clientId(), metadata.clientHost());
   }
 
   @Override

@@ -5,10 +5,12 @@ import io.barnabas.coordinator.group.consumer.ConsumerGroup.ResolvedRegex;
 import io.barnabas.coordinator.group.epoch.CurrentAssignment;
 import io.barnabas.coordinator.group.epoch.EpochMember;
 import io.barnabas.coordinator.group.epoch.Membership;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.GroupStep;
 import io.barnabas.coordinator.group.state.RegexMatches;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.errors.UnreleasedInstanceIdException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members and epochs of consumer groups. A change of the members or of their topics begins an
@@ -117,8 +120,10 @@ public final class ConsumerMembership
   }
 
   @Override
-  protected Optional<ConsumerGroup> afterRemoval(GroupStep step, ConsumerGroup before) {
+  protected Optional<ConsumerGroup> afterRemoval(
+      GroupStep step, ConsumerGroup before, Trigger trigger) {
     if (downgrade.isDue(before)) {
+      step.history(before.id()).memberChanged(before.epoch(), trigger);
       downgrade.carryOut(step, before);
       return Optional.empty();
     }
@@ -130,9 +135,18 @@ public final class ConsumerMembership
 
   // --- epochs and targets
 
-  /** Stores a member's metadata. Begins an epoch if the subscription or the topics changed. */
+  /**
+   * Stores a member's metadata. Begins an epoch if the subscription or the topics changed.
+   *
+   * @param clientReason that a classic member gave for its join
+   */
   ConsumerGroup update(
-      GroupStep step, ConsumerGroup before, ConsumerMember was, ConsumerMember sent, Seen seen) {
+      GroupStep step,
+      ConsumerGroup before,
+      ConsumerMember was,
+      ConsumerMember sent,
+      Seen seen,
+      @Nullable String clientReason) {
     ClusterImage image = seen.image();
     ConsumerGroup group = before;
     boolean isNew = !group.members().containsKey(sent.id());
@@ -140,7 +154,8 @@ public final class ConsumerMembership
       group = group.with(sent);
       group = step.write(group, records().member(group.id(), sent));
     }
-    boolean changed = isNew || !was.metadata().subscribesLike(sent.metadata());
+    boolean isByMember = isNew || !was.metadata().subscribesLike(sent.metadata());
+    boolean changed = isByMember;
     boolean topicsMayDiffer = changed || isUnseen(group, image) || seen.matches().isPresent();
     if (topicsMayDiffer) {
       SeenImage seenImage = SeenImage.at(image, RegexTopics.compared(group, seen));
@@ -151,7 +166,12 @@ public final class ConsumerMembership
     long hash =
         topicsMayDiffer ? ConsumerTargets.hash(group.topics(), image) : group.metadataHash();
     if (changed || hash != group.metadataHash()) {
-      group = beginEpoch(step, group.withHash(hash));
+      GroupCause ofMember = isNew ? GroupCause.MEMBER_JOINED : GroupCause.SUBSCRIPTION_CHANGED;
+      Trigger trigger =
+          isByMember
+              ? Trigger.of(ofMember, sent.name()).withReason(clientReason)
+              : Trigger.of(GroupCause.TOPICS_CHANGED);
+      group = beginEpoch(step, group.withHash(hash), trigger);
     }
     if (topicsMayDiffer) {
       step.keep(group);

@@ -2,11 +2,13 @@ package io.barnabas.coordinator.group.consumer;
 
 import io.barnabas.coordinator.Bytes;
 import io.barnabas.coordinator.group.classic.ClassicRebalance;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.ClassicGroup;
 import io.barnabas.coordinator.group.state.ClassicGroup.State;
 import io.barnabas.coordinator.group.state.ClassicMember;
 import io.barnabas.coordinator.group.state.GroupLimits;
 import io.barnabas.coordinator.group.state.GroupStep;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.Optional;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PSortedMap;
@@ -49,7 +51,7 @@ public final class GroupDowngrade {
       step.cancelDeadlines(group.id(), member.id());
       step.heard(classic, member);
     }
-    rebalance.begin(step, classic);
+    rebalance.begin(step, classic, Trigger.of(GroupCause.PROTOCOL_CHANGED));
   }
 
   private static ClassicGroup classic(GroupStep step, ConsumerGroup group) {

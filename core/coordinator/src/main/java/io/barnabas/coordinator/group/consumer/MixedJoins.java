@@ -128,7 +128,7 @@ public final class MixedJoins {
     // A classic member matches topics itself, so its ACLs do not limit the other members.
     ConsumerMembership.Seen seen =
         new ConsumerMembership.Seen(image, Optional.empty(), topic -> true);
-    ConsumerGroup group = members.update(step, before, was, says, seen);
+    ConsumerGroup group = members.update(step, before, was, says, seen, request.reason());
     group = members.retarget(step, group, ConsumerSettings.of(image, group.id(), consumers), image);
     // The report counts even if the member has missed a response. Otherwise the member could never
     // reach its assignment.

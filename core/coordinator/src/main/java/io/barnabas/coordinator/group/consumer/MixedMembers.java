@@ -2,12 +2,17 @@ package io.barnabas.coordinator.group.consumer;
 
 import io.barnabas.coordinator.assignor.PartitionId;
 import io.barnabas.coordinator.group.epoch.CurrentAssignment.State;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.ClassicMember.Protocol;
 import io.barnabas.coordinator.group.state.GroupStep;
 import io.barnabas.coordinator.group.state.GroupTimer;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -132,6 +137,7 @@ public final class MixedMembers {
       GroupStep step, LeaveGroupRequestData request, ConsumerGroup group, long waiter) {
     List<MemberResponse> answers = new ArrayList<>();
     List<ConsumerMember> gone = new ArrayList<>();
+    Map<String, Trigger> why = new HashMap<>();
     for (MemberIdentity identity : request.members()) {
       Optional<ConsumerMember> member =
           identity.groupInstanceId() == null
@@ -142,8 +148,11 @@ public final class MixedMembers {
         error = Errors.UNKNOWN_MEMBER_ID;
       } else if (!identity.memberId().isEmpty() && !member.get().id().equals(identity.memberId())) {
         error = Errors.FENCED_INSTANCE_ID;
-      } else if (!gone.contains(member.get())) {
+      } else if (!why.containsKey(member.get().id())) {
         gone.add(member.get());
+        why.put(
+            member.get().id(),
+            Trigger.of(GroupCause.MEMBER_LEFT, member.get().name()).withReason(identity.reason()));
       }
       answers.add(
           new MemberResponse()
@@ -151,7 +160,7 @@ public final class MixedMembers {
               .setGroupInstanceId(identity.groupInstanceId())
               .setErrorCode(error.code()));
     }
-    members.remove(step, group, gone);
+    members.remove(step, group, gone, member -> Objects.requireNonNull(why.get(member.id())));
     step.answer(waiter, new LeaveGroupResponseData().setMembers(answers));
   }
 }

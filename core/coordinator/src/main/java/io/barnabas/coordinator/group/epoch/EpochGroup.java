@@ -30,6 +30,9 @@ public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember
   /** The first version of OffsetCommit that knows of member epochs. */
   int FIRST_COMMIT_WITH_EPOCHS = 9;
 
+  /** The state in which every member has its target. */
+  String STABLE = "Stable";
+
   /**
    * The state that all such groups have.
    *
@@ -121,7 +124,7 @@ public interface EpochGroup<G extends EpochGroup<G, M, W>, M extends EpochMember
     }
     return members().values().stream()
             .allMatch(it -> it.current().isReconciledTo(assignmentEpoch()))
-        ? "Stable"
+        ? STABLE
         : "Reconciling";
   }
 

@@ -1,5 +1,6 @@
 package io.barnabas.coordinator.group.epoch;
 
+import io.barnabas.reports.groups.MemberName;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,9 @@ public interface EpochMember<M, W> {
   int AWAY = -2;
 
   String id();
+
+  /** The member as its group's history names it. */
+  MemberName name();
 
   /** The id of a static member. */
   Optional<String> instanceId();

@@ -1,10 +1,13 @@
 package io.barnabas.coordinator.group.epoch;
 
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.ClassicGroup;
+import io.barnabas.coordinator.group.state.EventRecorder;
 import io.barnabas.coordinator.group.state.Group;
 import io.barnabas.coordinator.group.state.GroupStep;
 import io.barnabas.coordinator.group.state.GroupTimer;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +35,7 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   /**
    * Prepares the next epoch after members were removed. Empty if the group has changed its type.
    */
-  protected abstract Optional<G> afterRemoval(GroupStep step, G group);
+  protected abstract Optional<G> afterRemoval(GroupStep step, G group, Trigger trigger);
 
   public EpochRecords<G, M, W> records() {
     return records;
@@ -77,13 +80,17 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   /** A static member goes on under another id, and keeps its work. */
   public G replace(GroupStep step, G group, M member, String newId) {
     M successor = member.successor(newId, member.current().stopped(0, 0));
+    step.history(group.id())
+        .memberChanged(
+            group.epoch(), Trigger.of(GroupCause.STATIC_MEMBER_REPLACED, successor.name()));
     return add(step, forget(step, group, member.id()), successor, group.targetOf(member.id()));
   }
 
   // --- targets
 
-  protected G beginEpoch(GroupStep step, G before) {
+  protected G beginEpoch(GroupStep step, G before, Trigger trigger) {
     G group = before.inEpoch(before.epoch() + 1);
+    step.history(group.id()).epochBumped(group.epoch(), trigger);
     return step.write(group, records.epoch(group));
   }
 
@@ -107,7 +114,7 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
       }
     }
     group = group.assigned(group.epoch(), atMs);
-    return step.write(group, records.targetEpoch(group));
+    return endRebalanceIfDone(step, step.write(group, records.targetEpoch(group)));
   }
 
   /** Stores a member's new assignment. It has a deadline while it must give up work. */
@@ -117,23 +124,47 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
       step.timer(revoke, moved.rebalanceTimeoutMs());
     } else {
       step.cancel(revoke);
+      if (group.member(moved.id()).filter(was -> was.current().isRevoking()).isPresent()) {
+        step.history(group.id()).waitedFor(moved.name());
+      }
     }
-    return step.write(group.with(moved), records.current(group.id(), moved));
+    return endRebalanceIfDone(
+        step, step.write(group.with(moved), records.current(group.id(), moved)));
+  }
+
+  private G endRebalanceIfDone(GroupStep step, G group) {
+    EventRecorder history = step.history(group.id());
+    if (history.isRebalancing()
+        && (group.isVacant() || group.stateText().equals(EpochGroup.STABLE))) {
+      history.stabilized(group.epoch(), group.members().size());
+    }
+    return group;
   }
 
   // --- leaving
 
-  /** Removes members. Other members may then get their work. */
-  public void remove(GroupStep step, G before, List<M> gone) {
+  public void remove(GroupStep step, G before, M member, GroupCause cause) {
+    remove(step, before, List.of(member), _ -> Trigger.of(cause, member.name()));
+  }
+
+  /** Removes members in one epoch. Other members may then get their work. */
+  public void remove(GroupStep step, G before, List<M> gone, Function<M, Trigger> why) {
     if (gone.isEmpty()) {
       return;
     }
     G left = before;
     for (M member : gone) {
       left = forget(step, left, member.id());
+      if (member.current().isRevoking()) {
+        step.history(left.id()).waitedFor(member.name());
+      }
     }
-    afterRemoval(step, left)
-        .map(group -> beginEpoch(step, group))
+    for (M member : gone.subList(0, gone.size() - 1)) {
+      step.history(left.id()).memberChanged(left.epoch(), why.apply(member));
+    }
+    Trigger last = why.apply(gone.getLast());
+    afterRemoval(step, left, last)
+        .map(group -> beginEpoch(step, group, last))
         .filter(Group::isVacant)
         // No work is left to be assigned, and the next member need not wait.
         .ifPresent(group -> assign(step, group, Map.of(), 0));
@@ -165,19 +196,27 @@ public abstract class Membership<G extends EpochGroup<G, M, W>, M extends EpochM
   }
 
   /** Removes a member that has been silent for too long, or has missed a deadline. */
-  public void timedOut(GroupStep step, String id, String memberId) {
-    removeIf(step, id, memberId, _ -> true);
+  public void timedOut(GroupStep step, String id, String memberId, GroupCause cause) {
+    removeIf(step, id, memberId, cause, _ -> true);
   }
 
   /** Removes a member that has not given up its work in time. */
   public void revokeTimedOut(GroupStep step, String id, String memberId) {
-    removeIf(step, id, memberId, member -> member.current().isRevoking());
+    removeIf(
+        step, id, memberId, GroupCause.REVOKE_TIMEOUT, member -> member.current().isRevoking());
   }
 
-  private void removeIf(GroupStep step, String id, String memberId, Predicate<M> isDue) {
+  private void removeIf(
+      GroupStep step, String id, String memberId, GroupCause cause, Predicate<M> isDue) {
+    Function<M, Trigger> why =
+        member ->
+            cause == GroupCause.SESSION_TIMEOUT
+                ? Trigger.of(cause, member.name())
+                : Trigger.of(cause, member.name()).after(member.rebalanceTimeoutMs());
     records
         .find(step.state(), id)
         .ifPresent(
-            group -> remove(step, group, group.member(memberId).filter(isDue).stream().toList()));
+            group ->
+                remove(step, group, group.member(memberId).filter(isDue).stream().toList(), why));
   }
 }

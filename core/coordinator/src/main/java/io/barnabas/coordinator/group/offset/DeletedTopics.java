@@ -3,6 +3,7 @@ package io.barnabas.coordinator.group.offset;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.group.consumer.ConsumerGroup;
 import io.barnabas.coordinator.group.consumer.ConsumerMember;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.CommittedOffset;
 import io.barnabas.coordinator.group.state.Group;
 import io.barnabas.coordinator.group.state.GroupStep;
@@ -12,6 +13,9 @@ import io.barnabas.coordinator.group.state.OffsetRecords;
 import io.barnabas.coordinator.group.state.PendingOffsets.Place;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
+import io.barnabas.reports.groups.GroupCause;
+import io.barnabas.reports.groups.GroupEvent;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -203,17 +207,22 @@ public final class DeletedTopics {
 
   /** Returns false if the batch is full. */
   private static boolean forget(GroupStep step, String group, NamedTopic topic) {
+    List<GroupEvent.Offset> lost = new ArrayList<>();
+    boolean isDone = true;
     for (Map.Entry<Integer, CommittedOffset> each :
         step.state().offsets().of(group, topic.name()).entrySet()) {
       Place place = new Place(group, new TopicPartition(topic.name(), each.getKey()));
       if (each.getValue().topicId().equals(topic.id()) && !isNeeded(step, place)) {
         if (step.isFull()) {
-          return false;
+          isDone = false;
+          break;
         }
+        lost.add(OffsetResets.loss(step.state(), group, place.partition()));
         step.forget(group, place.partition());
       }
     }
-    return true;
+    step.history(group).offsetsChanged(Trigger.of(GroupCause.TOPIC_DELETED), lost);
+    return isDone;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.barnabas.coordinator.group.offset;
 
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.group.epoch.EpochGroup;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.ClassicGroup;
 import io.barnabas.coordinator.group.state.ClassicGroup.State;
 import io.barnabas.coordinator.group.state.CommittedOffset;
@@ -13,6 +14,8 @@ import io.barnabas.coordinator.group.state.GroupTimer;
 import io.barnabas.coordinator.group.state.GroupsState;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
+import io.barnabas.reports.groups.GroupCause;
+import io.barnabas.reports.groups.GroupEvent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +56,7 @@ public final class OffsetManager {
   /** Keeps offsets. */
   public void commit(GroupStep step, GroupCommand.Commit command, ClusterImage image, long waiter) {
     OffsetCommitRequestData request = command.request();
+    GroupsState before = step.state();
     Function<TopicIdPartition, Errors> refusal = checkMember(step, command);
     Predicate<TopicIdPartition> ofDeleted = DeletedCommits.in(request, step.state(), image);
     OffsetCommitResponseData answer = new OffsetCommitResponseData();
@@ -82,6 +86,9 @@ public final class OffsetManager {
                     .setErrorCode(error.code()));
       }
       answer.topics().add(answered);
+    }
+    if (command.outsider().isPresent()) {
+      OffsetResets.record(step, before, request, command.outsider().get());
     }
     step.answer(waiter, answer);
   }
@@ -148,7 +155,9 @@ public final class OffsetManager {
 
   // --- deleting
 
-  public void delete(GroupStep step, OffsetDeleteRequestData request, long waiter) {
+  public void delete(GroupStep step, GroupCommand.DeleteOffsets command, long waiter) {
+    OffsetDeleteRequestData request = command.request();
+    List<GroupEvent.Offset> lost = new ArrayList<>();
     OffsetDeleteResponseData answer = new OffsetDeleteResponseData();
     Optional<Group> group = step.state().group(request.groupId());
     Optional<Set<String>> subscribed = group.flatMap(Group::subscribedTopics);
@@ -163,14 +172,20 @@ public final class OffsetManager {
         boolean inUse =
             !group.get().isVacant()
                 && subscribed.map(topics -> topics.contains(topic.name())).orElse(true);
-        answer.topics().add(delete(step, request.groupId(), topic, inUse));
+        answer.topics().add(delete(step, request.groupId(), topic, inUse, lost));
       }
     }
+    step.history(request.groupId())
+        .offsetsChanged(Trigger.of(GroupCause.OFFSETS_DELETED, command.client().name()), lost);
     step.answer(waiter, answer);
   }
 
   private static OffsetDeleteResponseTopic delete(
-      GroupStep step, String group, OffsetDeleteRequestTopic topic, boolean inUse) {
+      GroupStep step,
+      String group,
+      OffsetDeleteRequestTopic topic,
+      boolean inUse,
+      List<GroupEvent.Offset> lost) {
     OffsetDeleteResponseTopic answer = new OffsetDeleteResponseTopic().setName(topic.name());
     topic
         .partitions()
@@ -178,6 +193,7 @@ public final class OffsetManager {
             asked -> {
               TopicPartition partition = new TopicPartition(topic.name(), asked.partitionIndex());
               if (!inUse && has(step.state(), group, partition)) {
+                lost.add(OffsetResets.loss(step.state(), group, partition));
                 step.forget(group, partition);
               }
               Errors error = inUse ? Errors.GROUP_SUBSCRIBED_TO_TOPIC : Errors.NONE;
@@ -209,6 +225,7 @@ public final class OffsetManager {
       partitions.addAll(step.state().pending().of(id));
       partitions.forEach(partition -> step.forget(id, partition));
       step.forget(id);
+      step.history(id).forget();
     }
     step.answer(waiter, answer);
   }
@@ -226,7 +243,7 @@ public final class OffsetManager {
 
   // --- time
 
-  /** Forgets expired offsets, and groups without members and offsets. */
+  /** Forgets expired offsets, groups without members and offsets, and their histories. */
   public void expire(GroupStep step) {
     Set<String> ids = step.state().ids();
     for (String id : ids) {
@@ -236,16 +253,29 @@ public final class OffsetManager {
       }
       Group group = step.state().group(id).orElseThrow();
       Optional<Set<String>> subscribed = group.subscribedTopics();
+      List<GroupEvent.Offset> lost = new ArrayList<>();
       for (TopicPartition partition : partitionsOf(step, id)) {
         CommittedOffset offset = step.state().offsets().find(id, partition).orElseThrow();
         if (!step.isFull() && isExpired(step, group, subscribed, partition, offset)) {
+          lost.add(OffsetResets.loss(step.state(), id, partition));
           step.forget(id, partition);
         }
       }
+      step.history(id).offsetsChanged(Trigger.of(GroupCause.OFFSETS_EXPIRED), lost);
       if (isOver(group)
           && step.state().offsets().of(id).isEmpty()
           && step.state().pending().of(id).isEmpty()) {
         step.forget(id);
+        step.history(id).forgetAllButExpiry();
+      }
+    }
+    for (String id : step.state().histories().byGroup().keySet()) {
+      if (step.isFull()) {
+        step.timer(new GroupTimer.Expiry(), 0);
+        return;
+      }
+      if (step.state().group(id).isEmpty()) {
+        step.history(id).forgetAllButExpiry();
       }
     }
     step.timer(new GroupTimer.Expiry(), limits.expiryIntervalMs());

@@ -1,6 +1,8 @@
 package io.barnabas.coordinator.group.state;
 
 import io.barnabas.coordinator.Bytes;
+import io.barnabas.coordinator.group.history.Trigger;
+import io.barnabas.reports.groups.MemberName;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,6 +46,10 @@ public record ClassicMember(
 
   public ClassicMember {
     protocols = List.copyOf(protocols);
+  }
+
+  public MemberName name() {
+    return Trigger.name(id, clientId, clientHost);
   }
 
   public boolean isStatic() {

@@ -30,7 +30,9 @@ public final class GroupBytes {
   private GroupBytes() {}
 
   public static long of(GroupsState state) {
-    return ofOffsets(state) + state.groups().values().stream().mapToLong(GroupBytes::of).sum();
+    return ofOffsets(state)
+        + state.histories().bytes()
+        + state.groups().values().stream().mapToLong(GroupBytes::of).sum();
   }
 
   /** The requests that wait for other members after their decision; zero for all others. */
@@ -98,7 +100,11 @@ public final class GroupBytes {
     if (old != now) {
       bytes += (now == null ? 0 : of(now)) - (old == null ? 0 : of(old));
     }
-    return bytes <= 0 ? HeapGrowth.NONE : new HeapGrowth(bytes, before.group(id).isEmpty());
+    // Histories have a budget of their own, so no command is refused for its events alone.
+    long ofHistory = Math.max(0, after.histories().bytes() - before.histories().bytes());
+    return bytes <= 0
+        ? HeapGrowth.NONE
+        : new HeapGrowth(bytes + ofHistory, before.group(id).isEmpty());
   }
 
   private static long ofOffsets(GroupsState state) {

@@ -1,10 +1,12 @@
 package io.barnabas.coordinator.group.state;
 
 import io.barnabas.coordinator.OpenTransaction;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.streams.StreamsChecks;
 import io.barnabas.coordinator.group.streams.StreamsResult;
 import io.barnabas.coordinator.topology.Topology;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.MemberName;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -83,9 +85,19 @@ public sealed interface GroupCommand {
    * @param request with the names and the ids of topics, also if the client sent only one of them
    * @param version of the request; for a commit in a transaction, the version with the same errors
    * @param transaction in which the offsets are committed, if they are in one
+   * @param outsider the sender, if it names no member and commits outside a transaction
    */
-  record Commit(OffsetCommitRequestData request, int version, Optional<OpenTransaction> transaction)
+  record Commit(
+      OffsetCommitRequestData request,
+      int version,
+      Optional<OpenTransaction> transaction,
+      Optional<Client> outsider)
       implements GroupCommand {
+    public Commit(
+        OffsetCommitRequestData request, int version, Optional<OpenTransaction> transaction) {
+      this(request, version, transaction, Optional.empty());
+    }
+
     /** False for an administrator, and for a consumer that assigns its partitions itself. */
     public boolean namesMember() {
       return request.generationIdOrMemberEpoch() >= 0
@@ -95,7 +107,7 @@ public sealed interface GroupCommand {
   }
 
   /** Forgets some offsets; answered with an OffsetDeleteResponseData. */
-  record DeleteOffsets(OffsetDeleteRequestData request) implements GroupCommand {}
+  record DeleteOffsets(OffsetDeleteRequestData request, Client client) implements GroupCommand {}
 
   /** Forgets a group; answered with the {@code Errors}. */
   record DeleteGroup(String group) implements GroupCommand {}
@@ -106,5 +118,17 @@ public sealed interface GroupCommand {
    * @param id the client's name for itself
    * @param host its address, as Kafka shows it: {@code /10.0.0.1}
    */
-  record Client(String id, String host) {}
+  record Client(String id, String host) {
+    /** A consumer that assigns its own partitions commits as a tool does. Only its id differs. */
+    public boolean isAdmin() {
+      return id.startsWith("adminclient-")
+          || id.equals("barnabas-cli")
+          || id.equals("barnabas-console");
+    }
+
+    /** Names a client that is no member. */
+    public MemberName name() {
+      return Trigger.name("", id, host);
+    }
+  }
 }

@@ -5,9 +5,15 @@ import io.barnabas.coordinator.CoordinatorRecord;
 import io.barnabas.coordinator.Effect;
 import io.barnabas.coordinator.NamedTopic;
 import io.barnabas.coordinator.OpenTransaction;
+import io.barnabas.coordinator.group.history.GroupHistory;
+import io.barnabas.coordinator.group.history.HistoryRecords;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -25,6 +31,10 @@ public final class GroupStep {
   private final List<CoordinatorRecord> records = new ArrayList<>();
   private final List<Effect<GroupTimer>> effects = new ArrayList<>();
   private Optional<OpenTransaction> transaction = Optional.empty();
+
+  /** A history has one record in a step, however many events the step adds. */
+  private Map<String, CoordinatorRecord> histories = Map.of();
+
   private GroupsState state;
   private long bytes;
 
@@ -52,7 +62,34 @@ public final class GroupStep {
   }
 
   public CoordinatorDecision<GroupsState, GroupTimer> decision() {
-    return new CoordinatorDecision<>(records, transaction, state, effects);
+    List<CoordinatorRecord> all =
+        histories.isEmpty()
+            ? records
+            : Stream.concat(records.stream(), histories.values().stream()).toList();
+    return new CoordinatorDecision<>(all, transaction, state, effects);
+  }
+
+  /** Records the events of a group. Not for a step in a transaction. */
+  public EventRecorder history(String group) {
+    return new EventRecorder(this, group);
+  }
+
+  void keep(String group, GroupHistory history) {
+    state = state.with(state.histories().with(group, history));
+  }
+
+  void store(String group, GroupHistory history) {
+    keep(group, history);
+    if (state.histories().isStored()) {
+      histories = histories.isEmpty() ? new LinkedHashMap<>() : histories;
+      CoordinatorRecord record = HistoryRecords.of(group, history);
+      CoordinatorRecord replaced = histories.put(group, record);
+      bytes += record.maxBytes() - (replaced == null ? 0 : replaced.maxBytes());
+    }
+  }
+
+  void log(Supplier<String> line) {
+    effects.add(new Effect.Log<>(GroupHistory.class, line));
   }
 
   /** Keeps a change that need not outlast the leadership. */

@@ -1,6 +1,7 @@
 package io.barnabas.coordinator.group.state;
 
 import io.barnabas.coordinator.NamedTopic;
+import io.barnabas.coordinator.group.history.GroupHistories;
 import io.barnabas.coordinator.group.state.PendingOffsets.Pending;
 import io.barnabas.coordinator.group.state.PendingOffsets.Place;
 import java.util.HashSet;
@@ -27,14 +28,16 @@ public record GroupsState(
     CommittedOffsets offsets,
     PendingOffsets pending,
     PSet<NamedTopic> deleted,
-    PMap<Uuid, String> heldNames) {
+    PMap<Uuid, String> heldNames,
+    GroupHistories histories) {
   public static final GroupsState EMPTY =
       new GroupsState(
           HashTreePMap.empty(),
           CommittedOffsets.NONE,
           PendingOffsets.NONE,
           HashTreePSet.empty(),
-          HashTreePMap.empty());
+          HashTreePMap.empty(),
+          GroupHistories.NONE);
 
   /** A group that has members, had some, or has offsets. */
   public Optional<Group> group(String id) {
@@ -63,11 +66,12 @@ public record GroupsState(
   }
 
   public GroupsState with(Group group) {
-    return new GroupsState(groups.plus(group.id(), group), offsets, pending, deleted, heldNames);
+    return new GroupsState(
+        groups.plus(group.id(), group), offsets, pending, deleted, heldNames, histories);
   }
 
   public GroupsState without(String group) {
-    return new GroupsState(groups.minus(group), offsets, pending, deleted, heldNames);
+    return new GroupsState(groups.minus(group), offsets, pending, deleted, heldNames, histories);
   }
 
   /** An offset that counts at once, in place of all earlier ones. */
@@ -77,7 +81,8 @@ public record GroupsState(
         offsets.with(group, partition, offset),
         pending.overwritten(new Place(group, partition), Long.MAX_VALUE),
         deleted,
-        heldNames);
+        heldNames,
+        histories);
   }
 
   /** No offset any more, in a transaction or not. */
@@ -87,7 +92,8 @@ public record GroupsState(
         offsets.without(group, partition),
         pending.without(new Place(group, partition)),
         deleted,
-        heldNames);
+        heldNames,
+        histories);
   }
 
   /** An offset that counts if the transaction commits. */
@@ -98,7 +104,8 @@ public record GroupsState(
         offsets,
         pending.with(producerId, new Place(group, partition), offset),
         deleted,
-        heldNames);
+        heldNames,
+        histories);
   }
 
   /** The state after the end of a producer's transaction. */
@@ -114,14 +121,18 @@ public record GroupsState(
         left = left.overwritten(place, counts.get().number());
       }
     }
-    return new GroupsState(groups, committed, left, deleted, heldNames);
+    return new GroupsState(groups, committed, left, deleted, heldNames, histories);
+  }
+
+  public GroupsState with(GroupHistories changed) {
+    return new GroupsState(groups, offsets, pending, deleted, heldNames, changed);
   }
 
   GroupsState withDeleted(PSet<NamedTopic> topics) {
-    return new GroupsState(groups, offsets, pending, topics, heldNames);
+    return new GroupsState(groups, offsets, pending, topics, heldNames, histories);
   }
 
   GroupsState withHeldNames(PMap<Uuid, String> names) {
-    return new GroupsState(groups, offsets, pending, deleted, names);
+    return new GroupsState(groups, offsets, pending, deleted, names, histories);
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,14 @@ public record PendingOffsets(
   /** The partitions for which a group has such offsets. */
   public Set<TopicPartition> of(String group) {
     return at(group).keySet();
+  }
+
+  /** When the oldest of a partition's offsets was committed. */
+  public OptionalLong sinceMs(String group, TopicPartition partition) {
+    return at(new Place(group, partition)).values().stream()
+        .flatMap(pending -> pending.offset().stream())
+        .mapToLong(CommittedOffset::committedMs)
+        .min();
   }
 
   public boolean has(String group, TopicPartition partition) {

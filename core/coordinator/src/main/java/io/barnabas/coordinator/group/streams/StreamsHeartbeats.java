@@ -9,6 +9,7 @@ import io.barnabas.coordinator.topology.Task;
 import io.barnabas.coordinator.topology.TopicPlan;
 import io.barnabas.coordinator.topology.Topology;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,7 +70,7 @@ public final class StreamsHeartbeats {
     if (request.memberEpoch() == EpochMember.AWAY) {
       members.away(step, stopping(group, request), member);
     } else {
-      members.remove(step, stopping(group, request), List.of(member));
+      members.remove(step, stopping(group, request), member, GroupCause.MEMBER_LEFT);
     }
     return new StreamsResult(
         new StreamsGroupHeartbeatResponseData()
@@ -127,7 +128,13 @@ public final class StreamsHeartbeats {
     StreamsSettings settings = StreamsSettings.of(image, group.id(), limits);
     boolean isOther =
         known.isEmpty() || !member.metadata().process().equals(was.metadata().process());
-    group = members.advance(step, group, planned, settings.standbys(), isOther);
+    group =
+        members.advance(
+            step,
+            group,
+            planned,
+            settings.standbys(),
+            isOther ? Optional.of(member) : Optional.empty());
     group = members.retarget(step, group, planned.plan(), settings);
     group = members.reconcile(step, group, member, owned);
     step.timer(new GroupTimer.Session(group.id(), member.id()), settings.sessionTimeoutMs());

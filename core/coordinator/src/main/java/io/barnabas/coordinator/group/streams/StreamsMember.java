@@ -2,8 +2,10 @@ package io.barnabas.coordinator.group.streams;
 
 import io.barnabas.coordinator.group.epoch.CurrentAssignment;
 import io.barnabas.coordinator.group.epoch.EpochMember;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.topology.Task;
+import io.barnabas.reports.groups.MemberName;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -52,6 +54,11 @@ record StreamsMember(String id, Metadata metadata, CurrentAssignment<Task> curre
   @Override
   public Optional<String> instanceId() {
     return metadata.instanceId();
+  }
+
+  @Override
+  public MemberName name() {
+    return Trigger.name(id, metadata.client().id(), metadata.client().host());
   }
 
   @Override

@@ -4,11 +4,13 @@ import io.barnabas.coordinator.FieldWriter;
 import io.barnabas.coordinator.group.epoch.CurrentAssignment;
 import io.barnabas.coordinator.group.epoch.EpochMember;
 import io.barnabas.coordinator.group.epoch.Membership;
+import io.barnabas.coordinator.group.history.Trigger;
 import io.barnabas.coordinator.group.state.GroupStep;
 import io.barnabas.coordinator.topology.Task;
 import io.barnabas.coordinator.topology.TaskAssignor;
 import io.barnabas.coordinator.topology.TopicPlan;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.reports.groups.GroupCause;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -92,7 +94,8 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
   }
 
   @Override
-  protected Optional<StreamsGroup> afterRemoval(GroupStep step, StreamsGroup group) {
+  protected Optional<StreamsGroup> afterRemoval(
+      GroupStep step, StreamsGroup group, Trigger trigger) {
     boolean isReady = group.work().isReady() && group.topology().isPresent();
     return Optional.of(
         afterShutdown(group).with(new StreamsGroup.Work(group.work().planHash(), isReady)));
@@ -107,7 +110,7 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
   StreamsGroup removeAll(GroupStep step, StreamsGroup before) {
     StreamsGroup group = before;
     for (StreamsMember member : before.members().values()) {
-      remove(step, group, List.of(member));
+      remove(step, group, member, GroupCause.TOPOLOGY_CHANGED);
       group = records().find(step.state(), before.id()).orElseThrow();
     }
     return group;
@@ -141,21 +144,29 @@ public final class StreamsMembership extends Membership<StreamsGroup, StreamsMem
     return plan instanceof TopicPlan.Ready ready ? ready.tasks() : List.of();
   }
 
-  /** Begins an epoch if the members have changed, or the tasks. */
+  /**
+   * Begins an epoch if the members have changed, or the tasks.
+   *
+   * @param joined a member that is new, or runs in another process now
+   */
   StreamsGroup advance(
       GroupStep step,
       StreamsGroup before,
       StreamsGroup.Planned planned,
       int standbys,
-      boolean hasOtherMembers) {
+      Optional<StreamsMember> joined) {
     StreamsGroup group = before.with(before.passing().with(planned));
     var work =
         new StreamsGroup.Work(planned.hash() + standbys, planned.plan() instanceof TopicPlan.Ready);
-    if (!hasOtherMembers && work.equals(group.work())) {
+    if (joined.isEmpty() && work.equals(group.work())) {
       step.keep(group);
       return group;
     }
-    return beginEpoch(step, group.with(work));
+    Trigger trigger =
+        joined
+            .map(member -> Trigger.of(GroupCause.MEMBER_JOINED, member.name()))
+            .orElseGet(() -> Trigger.of(GroupCause.TOPICS_CHANGED));
+    return beginEpoch(step, group.with(work), trigger);
   }
 
   /** How long the group still waits before it computes its next targets; 0 if none are due. */

@@ -16,6 +16,7 @@ import io.barnabas.coordinator.group.state.GroupStep;
 import io.barnabas.coordinator.group.state.RegexMatches;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.reports.groups.MemberName;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +39,8 @@ class ConsumerGroupTest {
   private static final int SESSION_MS = 45_000;
 
   private final MachineDriver driver =
-      new MachineDriver(new GroupLimits(6_000, 60_000, 3_000, 100, 10, 1_000_000, 100_000));
+      new MachineDriver(new GroupLimits(6_000, 60_000, 3_000, 100, 10, 1_000_000, 100_000))
+          .storingHistories();
   private ClusterImage image = Topics.with(Topics.NONE, "a", 4);
 
   @AfterEach
@@ -83,6 +85,39 @@ class ConsumerGroupTest {
     assertThat(first.owned()).hasSize(2);
     assertThat(second.owned()).hasSize(2);
     assertThat(driver.consumers(GROUP).stateText()).isEqualTo("Stable");
+  }
+
+  @Test
+  void eachEpochHasItsCauseAndEachRebalanceItsLateMember() {
+    SimulatedConsumer first = consumer("1");
+    SimulatedConsumer second = consumer("2");
+    turn(first, second);
+    driver.advance(4_000);
+    driver.failOver();
+    turn(first, first, second);
+    image = Topics.with(image, "a", 6);
+    turn(first, second);
+    driver.advance(40_000);
+    turn(first);
+    driver.advance(5_000);
+    turn(first);
+
+    assertThat(driver.events(GROUP))
+        .map(
+            it ->
+                "%s %s %s"
+                    .formatted(
+                        it.generation(), it.cause(), it.member().map(MemberName::id).orElse("-")))
+        .containsExactly(
+            "1 MEMBER_JOINED 1",
+            "1 REBALANCE_COMPLETED -",
+            "2 MEMBER_JOINED 2",
+            "2 REBALANCE_COMPLETED 1",
+            "3 TOPICS_CHANGED -",
+            "3 REBALANCE_COMPLETED -",
+            "4 SESSION_TIMEOUT 2",
+            "4 REBALANCE_COMPLETED -");
+    assertThat(driver.events(GROUP).get(3).durationMs()).hasValue(4_000);
   }
 
   /** It does not say what it has until it has come to something. */

@@ -171,7 +171,9 @@ class PendingOffsetsTest {
             new OffsetDeleteRequestTopic()
                 .setName("t")
                 .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(0))));
-    long waiter = driver.ask(new GroupCommand.DeleteOffsets(request));
+    long waiter =
+        driver.ask(
+            new GroupCommand.DeleteOffsets(request, new GroupCommand.Client("tool", "/10.0.0.2")));
     assertThat(driver.answered(waiter, OffsetDeleteResponseData.class).errorCode()).isZero();
     assertThat(unstable()).containsExactly(T1);
     driver.end(5, true);

@@ -13,6 +13,8 @@ import io.barnabas.coordinator.group.Topics;
 import io.barnabas.coordinator.group.state.GroupCommand;
 import io.barnabas.coordinator.group.state.GroupLimits;
 import io.barnabas.coordinator.topology.Task;
+import io.barnabas.reports.groups.GroupCause;
+import io.barnabas.reports.groups.GroupEvent;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +44,8 @@ class StreamsGroupTest {
   private static final int SESSION_MS = MachineDriver.STREAMS.sessionTimeoutMs();
 
   private final MachineDriver driver =
-      new MachineDriver(new GroupLimits(6_000, 60_000, 0, 3, 10, 600_000, 1_000));
+      new MachineDriver(new GroupLimits(6_000, 60_000, 0, 3, 10, 600_000, 1_000))
+          .storingHistories();
 
   @BeforeEach
   void createTopic() {
@@ -93,6 +96,22 @@ class StreamsGroupTest {
             driver.ask(new GroupCommand.Commit(request, 9, Optional.empty())),
             OffsetCommitResponseData.class);
     return Errors.forCode(answer.topics().getFirst().partitions().getFirst().errorCode());
+  }
+
+  @Test
+  void eachEpochHasItsCause() {
+    int epoch = start(join("a", READER));
+    driver.change(image -> Topics.with(image, "in", 3));
+    send(heartbeat("a", epoch));
+    send(heartbeat("a", -1));
+    assertThat(driver.events(GROUP))
+        .filteredOn(GroupEvent::startsRebalance)
+        .map(GroupEvent::cause)
+        .containsExactly(
+            GroupCause.MEMBER_JOINED, GroupCause.TOPICS_CHANGED, GroupCause.MEMBER_LEFT);
+    assertThat(driver.logged())
+        .contains("Stabilized group app generation 2 with 1 member in 3000 ms")
+        .endsWith("Group app with generation 4 is now empty");
   }
 
   @Test

@@ -1,0 +1,111 @@
+package io.barnabas.admin.groups;
+
+import io.barnabas.admin.transactions.TransactionSummary;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.groups.GroupReport;
+import io.barnabas.reports.groups.LagTrend;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Sentences about a group, for its description and its explanation. */
+public final class GroupWords {
+  private static final int MAX_NAMED = 5;
+
+  private GroupWords() {}
+
+  public static String summary(GroupView group) {
+    return "%s: %s, %s%s, %s, lag %s, coordinated by node %s"
+        .formatted(
+            group.group(),
+            group.type(),
+            group.state(),
+            group.assignor().isEmpty() ? "" : ", " + group.assignor(),
+            Amounts.count(group.members().size(), "member"),
+            Amounts.count(group.lag()),
+            group.coordinator());
+  }
+
+  public static String oldestUnread(long lagMs) {
+    return "The oldest unread record is %s old.".formatted(Amounts.duration(lagMs));
+  }
+
+  public static String trend(LagTrend trend) {
+    String course =
+        switch (trend.direction()) {
+          case GROWING -> "The lag grows";
+          case SHRINKING ->
+              "The lag shrinks, and is gone in about "
+                  + Amounts.duration(trend.catchUpMs().orElse(0));
+          case STEADY, UNKNOWN -> "The lag is steady";
+        };
+    return "%s: %s over the last %s."
+        .formatted(
+            course,
+            rates(trend.producedPerSecond(), trend.consumedPerSecond()),
+            Amounts.duration(trend.overMs()));
+  }
+
+  public static String rates(double producedPerSecond, double consumedPerSecond) {
+    return String.format(
+        Locale.ROOT,
+        "%,.1f records/s produced, %,.1f consumed",
+        producedPerSecond,
+        consumedPerSecond);
+  }
+
+  public static String heldUp(TransactionSummary transaction) {
+    return "Consumers with isolation.level=read_committed are held up by %s%s: %s."
+        .formatted(
+            transaction
+                .transaction()
+                .map(id -> "the transaction " + id)
+                .orElse("a transaction of producer " + transaction.producer()),
+            transaction.openForMs().isPresent()
+                ? ", open for " + Amounts.duration(transaction.openForMs().getAsLong())
+                : "",
+            some(
+                transaction.holdsUp().stream()
+                    .map(it -> Amounts.count(it.records(), "record") + " in " + it.id())
+                    .toList()));
+  }
+
+  public static String lastRebalance(GroupRebalance last) {
+    String course =
+        last.durationMs().isEmpty()
+            ? "is still running"
+            : "took %s and led to generation %s"
+                .formatted(
+                    Amounts.seconds(last.durationMs().getAsLong() * 1_000_000), last.generation());
+    return "The last rebalance began at %s and %s. %s%s"
+        .formatted(
+            Amounts.second(last.timeMs()),
+            course,
+            last.text().endsWith(".") ? last.text() : last.text() + ".",
+            last.late().map(late -> " It waited longest for " + late + ".").orElse(""));
+  }
+
+  public static String waitsFor(GroupView.Member member, GroupReport.Awaited awaited) {
+    return "The rebalance waits for %s to %s."
+        .formatted(
+            name(member),
+            switch (awaited) {
+              case REJOIN -> "rejoin";
+              case ASSIGNMENT -> "send the assignment";
+              case REVOCATION -> "revoke partitions";
+              case UNKNOWN -> "respond";
+            });
+  }
+
+  public static String name(GroupView.Member member) {
+    return "member %s (client %s at %s)".formatted(member.member(), member.client(), member.host());
+  }
+
+  /** The first few items, and how many more there are. */
+  public static String some(List<?> items) {
+    return items.stream().limit(MAX_NAMED).map(String::valueOf).collect(Collectors.joining(", "))
+        + (items.size() > MAX_NAMED
+            ? " and " + Amounts.count(items.size() - MAX_NAMED) + " more"
+            : "");
+  }
+}

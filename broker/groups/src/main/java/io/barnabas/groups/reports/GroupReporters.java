@@ -1,0 +1,228 @@
+package io.barnabas.groups.reports;
+
+import io.barnabas.api.Reporter;
+import io.barnabas.coordinator.group.GroupProgress;
+import io.barnabas.coordinator.group.state.CommittedOffset;
+import io.barnabas.coordinator.group.state.Group;
+import io.barnabas.coordinator.group.state.GroupTimer;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.net.Access;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.Query;
+import io.barnabas.reports.groups.GroupEvent;
+import io.barnabas.reports.groups.GroupEventsQuery;
+import io.barnabas.reports.groups.GroupEventsReport;
+import io.barnabas.reports.groups.GroupQuery;
+import io.barnabas.reports.groups.GroupReport;
+import io.barnabas.reports.groups.GroupsQuery;
+import io.barnabas.reports.groups.GroupsReport;
+import io.barnabas.reports.groups.LagSample;
+import io.barnabas.reports.groups.LagTrend;
+import io.barnabas.reports.groups.RecordTimesQuery;
+import io.barnabas.reports.json.Json;
+import io.barnabas.world.World;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Makes the reports about groups from the coordinator's replicated state. */
+public final class GroupReporters {
+  /** The long lists of a report get multiples of this. */
+  private static final int MAX_LIST_BYTES = Query.MAX_REPORT_BYTES / 4;
+
+  private static final int MAX_SUMMARY_TOPICS = 5;
+
+  private final World world;
+  private final Coordinator<GroupsState, ?> coordinator;
+  private final LagSampler lags;
+
+  private GroupReporters(World world, Coordinator<GroupsState, ?> coordinator, LagSampler lags) {
+    this.world = world;
+    this.coordinator = coordinator;
+    this.lags = lags;
+  }
+
+  public static List<Reporter<?, ?>> of(
+      World world, Coordinator<GroupsState, ?> coordinator, Replicas replicas, LagSampler lags) {
+    GroupReporters reports = new GroupReporters(world, coordinator, lags);
+    RecordTimes times = new RecordTimes(world, replicas);
+    return List.of(
+        Reporter.of(GroupQuery.class, (query, call) -> reports.group(query.group(), call.access())),
+        Reporter.of(GroupsQuery.class, (query, call) -> reports.groups(query, call.access())),
+        Reporter.of(GroupEventsQuery.class, (query, call) -> reports.events(query, call.access())),
+        Reporter.async(
+            RecordTimesQuery.class,
+            (query, call) -> times.report(query, coordinator.image(), call.access())));
+  }
+
+  private static Predicate<String> visible(Access access, ResourceType type) {
+    return name -> access.shows(AclOperation.DESCRIBE, type, name);
+  }
+
+  private static void checkAccess(Access access, String group) {
+    if (!access.allows(AclOperation.DESCRIBE, ResourceType.GROUP, group)) {
+      throw new GroupAuthorizationException("The operation Describe on the group is not allowed");
+    }
+  }
+
+  // --- one group
+
+  private GroupReport group(String id, Access access) {
+    checkAccess(access, id);
+    Predicate<String> isVisible = visible(access, ResourceType.TOPIC);
+    GroupsState state = coordinator.read(id, all -> all);
+    long nowMs = world.clock().wallTimeMillis();
+    Optional<Group> group = state.group(id);
+    List<String> allTopics =
+        group.flatMap(Group::subscribedTopics).orElse(Set.of()).stream().filter(isVisible).toList();
+    List<GroupReport.Member> allMembers = group.map(it -> members(it, nowMs)).orElse(List.of());
+    List<GroupReport.Commit> allCommits = commits(state, id, isVisible);
+    List<String> topics = Json.fitting(allTopics, MAX_LIST_BYTES / 2);
+    List<GroupReport.Member> members = Json.fitting(allMembers, MAX_LIST_BYTES);
+    List<GroupReport.Commit> commits = Json.fitting(allCommits, 2 * MAX_LIST_BYTES);
+    Predicate<String> exists = coordinator.image().topicIds()::containsKey;
+    return new GroupReport(
+        nowMs,
+        group.map(it -> OptionalInt.of(GroupProgress.generation(it))).orElse(OptionalInt.empty()),
+        topics.stream().filter(exists).collect(Collectors.toSet()),
+        topics.stream().filter(exists.negate()).collect(Collectors.toSet()),
+        members,
+        commits,
+        samples(state, id, isVisible),
+        state.histories().of(id).events().stream().map(it -> it.showing(isVisible)).toList(),
+        (allTopics.size() + allMembers.size() + allCommits.size())
+            - (topics.size() + members.size() + commits.size()));
+  }
+
+  /** Each heartbeat sets the timer of its session, so its time needs no bookkeeping. */
+  private List<GroupReport.Member> members(Group group, long nowMs) {
+    List<GroupReport.Member> members = new ArrayList<>();
+    for (String id : group.members().keySet()) {
+      OptionalLong ageMs =
+          coordinator.timerAgeMs(group.id(), new GroupTimer.Session(group.id(), id));
+      members.add(
+          new GroupReport.Member(
+              id,
+              ageMs.stream().map(age -> nowMs - age).findAny(),
+              GroupProgress.awaited(group, id)));
+    }
+    return members;
+  }
+
+  private List<GroupReport.Commit> commits(
+      GroupsState state, String group, Predicate<String> isVisible) {
+    Set<TopicPartition> partitions = new HashSet<>(state.pending().of(group));
+    state
+        .offsets()
+        .of(group)
+        .forEach(
+            (topic, all) ->
+                all.keySet().forEach(n -> partitions.add(new TopicPartition(topic, n))));
+    LagSeries series = lags.of(group);
+    List<GroupReport.Commit> commits = new ArrayList<>();
+    for (TopicPartition id : partitions) {
+      if (isVisible.test(id.topic())) {
+        Optional<CommittedOffset> offset = state.offsets().find(group, id);
+
+        commits.add(
+            new GroupReport.Commit(
+                id.topic(),
+                id.partition(),
+                offset.stream().mapToLong(CommittedOffset::committedMs).findAny(),
+                Optional.ofNullable(series.backlogs().get(id)),
+                state.pending().sinceMs(group, id)));
+      }
+    }
+    return commits;
+  }
+
+  private List<LagSample> samples(GroupsState state, String group, Predicate<String> isVisible) {
+    Set<String> topics = state.offsets().of(group).keySet();
+    return !topics.isEmpty() && topics.stream().allMatch(isVisible)
+        ? lags.of(group).samples()
+        : List.of();
+  }
+
+  // --- all groups
+
+  private GroupsReport groups(GroupsQuery query, Access access) {
+    Predicate<String> isVisibleGroup = visible(access, ResourceType.GROUP);
+    Predicate<String> isVisibleTopic = visible(access, ResourceType.TOPIC);
+    String search = query.search().orElse("").toLowerCase(Locale.ROOT);
+    List<GroupsReport.Summary> all = new ArrayList<>();
+    for (GroupsState state : coordinator.readAll(each -> each)) {
+      for (String id : state.ids()) {
+        if (id.toLowerCase(Locale.ROOT).contains(search) && isVisibleGroup.test(id)) {
+          Group group = state.group(id).orElseThrow();
+          NavigableSet<String> topics = new TreeSet<>(state.offsets().of(id).keySet());
+          group.subscribedTopics().ifPresent(topics::addAll);
+          topics.removeIf(isVisibleTopic.negate());
+          if (query.topic().map(topics::contains).orElse(true)) {
+            all.add(summary(state, group, topics, samples(state, id, isVisibleTopic)));
+          }
+        }
+      }
+    }
+    all.sort(Comparator.comparingLong(GroupsReport.Summary::sampledLag).reversed());
+    List<GroupsReport.Summary> fitting = Json.fitting(all, 3 * MAX_LIST_BYTES);
+    return new GroupsReport(fitting, all.size() - fitting.size());
+  }
+
+  private GroupsReport.Summary summary(
+      GroupsState state, Group group, NavigableSet<String> topics, List<LagSample> samples) {
+    long recentMs = world.clock().wallTimeMillis() - GroupsReport.RECENT_MS;
+    var history = state.histories().of(group.id());
+    return new GroupsReport.Summary(
+        group.id(),
+        group.type(),
+        group.stateText(),
+        group.members().size(),
+        topics.stream().limit(MAX_SUMMARY_TOPICS).toList(),
+        samples.isEmpty() ? 0 : samples.getLast().lag(),
+        LagTrend.of(samples),
+        history
+            .newestFirst()
+            .filter(GroupEvent::startsRebalance)
+            .mapToLong(GroupEvent::timeMs)
+            .findFirst(),
+        (int)
+            history
+                .newestFirst()
+                .takeWhile(event -> event.timeMs() >= recentMs)
+                .filter(GroupEvent::startsRebalance)
+                .count());
+  }
+
+  private GroupEventsReport events(GroupEventsQuery query, Access access) {
+    query.group().ifPresent(group -> checkAccess(access, group));
+    Predicate<String> isWanted =
+        query.group().map(Predicate::<String>isEqual).orElse(visible(access, ResourceType.GROUP));
+    EventSelection selection = new EventSelection(query);
+    for (GroupsState state : coordinator.readAll(each -> each)) {
+      for (var each : state.histories().byGroup().entrySet()) {
+        String id = each.getKey();
+        if (isWanted.test(id)) {
+          coordinator
+              .partitionOf(id)
+              .ifPresent(number -> selection.add(id, number, each.getValue()));
+        }
+      }
+    }
+    return selection.report(visible(access, ResourceType.TOPIC));
+  }
+}

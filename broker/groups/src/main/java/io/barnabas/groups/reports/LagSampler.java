@@ -1,0 +1,190 @@
+package io.barnabas.groups.reports;
+
+import io.barnabas.coordinator.group.offset.DeletedTopics;
+import io.barnabas.coordinator.group.state.CommittedOffsets;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.PartitionImage;
+import io.barnabas.replica.Replica;
+import io.barnabas.replica.manager.Replicas;
+import io.barnabas.reports.groups.GroupReport.Backlog;
+import io.barnabas.reports.groups.LagSample;
+import io.barnabas.world.Signal;
+import io.barnabas.world.World;
+import io.barnabas.world.WorldThread;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
+
+/**
+ * Samples the lag of the groups that this node coordinates. The samples are only in memory: a new
+ * coordinator begins without any. Thread-safe.
+ */
+public final class LagSampler {
+  private static final long MIN_PAUSE_MS = 10_000;
+  private static final long MAX_PAUSE_MS = 60_000;
+  private static final long LEADER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final World world;
+  private final Coordinator<GroupsState, ?> coordinator;
+  private final Replicas replicas;
+  private final long maxBytes;
+
+  /** Written by the sampling thread. */
+  private volatile Map<String, LagSeries> byGroup = Map.of();
+
+  /**
+   * Takes no sample before {@link #start}.
+   *
+   * @param maxBytes of the heap. The groups that do not fit have no samples
+   */
+  public LagSampler(
+      World world, Coordinator<GroupsState, ?> coordinator, Replicas replicas, long maxBytes) {
+    this.world = world;
+    this.coordinator = coordinator;
+    this.replicas = replicas;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Samples until the result is closed. */
+  public AutoCloseable start() {
+    Signal signal = new Signal(world);
+    WorldThread thread = world.threads().startVirtual("lag-sampler", () -> run(signal));
+    return () -> {
+      signal.close();
+      thread.join();
+    };
+  }
+
+  LagSeries of(String group) {
+    return byGroup.getOrDefault(group, LagSeries.NONE);
+  }
+
+  private void run(Signal signal) {
+    long pauseMs = MIN_PAUSE_MS;
+    while (signal.goesOnAfter(TimeUnit.MILLISECONDS.toNanos(pauseMs))) {
+      try {
+        // A millisecond of pause for each offset keeps the cost near a thousandth of a core.
+        pauseMs = Math.clamp(sample(signal), MIN_PAUSE_MS, MAX_PAUSE_MS);
+      } catch (ApiException e) {
+        // A partition of the offsets is being loaded, so this sample is left out.
+      }
+    }
+  }
+
+  /** Returns the number of offsets that it looked at. */
+  private long sample(Signal signal) {
+    List<CommittedOffsets> all = coordinator.readAll(GroupsState::offsets);
+    ClusterImage image = coordinator.image();
+    Set<TopicIdPartition> partitions = new LinkedHashSet<>();
+    Map<String, CommittedOffsets> groups = new LinkedHashMap<>();
+    all.forEach(offsets -> offsets.byGroup().keySet().forEach(id -> groups.put(id, offsets)));
+    groups.forEach((id, offsets) -> forEach(offsets, id, image, (each, _) -> partitions.add(each)));
+    Map<TopicIdPartition, Long> ends = highWatermarks(partitions, image, signal);
+    Map<String, LagSeries> next = new HashMap<>();
+    long bytes = 0;
+    long count = 0;
+    for (Map.Entry<String, CommittedOffsets> group : groups.entrySet()) {
+      Sum sum = new Sum(of(group.getKey()), ends, world.clock().wallTimeMillis());
+      forEach(group.getValue(), group.getKey(), image, sum::add);
+      LagSeries series = sum.series();
+      count += sum.partitions;
+      if (bytes + series.heapBytes(group.getKey()) <= maxBytes) {
+        bytes += series.heapBytes(group.getKey());
+        next.put(group.getKey(), series);
+      }
+    }
+    byGroup = next;
+    return count;
+  }
+
+  private static void forEach(
+      CommittedOffsets offsets,
+      String group,
+      ClusterImage image,
+      ObjLongConsumer<TopicIdPartition> reader) {
+    for (var topic : offsets.of(group).entrySet()) {
+      Uuid id = image.topicIds().get(topic.getKey());
+      for (var each : topic.getValue().entrySet()) {
+        long offset = each.getValue().offset();
+        if (id != null && offset >= 0 && !DeletedTopics.isOther(each.getValue().topicId(), id)) {
+          reader.accept(new TopicIdPartition(id, each.getKey(), topic.getKey()), offset);
+        }
+      }
+    }
+  }
+
+  /** Asks the leaders about the partitions of which this node has no in-sync replica. */
+  private Map<TopicIdPartition, Long> highWatermarks(
+      Set<TopicIdPartition> partitions, ClusterImage image, Signal signal) {
+    Map<TopicIdPartition, Long> ends = new HashMap<>();
+    Map<Integer, Set<TopicIdPartition>> elsewhere = new TreeMap<>();
+    for (TopicIdPartition id : partitions) {
+      Optional<Replica> here = replicas.get(id).filter(Replica::isReadable);
+      if (here.isPresent()) {
+        ends.put(id, here.get().highWatermark());
+      } else {
+        image
+            .partition(id.topicId(), id.partition())
+            .map(PartitionImage::leader)
+            .filter(leader -> leader != PartitionImage.NO_LEADER)
+            .ifPresent(leader -> elsewhere.computeIfAbsent(leader, _ -> new HashSet<>()).add(id));
+      }
+    }
+    List<CompletableFuture<Map<TopicIdPartition, Long>>> responses = new ArrayList<>();
+    elsewhere.forEach((leader, ids) -> responses.add(replicas.highWatermarks(leader, ids)));
+    responses.forEach(each -> signal.await(each, LEADER_WAIT_NANOS).ifPresent(ends::putAll));
+    return ends;
+  }
+
+  /** The next sample of one group, while it is summed up. */
+  private static final class Sum {
+    private final LagSeries before;
+    private final Map<TopicIdPartition, Long> ends;
+    private final long nowMs;
+    private final Map<TopicPartition, Backlog> backlogs = new HashMap<>();
+    private long lag;
+    private long committed;
+    private int partitions;
+    private boolean lacksEnd;
+
+    Sum(LagSeries before, Map<TopicIdPartition, Long> ends, long nowMs) {
+      this.before = before;
+      this.ends = ends;
+      this.nowMs = nowMs;
+    }
+
+    void add(TopicIdPartition id, long offset) {
+      Long end = ends.get(id);
+      partitions++;
+      lacksEnd |= end == null;
+      committed += offset;
+      if (end != null && offset < end) {
+        lag += end - offset;
+        backlogs.put(id.topicPartition(), before.backlog(id.topicPartition(), offset, end, nowMs));
+      }
+    }
+
+    /** A sum without some partitions would look like a drop of the lag. */
+    LagSeries series() {
+      return lacksEnd
+          ? before
+          : before.with(new LagSample(nowMs, lag, committed, partitions), backlogs);
+    }
+  }
+}

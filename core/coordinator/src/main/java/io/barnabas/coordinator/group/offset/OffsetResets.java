@@ -1,0 +1,87 @@
+package io.barnabas.coordinator.group.offset;
+
+import io.barnabas.coordinator.group.history.Trigger;
+import io.barnabas.coordinator.group.state.CommittedOffset;
+import io.barnabas.coordinator.group.state.Group;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupStep;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.reports.groups.GroupCause;
+import io.barnabas.reports.groups.GroupEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+
+/**
+ * Records the commits from outside a group that are resets. A consumer that assigns its own
+ * partitions sends the same requests as its ordinary work. So a commit is a reset only if it comes
+ * from an admin client, moves an offset back, or is the first to follow the group's own members.
+ */
+final class OffsetResets {
+  /** Two consumers that overwrite each other's offsets make one event in this time. */
+  private static final long REPEAT_MS = 60_000;
+
+  private OffsetResets() {}
+
+  /**
+   * Looks at a commit that the step has decided.
+   *
+   * @param before the state before that commit
+   */
+  static void record(
+      GroupStep step, GroupsState before, OffsetCommitRequestData request, GroupCommand.Client by) {
+    String id = request.groupId();
+    List<GroupEvent.Offset> moved = moved(before, step.state(), request);
+    if (!moved.isEmpty() && (by.isAdmin() || isReset(step, id, moved))) {
+      step.history(id).offsetsChanged(Trigger.of(GroupCause.OFFSETS_RESET, by.name()), moved);
+    }
+  }
+
+  private static boolean isReset(GroupStep step, String id, List<GroupEvent.Offset> moved) {
+    boolean goesBack = moved.stream().anyMatch(it -> it.after().orElse(0) < it.before().orElse(0));
+    Group group = step.state().groups().get(id);
+    if (!goesBack && (group == null || group.purpose().isEmpty())) {
+      return false;
+    }
+    return step.state()
+        .histories()
+        .of(id)
+        .newest()
+        .filter(last -> last.cause() == GroupCause.OFFSETS_RESET)
+        .map(last -> goesBack && step.nowMs() - last.timeMs() >= REPEAT_MS)
+        .orElse(true);
+  }
+
+  private static List<GroupEvent.Offset> moved(
+      GroupsState before, GroupsState after, OffsetCommitRequestData request) {
+    List<GroupEvent.Offset> moved = new ArrayList<>();
+    for (var topic : request.topics()) {
+      for (var each : topic.partitions()) {
+        TopicPartition partition = new TopicPartition(topic.name(), each.partitionIndex());
+        OptionalLong was = offset(before, request.groupId(), partition);
+        OptionalLong is = offset(after, request.groupId(), partition);
+        if (!was.equals(is)) {
+          moved.add(new GroupEvent.Offset(topic.name(), each.partitionIndex(), was, is));
+        }
+      }
+    }
+    return moved;
+  }
+
+  /** The change of an offset that is about to be forgotten. */
+  static GroupEvent.Offset loss(GroupsState state, String group, TopicPartition partition) {
+    return new GroupEvent.Offset(
+        partition.topic(),
+        partition.partition(),
+        offset(state, group, partition),
+        OptionalLong.empty());
+  }
+
+  private static OptionalLong offset(GroupsState state, String group, TopicPartition partition) {
+    Optional<CommittedOffset> found = state.offsets().find(group, partition);
+    return found.isPresent() ? OptionalLong.of(found.get().offset()) : OptionalLong.empty();
+  }
+}

@@ -1,0 +1,48 @@
+package io.barnabas.reports.groups;
+
+import io.barnabas.reports.Query;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Asks a node for the events of the groups that it coordinates, and that the caller may describe.
+ *
+ * @param sinceMs the earliest time, included
+ * @param untilMs the latest time, excluded
+ * @param after a cursor: asks for the oldest events after it. Without one, the newest are asked for
+ * @param limit the most events in the report, up to {@link #MAX_LIMIT}
+ */
+public record GroupEventsQuery(
+    Optional<String> group,
+    OptionalLong sinceMs,
+    OptionalLong untilMs,
+    Optional<Map<Integer, Long>> after,
+    int limit)
+    implements Query<GroupEventsReport> {
+  public static final int MAX_LIMIT = 2_000;
+
+  /** The newest events of all groups. */
+  public static GroupEventsQuery latest(int limit) {
+    return new GroupEventsQuery(
+        Optional.empty(), OptionalLong.empty(), OptionalLong.empty(), Optional.empty(), limit);
+  }
+
+  public GroupEventsQuery ofGroup(String id) {
+    return new GroupEventsQuery(Optional.of(id), sinceMs, untilMs, after, limit);
+  }
+
+  public GroupEventsQuery between(OptionalLong since, OptionalLong until) {
+    return new GroupEventsQuery(group, since, until, after, limit);
+  }
+
+  /** Continues at the cursors of all nodes' reports, merged by their maximum. */
+  public GroupEventsQuery following(Map<Integer, Long> cursor) {
+    return new GroupEventsQuery(group, sinceMs, untilMs, Optional.of(Map.copyOf(cursor)), limit);
+  }
+
+  @Override
+  public Class<GroupEventsReport> reportType() {
+    return GroupEventsReport.class;
+  }
+}

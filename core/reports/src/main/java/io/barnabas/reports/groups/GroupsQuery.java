@@ -1,0 +1,18 @@
+package io.barnabas.reports.groups;
+
+import io.barnabas.reports.Query;
+import java.util.Optional;
+
+/**
+ * Asks a node for the groups that it coordinates, and that the caller may describe.
+ *
+ * @param search a part of the group id, in any case
+ * @param topic selects the groups that subscribe to it, or have committed offsets for it
+ */
+public record GroupsQuery(Optional<String> search, Optional<String> topic)
+    implements Query<GroupsReport> {
+  @Override
+  public Class<GroupsReport> reportType() {
+    return GroupsReport.class;
+  }
+}

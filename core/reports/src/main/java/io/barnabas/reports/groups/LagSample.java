@@ -1,0 +1,14 @@
+package io.barnabas.reports.groups;
+
+/**
+ * A group's progress at one time, summed over the partitions with a committed offset.
+ *
+ * @param lag the offsets between the committed ones and the high watermarks
+ * @param committed the sum of the committed offsets
+ */
+public record LagSample(long timeMs, long lag, long committed, int partitions) {
+  /** Whether nothing was produced or committed between the two. */
+  public boolean isLike(LagSample other) {
+    return lag == other.lag && committed == other.committed && partitions == other.partitions;
+  }
+}

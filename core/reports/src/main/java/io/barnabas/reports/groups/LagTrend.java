@@ -1,0 +1,86 @@
+package io.barnabas.reports.groups;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * How a group's lag has developed in the last minutes.
+ *
+ * @param producedPerSecond offsets, in the partitions with a committed offset
+ * @param consumedPerSecond committed offsets
+ * @param overMs the time that the rates cover
+ * @param catchUpMs how long the group needs to reach the end at these rates, if it ever does
+ */
+public record LagTrend(
+    Direction direction,
+    double producedPerSecond,
+    double consumedPerSecond,
+    long overMs,
+    OptionalLong catchUpMs) {
+  private static final long WINDOW_MS = 300_000;
+
+  /** Lag rises between two commits. Clients commit every 5 s by default. */
+  private static final long COMMIT_INTERVAL_MS = 6_000;
+
+  /** A smaller difference between the two rates is noise. */
+  private static final double MIN_DIFFERENCE = 0.1;
+
+  public enum Direction {
+    GROWING,
+    SHRINKING,
+    STEADY,
+    UNKNOWN
+  }
+
+  /** The trend of samples, oldest first; empty if there are too few. */
+  public static Optional<LagTrend> of(List<LagSample> samples) {
+    int count = samples.size();
+    if (count < 2 || !follows(samples.get(count - 2), samples.getLast())) {
+      return Optional.empty();
+    }
+    LagSample last = samples.getLast();
+    int from = count - 2;
+    while (from > 0
+        && follows(samples.get(from - 1), samples.get(from))
+        && last.timeMs() - samples.get(from - 1).timeMs() <= WINDOW_MS) {
+      from--;
+    }
+    // A pause before the present traffic would dilute its rates.
+    while (from < count - 2 && samples.get(from).isLike(samples.get(from + 1))) {
+      from++;
+    }
+    return Optional.of(between(samples.get(from), samples.get(count - 2), last));
+  }
+
+  /**
+   * Rates mean nothing across a reset, a first commit for a partition, or a change of the clock.
+   */
+  private static boolean follows(LagSample before, LagSample after) {
+    return before.partitions() == after.partitions()
+        && before.committed() <= after.committed()
+        && before.timeMs() < after.timeMs();
+  }
+
+  private static LagTrend between(LagSample first, LagSample previous, LagSample last) {
+    long overMs = last.timeMs() - first.timeMs();
+    long growth = last.lag() - first.lag();
+    long consumed = last.committed() - first.committed();
+    long produced = Math.max(0, consumed + growth);
+    double noise = produced * Math.max(MIN_DIFFERENCE, (double) COMMIT_INTERVAL_MS / overMs);
+    Direction direction = Direction.STEADY;
+    if (growth > noise && previous.lag() > first.lag()) {
+      direction = Direction.GROWING;
+    } else if (-growth > noise && last.lag() > 0) {
+      direction = Direction.SHRINKING;
+    }
+    return new LagTrend(
+        direction,
+        produced * 1000.0 / overMs,
+        consumed * 1000.0 / overMs,
+        overMs,
+        direction == Direction.SHRINKING
+            ? OptionalLong.of(Math.round((double) last.lag() * overMs / -growth))
+            : OptionalLong.empty());
+  }
+}

@@ -1,0 +1,27 @@
+package io.barnabas.reports.groups;
+
+import io.barnabas.reports.Query;
+import java.util.Map;
+
+/**
+ * Asks a node for the timestamps of the first records at or after some offsets, in the partitions
+ * that it leads. Needs Describe on the topics, as ListOffsets does.
+ *
+ * @param offsets by topic and partition; at most {@link #MAX_PARTITIONS} are looked at
+ */
+public record RecordTimesQuery(Map<String, Map<Integer, Long>> offsets)
+    implements Query<RecordTimesQuery.Report> {
+  public static final int MAX_PARTITIONS = 500;
+
+  /**
+   * The timestamps that were found. A record counts with the newest timestamp of its batch.
+   *
+   * @param timeMs the leader's clock
+   */
+  public record Report(long timeMs, Map<String, Map<Integer, Long>> timestampsMs) {}
+
+  @Override
+  public Class<Report> reportType() {
+    return Report.class;
+  }
+}
