@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.net.Access;
 import io.barnabas.net.Call;
 import io.barnabas.net.Client;
+import io.barnabas.net.ClientActivity;
 import io.barnabas.net.StoredRecords;
 import io.barnabas.world.FileRegion;
 import java.io.IOException;
@@ -36,6 +37,7 @@ public final class FakeCall implements Call {
   private final AtomicBoolean ended = new AtomicBoolean();
   private CompletableFuture<?> held = CompletableFuture.completedFuture(null);
   private long heldNanos;
+  private ClientActivity activity = ClientActivity.NONE;
   private boolean disconnected;
   private @Nullable Runnable onDisconnect;
   private @Nullable Runnable onDrain;
@@ -107,6 +109,16 @@ public final class FakeCall implements Call {
   @Override
   public Access access() {
     return access;
+  }
+
+  /** Has the handler take its notes about the client here. */
+  public void noteIn(ClientActivity notes) {
+    activity = notes;
+  }
+
+  @Override
+  public ClientActivity activity() {
+    return activity;
   }
 
   /** Whether the connection's next request would be read. */

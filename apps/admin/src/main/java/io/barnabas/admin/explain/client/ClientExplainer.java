@@ -1,0 +1,140 @@
+package io.barnabas.admin.explain.client;
+
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.clients.ClientView;
+import io.barnabas.admin.clients.ClientsView;
+import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.clients.ClientsQuery;
+import io.barnabas.reports.clients.ClientsReport;
+import io.barnabas.reports.clients.TopicTraffic;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Explains the clients with one client id, or those at one address. */
+public final class ClientExplainer {
+  /** Many instances of a program may share a client id. */
+  private static final int MAX_INSTANCES = 5;
+
+  private static final int MAX_TOPICS = 5;
+
+  private ClientExplainer() {}
+
+  /**
+   * Asks all brokers.
+   *
+   * @param name a client id, or an IP address if no client has that id
+   */
+  public static Explanation explain(Reports reports, String name) {
+    return explain(reports::askAll, name);
+  }
+
+  static Explanation explain(Function<ClientsQuery, Answers<ClientsReport>> ask, String name) {
+    Answers<ClientsReport> answers = ask.apply(ClientsQuery.all().ofClients(List.of(name)));
+    boolean isAddress = !isNamedIn(answers) && Addresses.parse(name).isPresent();
+    if (isAddress) {
+      String host = Addresses.parse(name).orElseThrow().getHostAddress();
+      answers = ask.apply(ClientsQuery.all().ofHosts(List.of(host)));
+    }
+    long nowMs = answers.orThrow().timeMs();
+    ClientsView view = ClientsView.of(answers, MAX_INSTANCES);
+    List<ClientOnNode> seen = ClientOnNode.allOf(answers);
+    List<Finding> failures = ConnectionFindings.of(answers, seen, isAddress);
+    List<Finding> refusals = RefusalFindings.of(seen);
+    Explanation.Builder explanation =
+        Explanation.of((isAddress ? "Clients at " : "Client ") + name, nowMs);
+    if (seen.isEmpty() && !isNamedIn(answers) && (!isAddress || failures.isEmpty())) {
+      explanation.finding(notSeen(view.ownOnly(), isAddress));
+    }
+    explanation.findings(failures).findings(refusals).findings(SpeedFindings.of(seen));
+    if (refusals.stream().noneMatch(Finding::isProblem)) {
+      AddressFinding.of(seen, ask).ifPresent(explanation::finding);
+    }
+    view.clients().forEach(client -> explanation.fact(describe(client, nowMs)));
+    SpeedFindings.facts(seen).forEach(explanation::fact);
+    return withUnknowns(explanation, answers, view).build();
+  }
+
+  private static boolean isNamedIn(Answers<ClientsReport> answers) {
+    return answers.byNode().values().stream()
+        .anyMatch(
+            report ->
+                !report.clients().isEmpty()
+                    || report.failedConnections().stream()
+                        .anyMatch(each -> each.clientId().isPresent()));
+  }
+
+  private static Finding notSeen(boolean ownOnly, boolean isAddress) {
+    return Finding.of(
+            ClientCause.CLIENT_NOT_SEEN,
+            "No node reports a request %s%s in the last hour."
+                .formatted(
+                    ownOnly ? "of your principal " : "",
+                    isAddress ? "from this address" : "with this client id"))
+        .because(
+            "The client does not run, has another name, or does not get as far as a request. A node"
+                + " also forgets its clients when it restarts.")
+        .step(
+            "Check the client's client.id, and its bootstrap.servers against the nodes' listeners"
+                + " and any firewall between them.");
+  }
+
+  private static Explanation.Builder withUnknowns(
+      Explanation.Builder explanation, Answers<ClientsReport> answers, ClientsView view) {
+    explanation.unknowns(Unknown.of(answers.missing()));
+    if (view.ownOnly()) {
+      explanation.unknown(
+          Unknown.Reason.NOT_AUTHORIZED,
+          "Other principals' clients, failed connections and the deciding ACLs need Describe on the"
+              + " cluster.");
+    }
+    if (answers.byNode().values().stream()
+        .anyMatch(report -> report.omitted() + report.omittedFailures() > 0)) {
+      explanation.unknown(
+          Unknown.Reason.TRUNCATED,
+          "More clients or failed connections match than a node can report.");
+    }
+    long instances = ClientOnNode.allOf(answers).stream().map(ClientOnNode::key).distinct().count();
+    if (instances > view.clients().size()) {
+      explanation.fact(Amounts.count(instances, "client") + " match in all.");
+    }
+    return explanation;
+  }
+
+  private static String describe(ClientView client, long nowMs) {
+    return "%s is %s at %s%s, on the listener %s of node%s %s: %s, last request %s ago.%s%s"
+        .formatted(
+            client.key().clientId().isEmpty() ? "A client without an id" : client.key().clientId(),
+            client.key().principal(),
+            client.key().host(),
+            client.software().map(name -> " with " + name).orElse(""),
+            client.key().listener(),
+            client.nodes().size() == 1 ? "" : "s",
+            client.nodes().stream().map(String::valueOf).collect(Collectors.joining(", ")),
+            Amounts.count(client.connections(), "open connection"),
+            Amounts.duration(nowMs - client.lastRequestMs()),
+            topics(" It produces to ", client.produced()),
+            topics(" It fetches from ", client.fetched()));
+  }
+
+  private static String topics(String beginning, List<TopicTraffic> topics) {
+    if (topics.isEmpty()) {
+      return "";
+    }
+    String end =
+        topics.size() > MAX_TOPICS ? " and %s more.".formatted(topics.size() - MAX_TOPICS) : ".";
+    return topics.stream()
+        .sorted(Comparator.comparingDouble(TopicTraffic::bytesPerSecond).reversed())
+        .limit(MAX_TOPICS)
+        .map(
+            each ->
+                "%s (%s/s)"
+                    .formatted(each.topic(), Amounts.bytes(Math.round(each.bytesPerSecond()))))
+        .collect(Collectors.joining(", ", beginning, end));
+  }
+}

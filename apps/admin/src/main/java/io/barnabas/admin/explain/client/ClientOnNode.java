@@ -1,0 +1,50 @@
+package io.barnabas.admin.explain.client;
+
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.clients.ClientKey;
+import io.barnabas.reports.clients.ClientReport;
+import io.barnabas.reports.clients.ClientsReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What one node reports of a client.
+ *
+ * @param nowMs that node's clock
+ */
+record ClientOnNode(int node, long nowMs, ClientReport report) {
+  /** What last happened longer ago is no problem now. */
+  static final long RECENT_MS = TimeUnit.MINUTES.toMillis(5);
+
+  static List<ClientOnNode> allOf(Answers<ClientsReport> answers) {
+    List<ClientOnNode> all = new ArrayList<>();
+    answers
+        .byNode()
+        .forEach(
+            (node, report) ->
+                report
+                    .clients()
+                    .forEach(client -> all.add(new ClientOnNode(node, report.timeMs(), client))));
+    return all;
+  }
+
+  ClientKey key() {
+    return report.key();
+  }
+
+  boolean isRecent(long timeMs) {
+    return nowMs - timeMs <= RECENT_MS;
+  }
+
+  /** Such as {@code 3 m 20 s ago}. */
+  String ago(long timeMs) {
+    return Amounts.duration(nowMs - timeMs) + " ago";
+  }
+
+  /** Such as {@code Node 2, from 10.0.0.5}. */
+  String place() {
+    return "Node %s, from %s".formatted(node, key().host());
+  }
+}

@@ -1,0 +1,98 @@
+package io.barnabas.admin.explain.client;
+
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.reports.clients.ClientKey;
+import io.barnabas.reports.clients.Refusal;
+import io.barnabas.reports.clients.Refusal.Denial;
+import io.barnabas.reports.clients.Refusal.DenyingAcl;
+import io.barnabas.reports.clients.Refusal.Resource;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Says which ACL denied a request, and how to allow it. */
+final class DenialTexts {
+  private DenialTexts() {}
+
+  static Finding describe(ClientKey client, Refusal refusal) {
+    ShellCommand list = ShellCommand.of("acls list").option("--user", client.principal());
+    if (refusal.denial().isEmpty()) {
+      return Finding.of(
+              ClientCause.NOT_AUTHORIZED,
+              "%s requests of %s fail with %s."
+                  .formatted(refusal.api(), client.principal(), refusal.error()))
+          .step("See the principal's ACLs:", list);
+    }
+    Denial denial = refusal.denial().get();
+    String operation = word(denial.operation());
+    Optional<Resource> resource = refusal.resource();
+    Finding finding =
+        Finding.of(
+            ClientCause.NOT_AUTHORIZED,
+            "%s is denied the operation %s on %s."
+                .formatted(
+                    client.principal(),
+                    operation,
+                    resource
+                        .map(DenialTexts::text)
+                        .orElse("a resource that you may not describe")));
+    return switch (denial.reason()) {
+      case DENIED_BY_ACL -> denied(finding, denial.acl().orElseThrow(), resource);
+      case NO_ACL_ALLOWS -> {
+        Finding because = finding.because("No ACL allows it.");
+        ShellCommand create =
+            ShellCommand.of("acls create", operation).option("--user", client.principal());
+        yield resource
+            .map(each -> because.step("If it should be allowed:", on(create, each)))
+            .orElseGet(() -> because.step("See the principal's ACLs:", list));
+      }
+      case NOT_A_NODE ->
+          finding
+              .because("Requests between nodes need a super user.")
+              .step("If the client is a node of this cluster, add its principal to super.users.");
+      case UNKNOWN -> finding.step("Ask an administrator for an ACL that allows it.");
+    };
+  }
+
+  private static Finding denied(Finding finding, DenyingAcl acl, Optional<Resource> resource) {
+    Finding because =
+        finding.because(
+            "An ACL denies %s the operation %s on %s%s from %s, and overrides all that allow it."
+                .formatted(
+                    acl.principal(),
+                    word(acl.operation()),
+                    acl.isPrefix() ? "names that begin with " : "",
+                    acl.resourceName(),
+                    acl.host().equals("*") ? "any host" : acl.host()));
+    if (resource.isEmpty()) {
+      return because;
+    }
+    ShellCommand delete =
+        on(
+            ShellCommand.of("acls delete", word(acl.operation())).option("--user", acl.principal()),
+            new Resource(resource.get().type(), acl.resourceName()));
+    return because.step(
+        "If it should be allowed, delete that ACL. This also deletes those that differ only in host"
+            + " or permission:",
+        acl.isPrefix() ? delete.flag("--prefix") : delete);
+  }
+
+  private static ShellCommand on(ShellCommand command, Resource resource) {
+    return switch (resource.type()) {
+      case "CLUSTER" -> command.flag("--cluster");
+      case "USER" -> command.option("--token-owner", resource.name());
+      default -> command.option("--" + word(resource.type()), resource.name());
+    };
+  }
+
+  private static String text(Resource resource) {
+    return resource.type().equals("CLUSTER")
+        ? "the cluster"
+        : "the %s %s".formatted(word(resource.type()), resource.name());
+  }
+
+  /** As the commands write it, such as describe-configs. */
+  private static String word(String constant) {
+    return constant.toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

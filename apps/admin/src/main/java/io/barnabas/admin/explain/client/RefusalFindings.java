@@ -1,0 +1,134 @@
+package io.barnabas.admin.explain.client;
+
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.clients.Refusal;
+import io.barnabas.reports.clients.TopicTraffic;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides which of a client's refusals are a problem now. {@link RefusalTexts} words them. */
+final class RefusalFindings {
+  private static final int MAX_FINDINGS = 10;
+  private static final int MAX_DETAILS = 5;
+
+  /** A client repeats a refused request sooner. */
+  private static final long RETRY_MS = 5_000;
+
+  /** An election or the creation of a topic takes less time. */
+  private static final long TRANSIENT_MS = 5_000;
+
+  private RefusalFindings() {}
+
+  private record OnNode(ClientOnNode client, Refusal refusal, Errors error) {
+    static OnNode of(ClientOnNode client, Refusal refusal) {
+      Errors error =
+          Arrays.stream(Errors.values())
+              .filter(each -> each.name().equals(refusal.error()))
+              .findFirst()
+              .orElse(Errors.UNKNOWN_SERVER_ERROR);
+      return new OnNode(client, refusal, error);
+    }
+
+    Finding describe() {
+      return RefusalTexts.describe(client, refusal, error);
+    }
+
+    boolean isLasting() {
+      return refusal.count() > 2 && refusal.lastMs() - refusal.firstMs() >= TRANSIENT_MS;
+    }
+
+    String detail() {
+      return "%s: %s got %s %s, last %s."
+          .formatted(
+              client.place(),
+              refusal.api(),
+              refusal.error(),
+              Amounts.count(refusal.count(), "time"),
+              client.ago(refusal.lastMs()));
+    }
+  }
+
+  /** One finding for each error and resource, the problems first. */
+  static List<Finding> of(List<ClientOnNode> seen) {
+    return seen.stream()
+        .flatMap(client -> client.report().refusals().stream().map(each -> OnNode.of(client, each)))
+        .filter(each -> !isRoutine(each))
+        .sorted(Comparator.comparingLong((OnNode each) -> each.refusal().lastMs()).reversed())
+        .collect(
+            Collectors.groupingBy(
+                each ->
+                    List.of(
+                        each.error(), each.refusal().resource(), each.client().key().principal()),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values()
+        .stream()
+        .map(same -> finding(same, seen))
+        .sorted(Comparator.comparing(Finding::severity))
+        .limit(MAX_FINDINGS)
+        .toList();
+  }
+
+  /** Healthy clients get some errors for a moment, refresh their metadata and go on. */
+  private static boolean isRoutine(OnNode each) {
+    Finding finding = each.describe();
+    return each.error().exception() instanceof RetriableException
+        && !each.isLasting()
+        && Stream.of(ClientCause.UNKNOWN_TOPIC, ClientCause.NO_LEADER, ClientCause.REQUEST_REFUSED)
+            .anyMatch(finding::is);
+  }
+
+  private static Finding finding(List<OnNode> same, List<ClientOnNode> seen) {
+    OnNode newest = same.getFirst();
+    Finding finding =
+        newest
+            .describe()
+            .since(same.stream().mapToLong(each -> each.refusal().firstMs()).min())
+            .details(same.stream().limit(MAX_DETAILS).map(OnNode::detail).toList());
+    if (same.stream().noneMatch(each -> each.client().isRecent(each.refusal().lastMs()))) {
+      return finding.as(Severity.NOTE);
+    }
+    // A later write does not bring back a record that was dropped.
+    boolean isDropped =
+        finding.is(ClientCause.RECORD_TOO_LARGE) || finding.is(ClientCause.INVALID_RECORD);
+    if (!isDropped && same.stream().limit(MAX_DETAILS).allMatch(each -> isOver(each, seen))) {
+      return finding.as(Severity.NOTE).details(List.of("Later requests have succeeded."));
+    }
+    return finding.is(ClientCause.REQUEST_REFUSED) && newest.isLasting()
+        ? finding.as(Severity.WARNING)
+        : finding;
+  }
+
+  /** Whether the client went on with the topic, on any node, and was not refused again. */
+  private static boolean isOver(OnNode each, List<ClientOnNode> seen) {
+    Optional<String> topic = each.refusal().topic();
+    String api = each.refusal().api();
+    long afterMs = each.refusal().lastMs() + RETRY_MS;
+    return topic.isPresent()
+        && seen.stream()
+            .filter(client -> client.key().equals(each.client().key()))
+            .map(ClientOnNode::report)
+            .anyMatch(
+                client ->
+                    (!api.equals(ApiKeys.FETCH.name)
+                            && uses(client.produced(), topic.get(), afterMs)
+                            && client.produceTimes().filter(t -> t.lastMs() > afterMs).isPresent())
+                        || (!api.equals(ApiKeys.PRODUCE.name)
+                            && uses(client.fetched(), topic.get(), each.refusal().lastMs())
+                            && client.lastFetchMs().orElse(0) > afterMs));
+  }
+
+  private static boolean uses(List<TopicTraffic> topics, String topic, long afterMs) {
+    return topics.stream().anyMatch(each -> each.topic().equals(topic) && each.lastMs() > afterMs);
+  }
+}
