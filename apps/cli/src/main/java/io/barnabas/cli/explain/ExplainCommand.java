@@ -3,6 +3,7 @@ package io.barnabas.cli.explain;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.client.ClientExplainer;
 import io.barnabas.admin.explain.cluster.ClusterExplainer;
 import io.barnabas.admin.explain.topic.TopicExplainer;
 import io.barnabas.cli.client.ClientCommand;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Parameters;
       ExplainCommand.OfCluster.class,
       ExplainCommand.OfNode.class,
       ExplainCommand.OfTopic.class,
-      ExplainCommand.OfPartition.class
+      ExplainCommand.OfPartition.class,
+      ExplainCommand.OfClient.class
     })
 public final class ExplainCommand extends CommandGroup {
   private static final int UNHEALTHY = 3;
@@ -110,6 +112,19 @@ public final class ExplainCommand extends CommandGroup {
       try (Admin admin = cluster.admin()) {
         return TopicExplainer.partition(admin, reports, topic, partition);
       }
+    }
+  }
+
+  @Command(
+      name = "client",
+      description = "Explain why a client cannot connect, is refused, or is slow.")
+  static final class OfClient extends Subject {
+    @Parameters(paramLabel = "ID", description = "The client.id, or the client's IP address.")
+    private String client = "";
+
+    @Override
+    Explanation explain(ClientFactory cluster, Reports reports) {
+      return ClientExplainer.explain(reports, client);
     }
   }
 }
