@@ -22,6 +22,8 @@ final class Logging {
         Map.of(
             "defaultLogLevel", isNode ? "info" : "off",
             "log.org.apache.kafka", isNode ? "warn" : "off",
+            // The console's clients would warn of each node that is down, at each attempt.
+            "log.org.apache.kafka.clients", isNode ? "error" : "off",
             // This package logs the stack trace of each exception that it throws.
             "log.org.apache.kafka.common.security.ssl", "off",
             "log.org.apache.ratis", isNode ? "error" : "off",

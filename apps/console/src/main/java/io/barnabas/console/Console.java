@@ -1,42 +1,57 @@
 package io.barnabas.console;
 
+import io.barnabas.api.Lifecycle;
 import io.barnabas.api.StartupException;
+import io.barnabas.console.access.NodeCluster;
 import io.barnabas.console.http.HttpServer;
-import io.barnabas.console.http.Reply;
 import io.barnabas.console.metrics.ClientMetrics;
 import io.barnabas.console.metrics.Metrics;
+import io.barnabas.console.web.WebConsole;
+import io.barnabas.net.tls.TlsEngines;
+import io.barnabas.net.tls.TlsException;
+import io.barnabas.net.tls.TlsNetwork;
+import io.barnabas.security.listeners.CertificateReloader;
+import io.barnabas.security.settings.SecuritySettings;
 import io.barnabas.server.NodeWatch;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingsException;
 import io.barnabas.world.Listener;
+import io.barnabas.world.Network;
 import io.barnabas.world.World;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a node's health and metrics over HTTP. It starts before the node, and needs neither the
- * node's disk nor a quorum. Thread-safe.
+ * A node's HTTP listener, with its health, its metrics and the web console. It starts before the
+ * node. Thread-safe.
  */
 public final class Console implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Console.class);
 
-  private static final String CONTENTS =
-      """
-      /live     whether the process works
-      /ready    whether the node serves clients
-      /status   the node's state as JSON
-      /metrics  metrics for Prometheus
-      """;
-
+  private final World world;
+  private final NodeSettings settings;
+  private final Lifecycle parts = new Lifecycle();
   private final Optional<ListenerAddress> wanted;
   private final Optional<HttpServer> server;
 
-  private Console(Optional<ListenerAddress> wanted, Optional<HttpServer> server) {
-    this.wanted = wanted;
-    this.server = server;
+  private Console(World world, NodeSettings settings, NodeWatch watch) throws StartupException {
+    this.world = world;
+    this.settings = settings;
+    wanted = ConsoleSettings.listener(settings);
+    Optional<Listener> bound = wanted.isPresent() ? bind(wanted.get()) : Optional.empty();
+    server =
+        bound.map(
+            listener ->
+                parts.add(
+                    "The HTTP listener", new HttpServer(world, listener, pages(listener, watch))));
   }
 
   /**
@@ -47,41 +62,20 @@ public final class Console implements AutoCloseable {
    */
   public static Console start(World world, NodeSettings settings, NodeWatch watch)
       throws StartupException {
-    Optional<ListenerAddress> wanted = ConsoleSettings.listener(settings);
-    Optional<Listener> bound =
-        wanted.isPresent()
-            ? bind(
-                world,
-                wanted.get(),
-                settings.values().ifGiven(ConsoleSettings.HTTP_LISTENER).isPresent())
-            : Optional.empty();
-    Health health = new Health(settings, watch);
-    ClientMetrics clients = new ClientMetrics(world.clock());
-    if (bound.isPresent()) {
-      watch.receiveClientMetrics(clients);
-    }
-    Metrics metrics = new Metrics(world, settings, watch, clients);
-    return new Console(
-        wanted,
-        bound.map(
-            listener ->
-                new HttpServer(
-                    world,
-                    listener,
-                    wanted.orElseThrow().host(),
-                    (path, reply) -> answer(path, reply, health, metrics))));
+    return new Console(world, settings, watch);
   }
 
-  private static Optional<Listener> bind(World world, ListenerAddress wanted, boolean isNeeded)
-      throws StartupException {
+  private Optional<Listener> bind(ListenerAddress wanted) throws StartupException {
     InetSocketAddress address =
         wanted.host().isEmpty()
             ? new InetSocketAddress(wanted.port())
             : new InetSocketAddress(wanted.host(), wanted.port());
+    Network network = ConsoleSettings.hasTls(settings) ? withTls(wanted) : world.network();
     try {
-      return Optional.of(world.network().listen(address));
+      return Optional.of(network.listen(address));
     } catch (IOException e) {
-      if (isNeeded) {
+      parts.stopAll();
+      if (settings.values().ifGiven(ConsoleSettings.HTTP_LISTENER).isPresent()) {
         throw new StartupException(
             "The address %s:%s of http.listener cannot be used: %s."
                 .formatted(wanted.host(), wanted.port(), e.getMessage()),
@@ -91,33 +85,78 @@ public final class Console implements AutoCloseable {
     }
   }
 
-  private static void answer(String path, Reply reply, Health health, Metrics metrics)
-      throws IOException {
-    switch (path) {
-      case "/" -> reply.text(Reply.OK, CONTENTS);
-      case "/live" -> reply.text(Reply.OK, "The process works.\n");
-      case "/ready" -> {
-        Optional<String> obstacle = health.obstacle();
-        reply.text(
-            obstacle.isPresent() ? Reply.UNAVAILABLE : Reply.OK,
-            obstacle.orElse("The node serves clients.") + "\n");
-      }
-      case "/status" -> reply.json(health.status());
-      case "/metrics" -> reply.onPlatformThread(metrics::write);
-      default -> reply.text(Reply.NOT_FOUND, "There is no such page. These exist:\n" + CONTENTS);
+  private Network withTls(ListenerAddress wanted) throws StartupException {
+    try {
+      TlsNetwork network =
+          new TlsNetwork(
+              world, TlsEngines.load(SecuritySettings.of(settings).httpsTls(wanted.name())));
+      parts.add("The reload of certificates", new CertificateReloader(world, network));
+      return network;
+    } catch (SettingsException e) {
+      throw new StartupException(
+          "The setting http.listener has https. "
+              + String.valueOf(e.getMessage()).replace("In listeners, ", "The listener "),
+          e);
+    } catch (TlsException e) {
+      throw new StartupException(StartupException.sentence(e), e);
+    }
+  }
+
+  private HttpServer.Pages pages(Listener listener, NodeWatch watch) {
+    ClientMetrics clients = new ClientMetrics(world.clock());
+    watch.receiveClientMetrics(clients);
+    Metrics metrics = new Metrics(world, settings, watch, clients);
+    HttpServer.Pages monitoring =
+        new MonitoringPages(
+            world, new Health(settings, watch), metrics::write, monitoringNames(listener));
+    return settings.get(ConsoleSettings.ENABLE)
+        ? parts.add("The web console", new ConsolePages(new Factory(watch), monitoring))
+        : monitoring;
+  }
+
+  /** Not a lambda, which would load the classes of its signature at the node's start. */
+  private final class Factory implements Supplier<WebConsole> {
+    private final NodeWatch watch;
+
+    Factory(NodeWatch watch) {
+      this.watch = watch;
+    }
+
+    @Override
+    public WebConsole get() {
+      return new WebConsole(
+          world,
+          new NodeCluster(world, settings, watch, ConsoleSettings.clientListener(settings)),
+          ConsoleSettings.policy(settings),
+          List.of());
     }
   }
 
   /**
-   * Called after the node has started. Logs if the HTTP port was in use. The line waits until now,
-   * because it would distract from a failed start.
+   * By DNS rebinding, a web page can make a browser send requests to a loopback address, but only
+   * under the page's own public name. So a listener on such an address refuses public names. Other
+   * listeners cannot know all the names that scrapers use, and take any.
+   */
+  private Predicate<String> monitoringNames(Listener listener) {
+    InetAddress bound = listener.localAddress().getAddress();
+    boolean isLoopback = bound != null && bound.isLoopbackAddress();
+    return name -> !isLoopback || ConsoleSettings.givenNames(settings).contains(name);
+  }
+
+  /**
+   * Called after the node has started. Logs the console's address, or that the HTTP port was in
+   * use. The line waits until now, because it would distract from a failed start.
    */
   public void started() {
     if (wanted.isPresent() && server.isEmpty()) {
       LOG.info(
-          "Port {} is in use, so this node runs without metrics. http.listener gives it another"
-              + " port",
+          "Port {} is in use, so this node runs without metrics and console. http.listener gives it"
+              + " another port",
           wanted.get().port());
+    } else if (server.isPresent() && settings.get(ConsoleSettings.ENABLE)) {
+      LOG.info(
+          "The console is at {}",
+          ConsoleSettings.url(wanted.orElseThrow(), server.get().address().getPort()));
     }
   }
 
@@ -129,6 +168,6 @@ public final class Console implements AutoCloseable {
   /** Ends all responses. Safe to repeat. */
   @Override
   public void close() {
-    server.ifPresent(HttpServer::close);
+    parts.stopAll();
   }
 }

@@ -2,29 +2,72 @@ package io.barnabas.console;
 
 import static io.barnabas.settings.Declarations.like;
 
+import io.barnabas.console.access.AccessPolicy;
+import io.barnabas.console.endpoint.Endpoint.Kind;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.settings.Declarations;
 import io.barnabas.settings.ListenerAddress;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.Setting;
 import io.barnabas.settings.SettingCatalog;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The settings of the HTTP pages with metrics and health. */
+/** The settings of the HTTP listener and of the web console. */
 public final class ConsoleSettings {
   private static final Declarations.Builder DECLARE = new Declarations.Builder();
+  private static final String HTTPS = "HTTPS";
+  private static final String NONE = "none";
 
   static final Setting<String> HTTP_LISTENER =
       DECLARE
           .ofString(
               "http.listener",
               "http://127.0.0.1:9404",
-              like("http://host:port", ConsoleSettings::checkAddress))
+              like("http://host:port or https://host:port", ConsoleSettings::checkAddress))
           .doc(
-              "The address for metrics and health. No host means all addresses. Empty means none."
-                  + " If another process has the default port, the node runs without this"
-                  + " address.");
+              "The address for metrics, health and the web console. No host means all addresses."
+                  + " Empty means none. If another process has the default port, the node runs"
+                  + " without this address. https takes the ssl. settings, which"
+                  + " listener.name.https.ssl. settings override.");
+  static final Setting<Boolean> ENABLE =
+      DECLARE
+          .ofBoolean("console.enable", true)
+          .doc("Serve the web console and its API at http.listener.");
+  private static final Setting<List<String>> HOST_NAMES =
+      DECLARE
+          .ofList("console.host.names", "")
+          .doc(
+              "Further host names under which browsers reach the console, such as a proxy's. IP"
+                  + " addresses, localhost and the hosts of this node's listeners always work.");
+  private static final Setting<String> ANONYMOUS_ACCESS =
+      DECLARE
+          .ofString(
+              "console.anonymous.access", NONE, ValidString.in(NONE, "state", "records", "changes"))
+          .doc(
+              "What the console allows from other machines and through proxies if the cluster has"
+                  + " no authentication. Each value includes those before it. Browsers on the"
+                  + " node's own machine may do everything.");
+  private static final Setting<Boolean> PLAINTEXT_SIGN_IN =
+      DECLARE
+          .ofBoolean("console.plaintext.sign.in.enable", false)
+          .doc(
+              "Take passwords and tokens from other machines without TLS, such as from a proxy that"
+                  + " terminates it.");
+  private static final Setting<String> CLIENT_LISTENER =
+      DECLARE
+          .ofString("console.listener.name", "")
+          .doc(
+              "The only listener that the console connects to, and whose users may sign in. Empty"
+                  + " means any listener with SASL, or any at all if none has authentication.");
 
   /** The settings of a node that runs with a console, as those of the command line do. */
   public static final SettingCatalog CATALOG = NodeCatalog.SETTINGS.with(DECLARE.build());
@@ -33,7 +76,7 @@ public final class ConsoleSettings {
 
   private static void checkAddress(String name, String value) {
     if (!value.isBlank()
-        && ListenerAddress.parse(value).filter(each -> each.name().equals("HTTP")).isEmpty()) {
+        && ListenerAddress.parse(value).filter(each -> each.name().matches("HTTPS?")).isEmpty()) {
       throw new ConfigException(name, value, "Value must be like http://127.0.0.1:9404, or empty");
     }
   }
@@ -41,5 +84,46 @@ public final class ConsoleSettings {
   /** The address of the pages; empty if there are to be none. */
   public static Optional<ListenerAddress> listener(NodeSettings settings) {
     return ListenerAddress.parse(settings.get(HTTP_LISTENER));
+  }
+
+  /** The address that opens the console in a browser on the node's machine. */
+  public static String url(ListenerAddress listener, int port) {
+    String host = listener.isAnyAddress() ? "localhost" : listener.host();
+    return new ListenerAddress(listener.name().toLowerCase(Locale.ROOT), host, port) + "/";
+  }
+
+  static boolean hasTls(NodeSettings settings) {
+    return listener(settings).filter(each -> each.name().equals(HTTPS)).isPresent();
+  }
+
+  static Optional<String> clientListener(NodeSettings settings) {
+    return settings.values().text(CLIENT_LISTENER).map(name -> name.toUpperCase(Locale.ROOT));
+  }
+
+  /** The host names that the operator has given to the HTTP listener, in lower case. */
+  static Set<String> givenNames(NodeSettings settings) {
+    return Stream.concat(
+            listener(settings).map(ListenerAddress::host).stream(),
+            settings.get(HOST_NAMES).stream())
+        .map(name -> name.toLowerCase(Locale.ROOT))
+        .collect(Collectors.toSet());
+  }
+
+  static AccessPolicy policy(NodeSettings settings) {
+    Set<String> names = new HashSet<>(givenNames(settings));
+    Stream.of(
+            settings.listeners().stream(),
+            settings.advertisedListeners().stream(),
+            settings.cluster().quorumAddress().stream())
+        .flatMap(each -> each)
+        .forEach(each -> names.add(each.host().toLowerCase(Locale.ROOT)));
+    String anonymous = settings.get(ANONYMOUS_ACCESS);
+    return new AccessPolicy(
+        names,
+        anonymous.equals(NONE)
+            ? Set.of()
+            : EnumSet.range(Kind.STATE, Kind.valueOf(anonymous.toUpperCase(Locale.ROOT))),
+        hasTls(settings),
+        settings.get(PLAINTEXT_SIGN_IN));
   }
 }

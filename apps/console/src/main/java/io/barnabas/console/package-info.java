@@ -1,6 +1,6 @@
 /**
- * A node's HTTP pages with its health and its metrics, for people and monitoring. This package
- * reads a view of the node and changes nothing.
+ * A node's HTTP listener: the pages with its health and its metrics, and the way to the web
+ * console. Start at {@link io.barnabas.console.Console}.
  */
 @NullMarked
 package io.barnabas.console;

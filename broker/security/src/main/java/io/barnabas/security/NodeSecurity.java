@@ -12,6 +12,8 @@ import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.net.Admission;
 import io.barnabas.net.server.BoundListeners;
+import io.barnabas.net.tls.TlsEngines;
+import io.barnabas.net.tls.TlsNetwork;
 import io.barnabas.security.acl.AclAdmission;
 import io.barnabas.security.controller.ControllerPort;
 import io.barnabas.security.credentials.InitialUsers;
@@ -78,6 +80,13 @@ public final class NodeSecurity {
   /** The bound listeners, which accept no connections yet. */
   public BoundListeners listeners() {
     return listeners;
+  }
+
+  /** The keys and certificates that a listener uses now; empty if it has no TLS. */
+  public Optional<TlsEngines> tls(String listener) {
+    return networks.of(listener) instanceof TlsNetwork tls
+        ? Optional.of(tls.engines())
+        : Optional.empty();
   }
 
   /** The endpoints to advertise, with their real ports. */

@@ -218,7 +218,8 @@ public final class Node implements AutoCloseable {
     pipeline.install(features);
     features.forEach(feature -> feature.start(lifecycle));
     watch.has(
-        new NodeParts(controller, replicas, directories, groups.coordinator(), server, quotas));
+        new NodeParts(
+            controller, replicas, directories, groups.coordinator(), server, quotas, security));
     return features;
   }
 

@@ -8,6 +8,7 @@ import io.barnabas.coordinator.runtime.Coordinator;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.net.server.ClientServer;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.security.NodeSecurity;
 import io.barnabas.server.membership.DiskHealth;
 
 /**
@@ -23,7 +24,8 @@ public record NodeParts(
     LogDirectories directories,
     Coordinator<GroupsState, GroupCommand> groups,
     ClientServer clients,
-    Quotas quotas) {
+    Quotas quotas,
+    NodeSecurity security) {
 
   /** Whether a data directory refuses records for lack of free space. Never waits. */
   public boolean isDiskFull() {

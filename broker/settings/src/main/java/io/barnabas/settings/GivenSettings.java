@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * prevent the start. Checks each setting by itself; {@link SettingsReader} checks them together.
  */
 final class GivenSettings {
+  private static final String HTTPS = "HTTPS";
   private static final String JAAS = "sasl.jaas.config";
   private static final String WITHOUT_MECHANISM =
       "As in Apache Kafka, it must name the listener and the mechanism:"
@@ -101,6 +102,9 @@ final class GivenSettings {
           : setting;
     }
     String listener = parsed.get().listener().toUpperCase(Locale.ROOT);
+    if (listener.equals(HTTPS) && parsed.get().isOfTls() && hasHttps()) {
+      return setting;
+    }
     if (listeners.names().noneMatch(listener::equals)) {
       return listeners.protocols().containsKey(listener)
           ? new GivenSetting(name, Use.LEFT_OVER, "This node has no such listener.")
@@ -112,6 +116,13 @@ final class GivenSettings {
     return setting.use() == Use.WRONG && parsed.get().isOfTls() && !listeners.hasTls(listener)
         ? new GivenSetting(name, Use.WITHOUT_EFFECT, "Its listener is without TLS.")
         : setting;
+  }
+
+  /** With TLS, the HTTP listener has settings of its own, under the name of its scheme. */
+  private boolean hasHttps() {
+    return ListenerAddress.parse(own.getOrDefault("http.listener", ""))
+        .filter(address -> address.name().equals(HTTPS))
+        .isPresent();
   }
 
   private GivenSetting sort(String name, String value) {

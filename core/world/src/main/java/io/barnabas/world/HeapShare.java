@@ -35,7 +35,9 @@ public enum HeapShare {
   /** Very long Produce requests that wait for the ISR, without their records. */
   QUEUED_WRITES(2),
   /** Long fetches that wait for records, and long responses that wait for their client. */
-  WAITING_CLIENTS(6);
+  WAITING_CLIENTS(6),
+  /** The running requests of the web console. */
+  CONSOLE(6);
 
   /** A string's own fields and the header of its array. */
   private static final int STRING_BYTES = 40;

@@ -52,7 +52,7 @@ class ArchitectureTest {
           entry("quorum", Set.of("world")),
           entry(SIMULATED_QUORUM, Set.of("world", SIMULATED_WORLD, "quorum")),
           entry("replica", Set.of("world", "log", "metadata")),
-          entry("coordinator", Set.of("world", "log", "metadata", "replica")),
+          entry("coordinator", Set.of("world", "log", "metadata", "replica", "reports")),
           entry("net", Set.of("world", "reports")),
           entry("control", Set.of("world", "log", "metadata", "quorum", "net")),
           entry("reports", Set.of()),
@@ -60,7 +60,7 @@ class ArchitectureTest {
           entry("api", union(CORE, Set.of("settings"))),
           entry("server", union(BELOW_FEATURES, FEATURES)),
           entry("admin", Set.of("world", "metadata", "reports")),
-          entry("console", union(BELOW_FEATURES, Set.of("server", "admin", "cluster"))),
+          entry("console", union(BELOW_FEATURES, Set.of("server", "admin", "cluster", "security"))),
           entry(
               "cli",
               Set.of(
@@ -119,11 +119,24 @@ class ArchitectureTest {
                   "log.partition",
                   "log.compaction",
                   "log.journal")),
-          entry("console", Set.of("console.http", "console.metrics")),
+          entry(
+              "console",
+              Set.of(
+                  "console.access",
+                  "console.endpoint",
+                  "console.http",
+                  "console.metrics",
+                  "console.web")),
+          entry("console.access", Set.of("console.endpoint", "console.http")),
+          entry("console.api", Set.of("console.endpoint")),
+          entry("console.endpoint", Set.of()),
           entry("console.http", Set.of()),
           entry("console.jmx", Set.of("console.metrics")),
           entry("console.metrics", Set.of("console.http", "console.otlp")),
           entry("console.otlp", Set.of()),
+          entry(
+              "console.web",
+              Set.of("console.access", "console.api", "console.endpoint", "console.http")),
           entry("control", Set.of("control.identity")),
           entry("control.identity", Set.of()),
           entry("control.membership", Set.of("control")),

@@ -7,9 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,12 +30,21 @@ final class DevCluster {
   private final Path directory;
   private final boolean isTemporary;
   private final PrintStream out = System.out;
-  private final List<DevNode> nodes = new CopyOnWriteArrayList<>();
-  private final AtomicInteger ready = new AtomicInteger();
+  private final ConcurrentNavigableMap<Integer, DevNode> nodes = new ConcurrentSkipListMap<>();
 
-  /** Counts the running nodes. Drops to zero as soon as one node could not start. */
-  private final CountDownLatch running;
+  /** The nodes that were ready once. */
+  private final Set<Integer> ready = ConcurrentHashMap.newKeySet();
 
+  /** The nodes that have ended, unless the console has ended them. */
+  private final Set<Integer> lost = ConcurrentHashMap.newKeySet();
+
+  /** Opens when all nodes are lost, or one could not start. */
+  private final CountDownLatch over = new CountDownLatch(1);
+
+  /** Held while a node restarts, and while all stop. */
+  private final ReentrantLock changing = new ReentrantLock();
+
+  private final AtomicBoolean hasSaidHowToUse = new AtomicBoolean();
   private volatile boolean stopping;
   private volatile int exitCode = STOPPED;
 
@@ -38,7 +52,6 @@ final class DevCluster {
     this.members = members;
     this.directory = directory;
     this.isTemporary = isTemporary;
-    running = new CountDownLatch(members.size());
   }
 
   /**
@@ -50,11 +63,12 @@ final class DevCluster {
   int run() throws IOException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     for (DevMember member : members) {
-      nodes.add(DevNode.start(member));
+      nodes.put(member.id(), DevNode.start(member));
     }
-    nodes.forEach(node -> Thread.ofVirtual().name("node").start(() -> watch(node)));
+    say("The console is at " + DevConsole.start(this, DevLayout.consolePort(members)));
+    nodes().forEach(this::startWatching);
     try {
-      running.await();
+      over.await();
     } catch (InterruptedException e) {
       throw new IllegalStateException("the program never interrupts a thread", e);
     }
@@ -64,6 +78,37 @@ final class DevCluster {
     return exitCode;
   }
 
+  /** The newest process of each node, by id. */
+  List<DevNode> nodes() {
+    return List.copyOf(nodes.values());
+  }
+
+  DevNode node(int id) {
+    return Objects.requireNonNull(nodes.get(id));
+  }
+
+  /** Stops a node if it runs, and starts it again. Does not wait until it is ready. */
+  void restart(int id) throws IOException {
+    changing.lock();
+    try {
+      DevNode old = node(id);
+      old.wake();
+      old.stop();
+      if (!stopping) {
+        DevNode fresh = DevNode.start(old.member());
+        nodes.put(id, fresh);
+        lost.remove(id);
+        startWatching(fresh);
+      }
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  private void startWatching(DevNode node) {
+    Thread.ofVirtual().name("node").start(() -> watch(node));
+  }
+
   private void watch(DevNode node) {
     DevMember member = node.member();
     boolean started = node.awaitReady();
@@ -71,7 +116,8 @@ final class DevCluster {
       say(
           "Node %s is ready at %s, process %s, log output in %s"
               .formatted(member.id(), member.address(), node.pid(), member.log()));
-      if (ready.incrementAndGet() == members.size()) {
+      ready.add(member.id());
+      if (ready.size() == members.size() && !hasSaidHowToUse.getAndSet(true)) {
         sayHowToUse();
       }
     }
@@ -79,14 +125,19 @@ final class DevCluster {
     if (!stopping) {
       say("Node %s %s".formatted(member.id(), end(node, exitCode)));
     }
-    running.countDown();
-    while (!started && running.getCount() > 0) {
-      running.countDown();
+    if (!node.wasToldToEnd()) {
+      lost.add(member.id());
+      if (!ready.contains(member.id()) || lost.size() == members.size()) {
+        over.countDown();
+      }
     }
   }
 
   /** A process that a signal ended had no time to say why. */
   private static String end(DevNode node, int exitCode) {
+    if (node.wasToldToEnd() && exitCode == STOPPED) {
+      return "has stopped";
+    }
     return exitCode > KILLED
         ? "was killed by signal %s; its log output is in %s"
             .formatted(exitCode - KILLED, node.member().log())
@@ -109,7 +160,10 @@ final class DevCluster {
   /** Stops one node after the other, so that each can hand its work over to the remaining ones. */
   private void stop() {
     stopping = true;
-    for (DevNode node : nodes) {
+    // The process ends with the lock held.
+    changing.lock();
+    nodes().forEach(DevNode::wake);
+    for (DevNode node : nodes()) {
       if (node.isAlive()) {
         boolean inGoodOrder = node.stop();
         say(

@@ -39,7 +39,7 @@ public final class DevCommand implements Callable<Integer> {
       paramLabel = "PORT",
       description = {
         "The first node's port for clients. The other nodes get the next ports. The"
-            + " ports for the quorum and for metrics follow.",
+            + " ports for the quorum, for metrics and for the console follow.",
         "Default: from 9092 on if these are free, else any."
       })
   private @Nullable Integer port;

@@ -1,6 +1,7 @@
 package io.barnabas.cli.dev;
 
 import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.settings.ListenerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,6 +61,13 @@ final class DevLayout {
           "The cluster in %s has %s nodes: omit --nodes.".formatted(directory, existing));
     }
     return members;
+  }
+
+  /** The port after those of the nodes, if these are in a row. Otherwise 0, which means any. */
+  static int consolePort(List<DevMember> members) {
+    int next = members.getLast().http().map(ListenerAddress::port).orElse(0) + 1;
+    boolean isInRow = members.getFirst().address().endsWith(":" + (next - PORTS * members.size()));
+    return isInRow && next <= MAX_PORT ? next : 0;
   }
 
   private static int existing(Path directory) {

@@ -2,21 +2,27 @@ package io.barnabas.cli.dev;
 
 import io.barnabas.admin.AdminException;
 import io.barnabas.cli.options.PropertiesFile;
+import io.barnabas.console.ConsoleSettings;
+import io.barnabas.settings.ListenerAddress;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
 
 /**
  * One node of the cluster, as its settings file says.
  *
  * @param log where its log output goes
  * @param address where clients reach it, as host:port
+ * @param http its listener for metrics and the console; empty if its file names none
  */
-record DevMember(int id, Path settings, Path log, String address) {
+record DevMember(int id, Path settings, Path log, String address, Optional<ListenerAddress> http) {
   private static final String SCHEME = "://";
 
   /** The node whose settings are in a file. */
   static DevMember of(Path directory, int id) {
     Path settings = settings(directory, id);
-    String listeners = PropertiesFile.read(settings).getProperty("listeners", "");
+    Properties file = PropertiesFile.read(settings);
+    String listeners = file.getProperty("listeners", "");
     String first = listeners.split(",", -1)[0].strip();
     int scheme = first.indexOf(SCHEME);
     if (scheme < 0) {
@@ -27,7 +33,13 @@ record DevMember(int id, Path settings, Path log, String address) {
         id,
         settings,
         directory.resolve("node-%s.log".formatted(id)),
-        first.substring(scheme + SCHEME.length()));
+        first.substring(scheme + SCHEME.length()),
+        ListenerAddress.parse(file.getProperty("http.listener", "")));
+  }
+
+  /** The address of the node's own console. */
+  Optional<String> console() {
+    return http.map(listener -> ConsoleSettings.url(listener, listener.port()));
   }
 
   static Path settings(Path directory, int id) {

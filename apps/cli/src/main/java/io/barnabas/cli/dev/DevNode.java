@@ -1,5 +1,6 @@
 package io.barnabas.cli.dev;
 
+import io.barnabas.admin.AdminException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -9,7 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The process of one node: the same program on the same JVM with the same options. */
 final class DevNode {
@@ -17,9 +22,25 @@ final class DevNode {
   private static final String STOPS_WITH_INPUT = "-Dbarnabas.stops.with.input=true";
 
   private static final long STOP_LIMIT_SECONDS = 20;
+  private static final Pattern CLUSTER_ID = Pattern.compile(" cluster\\.id=(\\S+)");
 
   private final DevMember member;
   private final Process process;
+  private volatile Optional<String> readyLine = Optional.empty();
+  private volatile boolean isPaused;
+  private volatile boolean wasToldToEnd;
+
+  enum State {
+    STARTING,
+    RUNNING,
+    PAUSED,
+    STOPPED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
 
   private DevNode(DevMember member, Process process) {
     this.member = member;
@@ -68,7 +89,8 @@ final class DevNode {
     // The stream stays open: otherwise the node's next output would fail.
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     try {
-      return output.readLine() != null;
+      readyLine = Optional.ofNullable(output.readLine());
+      return readyLine.isPresent();
     } catch (IOException e) {
       return false;
     }
@@ -92,12 +114,68 @@ final class DevNode {
     return process.isAlive();
   }
 
+  State state() {
+    if (!isAlive()) {
+      return State.STOPPED;
+    }
+    return isPaused ? State.PAUSED : readyLine.isPresent() ? State.RUNNING : State.STARTING;
+  }
+
+  /** Empty until the node is ready. */
+  Optional<String> clusterId() {
+    return readyLine.map(CLUSTER_ID::matcher).filter(Matcher::find).map(found -> found.group(1));
+  }
+
+  /** Whether this process has killed or stopped the node. */
+  boolean wasToldToEnd() {
+    return wasToldToEnd;
+  }
+
+  /** Kills the node, and waits for its end. */
+  void kill() {
+    wasToldToEnd = true;
+    process.destroyForcibly();
+    process.onExit().join();
+  }
+
+  void pause() throws IOException {
+    signal("STOP");
+    isPaused = true;
+  }
+
+  void resume() throws IOException {
+    signal("CONT");
+    isPaused = false;
+  }
+
+  /** A paused node can neither stop nor help others to. It is killed if it cannot go on. */
+  void wake() {
+    try {
+      if (state() == State.PAUSED) {
+        resume();
+      }
+    } catch (IOException | AdminException e) {
+      kill();
+    }
+  }
+
+  /** Java can send no other signals than those that end a process. */
+  private void signal(String name) throws IOException {
+    ProcessBuilder kill =
+        new ProcessBuilder("sh", "-c", "kill -s %s %s".formatted(name, pid()))
+            .redirectError(Redirect.DISCARD);
+    if (!isAlive() || kill.start().onExit().join().exitValue() != 0) {
+      throw new AdminException("Node %s is stopped. Restart it first.".formatted(member.id()));
+    }
+  }
+
   /**
    * Stops the node cleanly, and waits for its end.
    *
    * @return false if the node took too long and was killed
    */
   boolean stop() {
+    wasToldToEnd = true;
     process.destroy();
     try {
       if (process.waitFor(STOP_LIMIT_SECONDS, TimeUnit.SECONDS)) {
@@ -106,8 +184,7 @@ final class DevNode {
     } catch (InterruptedException e) {
       throw new IllegalStateException("the program never interrupts a thread", e);
     }
-    process.destroyForcibly();
-    process.onExit().join();
+    kill();
     return false;
   }
 }

@@ -3,47 +3,37 @@ package io.barnabas.console.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.barnabas.reports.json.Json;
-import io.barnabas.world.Connection;
-import io.barnabas.world.World;
+import io.barnabas.console.http.OpenConnections.Slot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 
-/** The response to one request. One of the methods is called, once. */
+/** The response to one request. It is sent once, whole or in parts. For one thread at a time. */
 public final class Reply {
-  /** The page is in the response. */
-  public static final String OK = "200 OK";
+  public static final int OK = 200;
+  public static final int NOT_MODIFIED = 304;
+  public static final int BAD_REQUEST = 400;
+  public static final int NOT_FOUND = 404;
+  public static final int METHOD_NOT_ALLOWED = 405;
+  public static final int MISDIRECTED = 421;
+  public static final int UNAVAILABLE = 503;
 
-  /** There is no page at this path. */
-  public static final String NOT_FOUND = "404 Not Found";
-
-  /** The node is not ready for clients. */
-  public static final String UNAVAILABLE = "503 Service Unavailable";
-
-  static final String BAD_REQUEST = "400 Bad Request";
-  static final String METHOD_NOT_ALLOWED = "405 Method Not Allowed";
-  static final String MISDIRECTED = "421 Misdirected Request";
+  public static final String JSON = "application/json";
 
   private static final String PLAIN = "text/plain; charset=utf-8";
-  private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-  private final World world;
-  private final Connection connection;
-  private final RequestHead request;
-  private final Semaphore longPages;
+  private final Slot slot;
+  private final Request request;
+  private final List<String> headers = new ArrayList<>();
+  private boolean keepsAlive;
+  private boolean hasBegun;
+  private boolean isComplete;
 
-  Reply(World world, Connection connection, RequestHead request, Semaphore longPages) {
-    this.world = world;
-    this.connection = connection;
+  Reply(Slot slot, Request request) {
+    this.slot = slot;
     this.request = request;
-    this.longPages = longPages;
   }
 
   /** Takes the parts of a page in their order. */
@@ -58,92 +48,113 @@ public final class Reply {
     void writeTo(Target target) throws IOException;
   }
 
-  public void text(String status, String text) throws IOException {
-    whole(status, PLAIN, text);
+  /** Adds a header. Its value must not come from the client. */
+  public void header(String name, String value) {
+    headers.add(name + ": " + value);
   }
 
-  /** Sends numbers, booleans and texts by name. */
-  public void json(Map<String, ?> values) throws IOException {
-    whole(OK, "application/json", Json.of(values) + "\n");
+  /** Lets the client send further requests. Otherwise the response ends the connection. */
+  public void keepAlive() {
+    keepsAlive = true;
   }
 
-  private void whole(String status, String type, String text) throws IOException {
-    ByteBuffer body = UTF_8.encode(text);
-    ByteBuffer head = head(status, type, "Content-Length: " + body.remaining());
-    connection.write(head, request.isHeadOnly() ? NOTHING : body);
+  /** Gives the request this much time from now on, after which its connection is closed. */
+  public void allowTime(long nanos) {
+    slot.renew(nanos);
+  }
+
+  /** Whether it is too late for another response. */
+  public boolean hasBegun() {
+    return hasBegun;
+  }
+
+  public void text(int status, String text) throws IOException {
+    whole(status, PLAIN, text.getBytes(UTF_8));
+  }
+
+  public void whole(int status, String type, byte[] body) throws IOException {
+    ByteBuffer head = head(status, type, "Content-Length: " + body.length);
+    boolean hasBody = !request.head().isHeadOnly() && status != NOT_MODIFIED;
+    slot.connection().write(head, hasBody ? ByteBuffer.wrap(body) : NOTHING);
+    isComplete = true;
   }
 
   /**
-   * Sends metrics, which take long to write, from a platform thread. A virtual thread would keep
-   * one of the few system threads that serve Kafka's clients.
+   * Sends a body of unknown length in chunks, so that a client notices if the connection breaks
+   * before the end. The response begins with the first part.
    */
-  public void onPlatformThread(Body metrics) throws IOException {
-    if (!longPages.tryAcquire()) {
-      text(UNAVAILABLE, "Too many scrapes are running. Try again.\n");
-      return;
-    }
-    try {
-      writeOnPlatformThread(metrics);
-    } finally {
-      longPages.release();
-    }
-  }
-
-  private void writeOnPlatformThread(Body metrics) throws IOException {
-    CompletableFuture<Void> written = new CompletableFuture<>();
-    world
-        .threads()
-        .startPlatform(
-            "barnabas-metrics",
-            () -> {
-              try {
-                parts(metrics);
-                written.complete(null);
-              } catch (IOException | RuntimeException | LinkageError | StackOverflowError e) {
-                written.completeExceptionally(e);
-              }
-            })
-        .join();
-    try {
-      written.join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof IOException broken) {
-        throw broken;
+  public void parts(String type, Body body) throws IOException {
+    if (request.head().isHeadOnly()) {
+      beginParts(type);
+    } else {
+      body.writeTo(part -> writePart(type, part));
+      beginParts(type);
+      if (request.head().isModern()) {
+        slot.connection().write(ascii("0\r\n\r\n"));
       }
-      throw e;
+    }
+    isComplete = true;
+  }
+
+  private void beginParts(String type) throws IOException {
+    if (!hasBegun) {
+      boolean hasChunks = request.head().isModern();
+      slot.connection()
+          .write(hasChunks ? head(OK, type, "Transfer-Encoding: chunked") : head(OK, type));
     }
   }
 
-  /** In chunks, so that a client notices if the connection breaks before the end. */
-  private void parts(Body body) throws IOException {
-    if (!request.isModern()) {
-      connection.write(head(OK, METRICS));
-      if (!request.isHeadOnly()) {
-        body.writeTo(connection::write);
-      }
-      return;
+  private void writePart(String type, ByteBuffer part) throws IOException {
+    beginParts(type);
+    if (!request.head().isModern()) {
+      slot.connection().write(part);
+    } else if (part.hasRemaining()) {
+      ByteBuffer length = ascii(Integer.toHexString(part.remaining()) + "\r\n");
+      slot.connection().write(length, part, ascii("\r\n"));
     }
-    connection.write(head(OK, METRICS, "Transfer-Encoding: chunked"));
-    if (request.isHeadOnly()) {
-      return;
-    }
-    body.writeTo(
-        part -> {
-          if (part.hasRemaining()) {
-            ByteBuffer length = ascii(Integer.toHexString(part.remaining()) + "\r\n");
-            connection.write(length, part, ascii("\r\n"));
-          }
-        });
-    connection.write(ascii("0\r\n\r\n"));
   }
 
-  private static ByteBuffer head(String status, String type, String... more) {
+  /** Whether the connection takes another request. */
+  boolean leavesOpen() {
+    return isComplete && keepsAlive;
+  }
+
+  Slot slot() {
+    return slot;
+  }
+
+  private ByteBuffer head(int status, String type, String... more) {
+    hasBegun = true;
+    keepsAlive &= request.allowsNext();
     List<String> lines = new ArrayList<>();
-    lines.add("HTTP/1.1 " + status);
+    lines.add("HTTP/1.1 " + status + " " + reason(status));
     lines.add("Content-Type: " + type);
     lines.addAll(List.of(more));
-    lines.add("Connection: close\r\n\r\n");
-    return ascii(String.join("\r\n", lines));
+    lines.addAll(headers);
+    if (!keepsAlive) {
+      lines.add("Connection: close");
+    }
+    return ascii(String.join("\r\n", lines) + "\r\n\r\n");
+  }
+
+  private static String reason(int status) {
+    return switch (status) {
+      case 200 -> "OK";
+      case 304 -> "Not Modified";
+      case 400 -> "Bad Request";
+      case 401 -> "Unauthorized";
+      case 403 -> "Forbidden";
+      case 404 -> "Not Found";
+      case 405 -> "Method Not Allowed";
+      case 409 -> "Conflict";
+      case 413 -> "Content Too Large";
+      case 421 -> "Misdirected Request";
+      case 422 -> "Unprocessable Content";
+      case 429 -> "Too Many Requests";
+      case 503 -> "Service Unavailable";
+      case 504 -> "Gateway Timeout";
+      default -> "Error";
+    };
   }
 
   private static ByteBuffer ascii(String text) {

@@ -1,62 +1,99 @@
 package io.barnabas.console.http;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import io.barnabas.world.Connection;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
- * The first line of an HTTP request, and its Host header. Other headers are read and ignored.
+ * The first line of an HTTP request, and its headers.
  *
  * @param method such as GET; empty if this is not an HTTP request
- * @param path without the query
+ * @param path as it was sent, with its escapes and without the query
+ * @param query as it was sent; empty if there is none
  * @param isModern whether the client speaks HTTP 1.1, and so takes responses in chunks
- * @param host empty if the header is missing
+ * @param headers by their names in lower case; commas join the values of a repeated header
+ * @param hasStrayLines whether some lines were not headers. A proxy may have read them otherwise,
+ *     so it is not certain where the next request begins
  */
-record RequestHead(String method, String path, boolean isModern, String host) {
-  private static final String HOST = "Host:";
-  private static final int MAX_BYTES = 16 * 1024;
-  private static final RequestHead MALFORMED = new RequestHead("", "", false, "");
+public record RequestHead(
+    String method,
+    String path,
+    String query,
+    boolean isModern,
+    Map<String, String> headers,
+    boolean hasStrayLines) {
+  static final int MAX_BYTES = 16 * 1024;
+  private static final int MAX_LINES = 200;
+  private static final Pattern NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
+  private static final RequestHead MALFORMED = new RequestHead("", "", "", false, Map.of(), true);
 
-  /** Reads to the end of the head. Empty if the client goes away before that. */
-  static Optional<RequestHead> read(Connection connection) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
-    int end = 0;
-    while (!endsWithEmptyLine(bytes, end)) {
-      if (end < bytes.position()) {
-        end++;
-      } else if (!bytes.hasRemaining()) {
-        return Optional.of(MALFORMED);
-      } else if (connection.read(bytes) < 0) {
-        return Optional.empty();
+  /** Reads to the end of the head. */
+  static RequestHead read(HttpInput input) throws IOException {
+    List<String> lines = new ArrayList<>();
+    int leftBytes = MAX_BYTES;
+    while (lines.size() < MAX_LINES) {
+      Optional<String> line = input.line(leftBytes);
+      if (line.isEmpty()) {
+        break;
       }
+      if (line.get().isEmpty() && !lines.isEmpty()) {
+        return parse(lines);
+      }
+      lines.add(line.get());
+      leftBytes -= line.get().length() + 1;
     }
-    return Optional.of(parse(new String(bytes.array(), 0, end, ISO_8859_1)));
+    return MALFORMED;
   }
 
-  private static boolean endsWithEmptyLine(ByteBuffer bytes, int end) {
-    return end >= 2
-        && bytes.get(end - 1) == '\n'
-        && (bytes.get(end - 2) == '\n'
-            || (end >= 4 && bytes.get(end - 2) == '\r' && bytes.get(end - 3) == '\n'));
-  }
-
-  private static RequestHead parse(String head) {
-    List<String> parts = List.of(head.lines().findFirst().orElse("").split(" ", -1));
+  private static RequestHead parse(List<String> lines) {
+    List<String> parts = List.of(lines.getFirst().split(" ", -1));
     if (parts.size() != 3 || !parts.get(1).startsWith("/") || !parts.get(2).startsWith("HTTP/1.")) {
       return MALFORMED;
     }
-    String path = parts.get(1).split("\\?", 2)[0];
-    String host =
-        head.lines()
-            .filter(line -> line.regionMatches(true, 0, HOST, 0, HOST.length()))
-            .map(line -> line.substring(HOST.length()).strip())
-            .findFirst()
-            .orElse("");
-    return new RequestHead(parts.get(0), path, !parts.get(2).equals("HTTP/1.0"), host);
+    Map<String, String> headers = new HashMap<>();
+    boolean hasStrayLines = false;
+    for (String line : lines.subList(1, lines.size())) {
+      int colon = line.indexOf(':');
+      if (colon > 0 && NAME.matcher(line).region(0, colon).matches() && line.indexOf('\r') < 0) {
+        headers.merge(
+            line.substring(0, colon).toLowerCase(Locale.ROOT),
+            line.substring(colon + 1).strip(),
+            (first, second) -> first + ", " + second);
+      } else {
+        hasStrayLines = true;
+      }
+    }
+    String[] target = parts.get(1).split("\\?", 2);
+    return new RequestHead(
+        parts.get(0),
+        target[0],
+        target.length == 2 ? target[1] : "",
+        !parts.get(2).equals("HTTP/1.0"),
+        Map.copyOf(headers),
+        hasStrayLines);
+  }
+
+  /** The value of a header, by its name in lower case. */
+  public Optional<String> header(String name) {
+    return Optional.ofNullable(headers.get(name));
+  }
+
+  /** Whether a header contains this text in lower case, whatever its own case. */
+  public boolean mentions(String name, String text) {
+    return header(name).filter(value -> value.toLowerCase(Locale.ROOT).contains(text)).isPresent();
+  }
+
+  /** The Host header in lower case, without its port and final dot; empty if it is missing. */
+  public String hostName() {
+    return header("host")
+        .orElse("")
+        .replaceFirst("\\.?(:[0-9]{0,5})?$", "")
+        .toLowerCase(Locale.ROOT);
   }
 
   boolean isWellFormed() {
@@ -64,12 +101,18 @@ record RequestHead(String method, String path, boolean isModern, String host) {
   }
 
   /** Whether the client wants to read a page or its head. */
-  boolean isReading() {
+  public boolean isReading() {
     return method.equals("GET") || isHeadOnly();
   }
 
   /** Whether the client wants the head of the response without its body. */
   boolean isHeadOnly() {
     return method.equals("HEAD");
+  }
+
+  /** Leaves the headers out, because they hold passwords. */
+  @Override
+  public String toString() {
+    return method + " " + path;
   }
 }

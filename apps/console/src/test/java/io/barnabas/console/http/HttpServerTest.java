@@ -1,6 +1,7 @@
 package io.barnabas.console.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.world.Connection;
@@ -14,17 +15,20 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Good and bad requests, and clients that do not go on. */
 class HttpServerTest {
   private static final InetSocketAddress ADDRESS =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 9404);
   private static final int LONG_PAGE_PARTS = 1_000;
+
+  private static final int WORKERS = 4;
+  private static final int MAX_BODY_BYTES = 5_000;
 
   private interface Body {
     void run(World world) throws Exception;
@@ -35,36 +39,51 @@ class HttpServerTest {
     assertThat(
             world.run(
                 () -> {
+                  Workers workers = new Workers(world, "worker", WORKERS, 0);
                   try (HttpServer _ =
                       new HttpServer(
                           world,
                           world.network().listen(ADDRESS),
-                          "node.example.org",
-                          HttpServerTest::answer)) {
+                          (request, reply) -> answer(request, reply, workers))) {
                     body.run(world);
                   }
                 }))
         .isEqualTo(RunEnd.FINISHED);
   }
 
-  private static void answer(String path, Reply reply) throws IOException {
+  private static void answer(Request request, Reply reply, Workers workers) throws IOException {
+    String path = request.head().path();
     switch (path) {
-      case "/json" -> reply.json(Map.of("text", "a \"quoted\"\n\\ text"));
-      case "/long" ->
-          reply.onPlatformThread(
-              target -> {
-                for (int i = 0; i < LONG_PAGE_PARTS; i++) {
-                  target.write(ByteBuffer.wrap(new byte[] {'a', '\r', '\n'}));
-                }
-              });
-      case "/endless" ->
-          reply.onPlatformThread(
-              target -> {
-                while (true) {
-                  target.write(ByteBuffer.allocate(1 << 16));
-                }
-              });
+      case "/long" -> parts(reply, workers, LONG_PAGE_PARTS, "a\r\n");
+      case "/endless" -> parts(reply, workers, Long.MAX_VALUE, "a".repeat(1 << 16));
+      case "/echo" -> echo(request, reply);
+      case "/open" -> {
+        reply.keepAlive();
+        reply.text(Reply.OK, "a".repeat(10_000));
+      }
       default -> reply.text(Reply.OK, "It is " + path);
+    }
+  }
+
+  private static void parts(Reply reply, Workers workers, long count, String part)
+      throws IOException {
+    Reply.Body body =
+        target -> {
+          for (long i = 0; i < count; i++) {
+            target.write(UTF_8.encode(part));
+          }
+        };
+    if (!workers.run(reply, () -> reply.parts("text/plain", body))) {
+      reply.text(Reply.UNAVAILABLE, "busy");
+    }
+  }
+
+  private static void echo(Request request, Reply reply) throws IOException {
+    reply.keepAlive();
+    try {
+      reply.whole(Reply.OK, "text/plain", request.body(MAX_BODY_BYTES));
+    } catch (BadBodyException e) {
+      reply.text(e.isTooLong() ? 413 : 400, "");
     }
   }
 
@@ -77,8 +96,6 @@ class HttpServerTest {
     run(
         world -> {
           assertThat(Page.get(world, ADDRESS, "/a?b=c")).isEqualTo(new Page(200, "It is /a"));
-          assertThat(Page.get(world, ADDRESS, "/json"))
-              .isEqualTo(new Page(200, "{\"text\":\"a \\\"quoted\\\"\\n\\\\ text\"}\n"));
           Page longPage = new Page(200, "a\r\n".repeat(LONG_PAGE_PARTS));
           assertThat(Page.get(world, ADDRESS, "/long")).isEqualTo(longPage);
           assertThat(sent(world, "GET /long HTTP/1.0\r\n\r\n")).isEqualTo(longPage);
@@ -88,10 +105,11 @@ class HttpServerTest {
   }
 
   @Test
-  void whatIsNoRequestToReadIsRefused() {
+  void whatIsNoRequestIsRefused() {
     run(
         world -> {
-          assertThat(sent(world, "POST / HTTP/1.1\r\n\r\n").status()).isEqualTo(405);
+          assertThat(sent(world, "GET / HTTP/1.1\r\n" + "A: b\r\n".repeat(300)).status())
+              .isEqualTo(400);
           assertThat(sent(world, "\u0016\u0003\u0001 TLS\r\n\r\n").status()).isEqualTo(400);
           assertThat(sent(world, "GET / HTTP/1.1\r\nA: " + "b".repeat(20_000)).status())
               .isEqualTo(400);
@@ -104,7 +122,7 @@ class HttpServerTest {
   void bytesBehindTheHeadDoNotHoldUpTheResponse() {
     run(
         world -> {
-          assertThat(sent(world, "POST / HTTP/1.1\r\n\r\nbody").status()).isEqualTo(405);
+          assertThat(sent(world, "POST / HTTP/1.1\r\n\r\nbody").status()).isEqualTo(200);
           assertThat(sent(world, "\0\0\0\26\0\22\0\0\r\n\r\n\0\14barnabas-cli").status())
               .isEqualTo(400);
         });
@@ -119,7 +137,7 @@ class HttpServerTest {
     run(
         world -> {
           List<Connection> silent = new ArrayList<>();
-          for (int i = 0; i < HttpServer.MAX_CONNECTIONS; i++) {
+          for (int i = 0; i < OpenConnections.MAX_CONNECTIONS; i++) {
             silent.add(connect(world));
           }
           world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
@@ -139,7 +157,7 @@ class HttpServerTest {
     run(
         world -> {
           List<Connection> stuck = new ArrayList<>();
-          for (int i = 0; i < HttpServer.MAX_LONG_PAGES; i++) {
+          for (int i = 0; i < WORKERS; i++) {
             stuck.add(connect(world));
             stuck.getLast().write(UTF_8.encode("GET /endless HTTP/1.1\r\n\r\n"));
           }
@@ -153,24 +171,96 @@ class HttpServerTest {
         });
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "evil.example.org:9404, 421",
-    "localhost.example.org, 421",
-    "127.0.0.1.example.org., 421",
-    "node.example.org:9404, 200",
-    "LocalHost.:9404, 200",
-    "127.0.0.1:9404, 200",
-    "[::ffff:127.0.0.1]:9404, 200",
-    "host.docker.internal:9404, 200"
-  })
-  void aLoopbackListenerRefusesPublicNames(String host, int status) {
-    String request = "GET /a HTTP/1.1\r\nhost: " + host + "\r\n\r\n";
-    run(world -> assertThat(sent(world, request).status()).isEqualTo(status));
+  /** Each sends requests without end and reads nothing, so the server waits to write. */
+  @Test
+  void clientsThatDoNotReadMakeRoomButRunningWorkGoesOn() {
+    run(
+        world -> {
+          Connection working = connect(world);
+          working.write(UTF_8.encode("GET /endless HTTP/1.1\r\n\r\n"));
+          world.threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          List<Connection> deaf = new ArrayList<>();
+          for (int i = 0; i < 2 * OpenConnections.MAX_CONNECTIONS; i++) {
+            deaf.add(connect(world));
+            deaf.getLast().write(UTF_8.encode("GET /open HTTP/1.1\r\n\r\n".repeat(100)));
+          }
+          assertThat(Page.get(world, ADDRESS, "/a").status()).isEqualTo(200);
+          for (int bytes = 0; bytes < 4 << 20; ) {
+            int read = working.read(ByteBuffer.allocate(1 << 16));
+            assertThat(read).isPositive();
+            bytes += read;
+          }
+          working.close();
+          deaf.forEach(Connection::close);
+        });
   }
 
   @Test
-  void otherListenersTakeAnyName() {
-    assertThat(new Hosts(new InetSocketAddress(9404), "").allows("broker.example.org")).isTrue();
+  void bodiesArriveWholeOrAreRefusedAtTheirLimitHoweverTheyAreCut() {
+    run(
+        world -> {
+          Random random = new Random(1);
+          for (int i = 0; i < 200; i++) {
+            int length = i < 4 ? MAX_BODY_BYTES + i / 2 : random.nextInt(2 * MAX_BODY_BYTES);
+            String body =
+                random.ints(length, '\n', 'z').mapToObj(Character::toString).collect(joining());
+            String request =
+                "POST /echo HTTP/1.1\r\n"
+                    + (i % 2 == 0
+                        ? "Content-Length: " + length + "\r\n\r\n" + body
+                        : "Transfer-Encoding: chunked\r\n\r\n" + inChunks(body, random));
+            if (length <= MAX_BODY_BYTES) {
+              assertThat(Page.exchange(world, ADDRESS, request + "GET /next HTTP/1.1\r\n\r\n"))
+                  .contains("Content-Length: " + length + "\r\n\r\n" + body + "HTTP/1.1 200 OK")
+                  .endsWith("It is /next");
+            } else {
+              assertThat(sent(world, request).status()).isEqualTo(413);
+            }
+          }
+        });
+  }
+
+  private static String inChunks(String body, Random random) {
+    StringBuilder chunks = new StringBuilder();
+    for (int at = 0; at < body.length(); ) {
+      int length = 1 + random.nextInt(body.length() - at);
+      chunks.append(
+          "%s\r\n%s\r\n".formatted(Integer.toHexString(length), body.substring(at, at + length)));
+      at += length;
+    }
+    return chunks + "0\r\n\r\n";
+  }
+
+  /** Otherwise a proxy and the node could disagree on where the next request begins. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Content-Length: 0\r\nContent-Length: 5",
+        "Content-Length: -1",
+        "Content-Length: 5\r\nTransfer-Encoding: chunked",
+        "Transfer-Encoding: gzip, chunked",
+        "Transfer-Encoding: chunked",
+        "Content-Length : 22"
+      })
+  void anUnclearEndOfTheBodyEndsTheConnection(String headers) {
+    String requests = "POST /echo HTTP/1.1\r\n" + headers + "\r\n\r\nGET /next HTTP/1.1\r\n\r\n";
+    run(
+        world ->
+            assertThat(Page.exchange(world, ADDRESS, requests))
+                .contains("Connection: close")
+                .doesNotContain("/next"));
+  }
+
+  @Test
+  void aClientThatWaitsForConsentGetsItOnlyForABodyThatFits() {
+    String head =
+        "POST /echo HTTP/1.1\r\nExpect: 100-continue\r\nConnection: close\r\nContent-Length: ";
+    run(
+        world -> {
+          assertThat(Page.exchange(world, ADDRESS, head + "2\r\n\r\nab"))
+              .startsWith("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200");
+          assertThat(Page.exchange(world, ADDRESS, head + "9999\r\n\r\n"))
+              .startsWith("HTTP/1.1 413");
+        });
   }
 }

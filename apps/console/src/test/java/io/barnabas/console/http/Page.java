@@ -25,7 +25,7 @@ public record Page(int status, String body) {
   }
 
   /** Sends some text, and returns all that comes back until the other side ends. */
-  static String exchange(World world, InetSocketAddress address, String request)
+  public static String exchange(World world, InetSocketAddress address, String request)
       throws IOException {
     try (Connection connection = world.network().connect(address, TimeUnit.SECONDS.toNanos(10))) {
       connection.write(ByteBuffer.wrap(request.getBytes(UTF_8)));
@@ -40,7 +40,7 @@ public record Page(int status, String body) {
   }
 
   /** Takes an answer apart. */
-  static Page parse(String answer) {
+  public static Page parse(String answer) {
     int end = answer.indexOf("\r\n\r\n");
     String head = answer.substring(0, end);
     String body = answer.substring(end + 4);

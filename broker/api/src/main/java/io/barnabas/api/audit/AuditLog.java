@@ -94,7 +94,7 @@ public final class AuditLog {
     if (before.isEmpty()) {
       return Optional.empty();
     }
-    String line = "%s at %s %s".formatted(client.principal(), client.host(), words(changes));
+    String line = "%s at %s %s".formatted(client.principal(), client.place(), words(changes));
     String safe = Printable.line(line, MAX_LENGTH);
     return Optional.of(
         before.getAsLong() == 0

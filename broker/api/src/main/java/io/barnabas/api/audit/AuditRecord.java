@@ -35,6 +35,7 @@ public record AuditRecord(
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("principal", client.principal().toString());
     fields.put("address", client.host());
+    client.browser().ifPresent(address -> fields.put("console", address));
     fields.put("api", api.name);
     fields.put("operation", operation);
     fields.put("resource", resource);

@@ -48,7 +48,7 @@ public final class DescribeClusterHandler extends Handler<DescribeClusterRequest
   }
 
   private DescribeClusterResponseData describe(DescribeClusterRequestData request, Call call) {
-    ListenerView view = views.of(call.client().listenerName());
+    ListenerView view = views.of(call.client());
     DescribeClusterResponseData answer =
         new DescribeClusterResponseData()
             .setClusterId(view.image().clusterId())

@@ -45,7 +45,7 @@ final class DescribeTopicPartitionsHandler extends Handler<DescribeTopicPartitio
       call.close("The cursor of a DescribeTopicPartitions request has a negative partition");
       return;
     }
-    ListenerView view = views.of(call.client().listenerName());
+    ListenerView view = views.of(call.client());
     SortedSet<String> names = names(request.topics(), view.image());
     List<DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic> forbidden =
         new ArrayList<>();

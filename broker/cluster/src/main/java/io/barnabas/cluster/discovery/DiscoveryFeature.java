@@ -30,7 +30,7 @@ public record DiscoveryFeature(
     // A node that stands aside as a leader hides itself. Otherwise its clients would keep asking
     // it, and it is the last to learn of new leaders.
     ListenerView.Source views =
-        listener -> new ListenerView(images.get(), listener, replicas::standsAside);
+        caller -> new ListenerView(images.get(), caller, replicas::standsAside);
     return List.of(
         Route.local(new MetadataHandler(views, settings, client.newTopicCreator())),
         Route.local(new DescribeTopicPartitionsHandler(views)),

@@ -120,7 +120,7 @@ final class FindCoordinatorHandler extends Handler<FindCoordinatorRequestData> {
     }
     int number = Coordinator.partitionOf(key, topic.get().partitions().size());
     PartitionImage partition = topic.get().partitions().get(number);
-    ListenerView view = views.of(call.client().listenerName());
+    ListenerView view = views.of(call.client());
     if (partition == null || !view.brokers().containsKey(partition.leader())) {
       return notAvailable();
     }

@@ -4,6 +4,9 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
+import io.barnabas.net.Client;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +30,7 @@ final class ListenerView {
   /** Gives views of the newest image. */
   @FunctionalInterface
   interface Source {
-    ListenerView of(String listenerName);
+    ListenerView of(Client client);
   }
 
   /**
@@ -35,15 +38,16 @@ final class ListenerView {
    *
    * @param absent the brokers to show as fenced, even if they are not
    */
-  ListenerView(ClusterImage image, String listenerName, IntPredicate absent) {
+  ListenerView(ClusterImage image, Client client, IntPredicate absent) {
     this.image = image;
     for (MetadataRecord.BrokerImage broker : image.brokers().values()) {
       if (absent.test(broker.id())) {
         away.add(broker.id());
       }
       broker.endpoints().stream()
-          .filter(endpoint -> endpoint.listener().equals(listenerName))
+          .filter(endpoint -> endpoint.listener().equals(client.listenerName()))
           .findFirst()
+          .map(endpoint -> isOwnConsole(client) ? atAddressOf(client, endpoint) : endpoint)
           .ifPresent(
               endpoint ->
                   reachable.put(
@@ -57,6 +61,29 @@ final class ListenerView {
             brokers.put(id, broker);
           }
         });
+  }
+
+  /**
+   * The console of a cluster's only broker stays at the address that it has connected to. In a
+   * container it often cannot reach the advertised one.
+   */
+  private boolean isOwnConsole(Client client) {
+    if (client.browser().isEmpty() || image.brokers().size() != 1) {
+      return false;
+    }
+    InetAddress remote = client.remoteAddress().getAddress();
+    return remote != null
+        && (remote.isLoopbackAddress() || remote.equals(client.localAddress().getAddress()));
+  }
+
+  private static MetadataRecord.Endpoint atAddressOf(
+      Client client, MetadataRecord.Endpoint advertised) {
+    InetSocketAddress local = client.localAddress();
+    return new MetadataRecord.Endpoint(
+        advertised.listener(),
+        advertised.securityProtocol(),
+        local.getAddress().getHostAddress(),
+        local.getPort());
   }
 
   ClusterImage image() {

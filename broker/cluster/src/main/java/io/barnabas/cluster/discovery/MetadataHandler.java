@@ -63,7 +63,7 @@ final class MetadataHandler extends Handler<MetadataRequestData> {
               .data());
       return;
     }
-    ListenerView view = views.of(call.client().listenerName());
+    ListenerView view = views.of(call.client());
     MetadataResponseData answer =
         new MetadataResponseData()
             .setClusterId(view.image().clusterId())

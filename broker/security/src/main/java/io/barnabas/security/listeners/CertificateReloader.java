@@ -29,6 +29,14 @@ public final class CertificateReloader implements AutoCloseable {
     }
   }
 
+  /** Watches the files of one further listener. */
+  public CertificateReloader(World world, TlsNetwork network) {
+    networks = List.of(network);
+    port = Optional.empty();
+    signal = new Signal(world);
+    world.threads().startPlatform("barnabas-certificates", this::run);
+  }
+
   private void run() {
     while (signal.goesOnAfter(PAUSE_NANOS)) {
       networks.forEach(TlsNetwork::renew);

@@ -52,6 +52,14 @@ public final class SecuritySettings {
     return Optional.ofNullable(node.part(ListenerTls.class).byListener().get(listener));
   }
 
+  /**
+   * The TLS of an HTTP listener. Like a listener with SASL, it asks for clients' certificates only
+   * if its own setting says so.
+   */
+  public TlsSettings httpsTls(String listener) throws SettingsException {
+    return ListenerTls.forServer(node.values(), listener, true);
+  }
+
   /** The SASL mechanisms of one of the node's listeners; empty if it has none. */
   public Optional<SaslSettings> sasl(String listener) {
     return Optional.ofNullable(node.part(ListenerSasl.class).byListener().get(listener));

@@ -156,6 +156,25 @@ public record Authorizer(Set<String> superUsers, boolean allowsWithoutRules) {
         && allowed.stream().anyMatch(pattern -> pattern.equals(all) || !isCovered(pattern, denied));
   }
 
+  /**
+   * Whether a principal may have fewer rights at one address than at another. Looks at all rules.
+   *
+   * @param host the address as text; empty if it is unknown
+   */
+  public boolean limitsHost(SecurityImage security, String principal, Optional<String> host) {
+    return !superUsers.contains(principal)
+        && security.acls().values().stream()
+            .map(AclBinding::entry)
+            .filter(
+                entry -> entry.principal().equals(principal) || entry.principal().equals(EVERYBODY))
+            .filter(entry -> !entry.host().equals("*"))
+            .anyMatch(
+                entry ->
+                    host.isEmpty()
+                        || HostPatterns.includes(entry.host(), host.get())
+                            == (entry.permissionType() == DENY));
+  }
+
   /** Whether a denied pattern covers all resources of this one. */
   private static boolean isCovered(ResourcePattern pattern, Set<ResourcePattern> denied) {
     if (pattern.patternType() == PatternType.LITERAL && denied.contains(pattern)) {

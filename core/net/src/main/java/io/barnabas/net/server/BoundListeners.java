@@ -101,6 +101,14 @@ public final class BoundListeners implements Closeable {
     return usual.stream().map(each -> each.listener().localAddress()).toList();
   }
 
+  /** How clients log in at a listener; empty if they need not. */
+  public Optional<SaslServers> sasl(String listener) {
+    return usual.stream()
+        .filter(each -> each.name().equals(listener))
+        .findFirst()
+        .flatMap(Bound::sasl);
+  }
+
   /** Closes the ports. Safe to repeat. */
   @Override
   public void close() {

@@ -54,7 +54,7 @@ public final class TlsEngines {
     return factory.shouldBeRebuilt(settings.configs());
   }
 
-  TlsSettings settings() {
+  public TlsSettings settings() {
     return settings;
   }
 

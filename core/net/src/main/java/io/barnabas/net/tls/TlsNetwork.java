@@ -58,6 +58,11 @@ public final class TlsNetwork implements Network {
     files.renew(renewed -> engines = renewed);
   }
 
+  /** The keys and certificates for new connections. */
+  public TlsEngines engines() {
+    return engines;
+  }
+
   @Override
   public Listener listen(InetSocketAddress local) throws IOException {
     return new TlsListener(world.network().listen(local), this);

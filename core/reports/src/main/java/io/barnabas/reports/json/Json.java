@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -142,10 +143,20 @@ public final class Json {
         : name;
   }
 
+  /** Writes the JSON of a value in small pieces. Neither flushes nor closes the target. */
+  public static void write(@Nullable Object value, boolean quotesLongs, Writer target)
+      throws IOException {
+    try (JsonGenerator out = FACTORY.createGenerator(target)) {
+      out.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+          .disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM);
+      new Json(out, quotesLongs).write(value);
+    }
+  }
+
   private static String text(@Nullable Object value, boolean quotesLongs) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator out = FACTORY.createGenerator(text)) {
-      new Json(out, quotesLongs).write(value);
+    try {
+      write(value, quotesLongs, text);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,0 +1,68 @@
+package io.barnabas.console;
+
+import io.barnabas.console.http.HttpServer;
+import io.barnabas.console.http.Reply;
+import io.barnabas.console.http.Request;
+import io.barnabas.console.http.RequestHead;
+import io.barnabas.console.web.WebConsole;
+import java.io.IOException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the requests of browsers and of the API to the web console, which it makes at the first of
+ * them. Until then the console costs no class and no thread. Thread-safe.
+ */
+public final class ConsolePages implements HttpServer.Pages, AutoCloseable {
+  private final Supplier<WebConsole> factory;
+  private final HttpServer.Pages others;
+  private final ReentrantLock lock = new ReentrantLock();
+  private @Nullable WebConsole console;
+
+  /**
+   * Has no console yet.
+   *
+   * @param others answers all other requests
+   */
+  public ConsolePages(Supplier<WebConsole> factory, HttpServer.Pages others) {
+    this.factory = factory;
+    this.others = others;
+  }
+
+  @Override
+  public void answer(Request request, Reply reply) throws IOException {
+    RequestHead head = request.head();
+    if (head.path().startsWith("/api/")
+        || head.path().startsWith("/static/")
+        || (head.path().equals("/") && head.mentions("accept", "text/html"))) {
+      console().answer(request, reply);
+    } else {
+      others.answer(request, reply);
+    }
+  }
+
+  private WebConsole console() {
+    lock.lock();
+    try {
+      if (console == null) {
+        console = factory.get();
+      }
+      return console;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      if (console != null) {
+        console.close();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.barnabas.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.barnabas.console.http.HttpServer;
+import io.barnabas.console.http.Reply;
+import io.barnabas.console.http.Request;
+import io.barnabas.console.http.RequestHead;
+import io.barnabas.console.http.Workers;
+import io.barnabas.reports.json.Json;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * The pages for health checks and scrapers. They need no sign-in, and neither the node's disk nor a
+ * quorum. Each response ends its connection, because simple scripts read until then. Thread-safe.
+ */
+final class MonitoringPages implements HttpServer.Pages {
+  /** The most scrapes at a time. Each has a thread, and a row for each replica in the heap. */
+  static final int MAX_SCRAPES = 4;
+
+  private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
+
+  private static final String CONTENTS =
+      """
+      /live     whether the process works
+      /ready    whether the node serves clients
+      /status   the node's state as JSON
+      /metrics  metrics for Prometheus
+      """;
+
+  /** Names without a dot, addresses, and domains that cannot be registered. */
+  private static final Pattern NOT_PUBLIC =
+      Pattern.compile("[^.]*|[0-9.]+|\\[.*]|.*\\.(localhost|localdomain|internal)");
+
+  private final Health health;
+  private final Reply.Body metrics;
+  private final Predicate<String> hostNames;
+  private final Workers scrapes;
+
+  /**
+   * Answers at once.
+   *
+   * @param hostNames the public names that the Host header may have
+   */
+  MonitoringPages(World world, Health health, Reply.Body metrics, Predicate<String> hostNames) {
+    this.health = health;
+    this.metrics = metrics;
+    this.hostNames = hostNames;
+    scrapes = new Workers(world, "barnabas-metrics", MAX_SCRAPES, 0);
+  }
+
+  @Override
+  public void answer(Request request, Reply reply) throws IOException {
+    RequestHead head = request.head();
+    if (!head.isReading()) {
+      reply.text(Reply.METHOD_NOT_ALLOWED, "Only GET and HEAD are served here.\n");
+    } else if (!hostNames.test(head.hostName()) && !NOT_PUBLIC.matcher(head.hostName()).matches()) {
+      reply.text(
+          Reply.MISDIRECTED,
+          "This listener is on a loopback address. Use localhost or the address as the host.\n");
+    } else {
+      answer(head.path(), reply);
+    }
+  }
+
+  private void answer(String path, Reply reply) throws IOException {
+    switch (path) {
+      case "/" -> reply.text(Reply.OK, CONTENTS);
+      case "/live" -> reply.text(Reply.OK, "The process works.\n");
+      case "/ready" -> {
+        Optional<String> obstacle = health.obstacle();
+        reply.text(
+            obstacle.isPresent() ? Reply.UNAVAILABLE : Reply.OK,
+            obstacle.orElse("The node serves clients.") + "\n");
+      }
+      case "/status" ->
+          reply.whole(Reply.OK, Reply.JSON, (Json.of(health.status()) + "\n").getBytes(UTF_8));
+      case "/metrics" -> {
+        if (!scrapes.run(reply, () -> reply.parts(METRICS, metrics))) {
+          reply.text(Reply.UNAVAILABLE, "Too many scrapes are running. Try again.\n");
+        }
+      }
+      default -> reply.text(Reply.NOT_FOUND, "There is no such page. These exist:\n" + CONTENTS);
+    }
+  }
+}

@@ -1,0 +1,242 @@
+package io.barnabas.console.access;
+
+import io.barnabas.console.access.Cluster.Authenticator;
+import io.barnabas.console.endpoint.ApiException;
+import io.barnabas.console.endpoint.ApiException.Code;
+import io.barnabas.console.endpoint.Endpoint.Kind;
+import io.barnabas.console.http.Reply;
+import io.barnabas.console.http.Request;
+import io.barnabas.console.http.Workers;
+import io.barnabas.world.Signal;
+import io.barnabas.world.TokenBucket;
+import io.barnabas.world.TokenBuckets;
+import io.barnabas.world.World;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Signs users in and out, and admits requests. It only decides whether a request gets Kafka
+ * clients. The cluster's ACLs then decide what these may do. Thread-safe.
+ */
+public final class AccessControl implements AutoCloseable {
+  /** An address may fail ten times at once, and then once in this time. */
+  private static final int FAILURE_SECONDS = 3;
+
+  private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(10L * FAILURE_SECONDS);
+  private static final int MAX_ADDRESSES = 1_000;
+  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final World world;
+  private final Cluster cluster;
+  private final AccessPolicy policy;
+  private final Sessions sessions;
+  private final ClientPool pool;
+  private final TokenBuckets<String> attempts;
+  private final Workers checks;
+  private final Signal closed;
+
+  /** Browsers send a cookie to all ports of a host, which may have several nodes. */
+  private final String cookieName;
+
+  private final Pattern cookie;
+
+  public AccessControl(World world, Cluster cluster, AccessPolicy policy) {
+    this.world = world;
+    this.cluster = cluster;
+    this.policy = policy;
+    sessions = new Sessions(world);
+    pool = new ClientPool(world);
+    TokenBucket.Terms terms = new TokenBucket.Terms(BURST_NANOS, BURST_NANOS);
+    attempts = new TokenBuckets<>(world.clock(), MAX_ADDRESSES, _ -> terms, _ -> "");
+    checks = new Workers(world, "barnabas-console-sign-in", 2, 12);
+    cookieName = "barnabas-session-" + cluster.nodeId().orElse(0);
+    cookie = Pattern.compile("(?:^|[;,] *)" + cookieName + "=([\\w-]+)");
+    closed = new Signal(world);
+    world.threads().startVirtual("barnabas-console-sweep", this::sweep);
+  }
+
+  private void sweep() {
+    while (closed.goesOnAfter(SWEEP_NANOS)) {
+      sessions.sweep();
+      pool.sweep();
+    }
+  }
+
+  /**
+   * Whether the console is served under this name. By DNS rebinding, any web page can make a
+   * browser send requests here, but only under that page's own name.
+   */
+  public boolean knowsHost(String name) {
+    return !name.isEmpty()
+        && (policy.hostNames().contains(name)
+            || Peer.isLoopbackName(name)
+            || Peer.literal(name).isPresent());
+  }
+
+  /** The access of one request. */
+  public Visit visit(Request request, Reply reply) {
+    return new Visit(request, reply);
+  }
+
+  /** For the request's thread. Its methods throw an {@link ApiException} that says what to do. */
+  public final class Visit {
+    private final Request request;
+    private final Reply reply;
+    private final Peer peer;
+    private Optional<Login> login = Optional.empty();
+
+    private Visit(Request request, Reply reply) {
+      this.request = request;
+      this.reply = reply;
+      peer = Peer.of(request.peer(), request.head(), policy.hasTls());
+    }
+
+    /** How a user can sign in; empty if the cluster has no authentication. */
+    public Optional<List<String>> methods() {
+      return cluster.authenticator().map(Authenticator::methods);
+    }
+
+    /** Known after {@link #identify} or {@link #signIn}. */
+    public Optional<String> user() {
+      return login.map(Login::user);
+    }
+
+    /** Finds the user by the request's Authorization header or its cookie, if it has one. */
+    public void identify() throws IOException {
+      Optional<Authenticator> authenticator = cluster.authenticator();
+      if (authenticator.isEmpty()) {
+        return;
+      }
+      requirePrivateConnection();
+      Optional<String> header = request.head().header("authorization");
+      Optional<String> id = sessionId();
+      if (header.isPresent()) {
+        login = Optional.of(check(authenticator.get(), Credentials.ofHeader(header.get())));
+      } else if (id.isPresent()) {
+        login = sessions.use(id.get());
+        if (login.isPresent() && !authenticator.get().isCurrent(login.get())) {
+          login = authenticate(authenticator.get(), login.get().credentials());
+          login.ifPresentOrElse(it -> sessions.renew(id.get(), it), () -> sessions.end(id.get()));
+        }
+      }
+    }
+
+    /** Begins a session, and sets its cookie. */
+    public void signIn(Credentials credentials) throws IOException {
+      Authenticator authenticator =
+          cluster
+              .authenticator()
+              .orElseThrow(
+                  () -> new ApiException(Code.BAD_REQUEST, "This cluster has no authentication."));
+      requirePrivateConnection();
+      login = Optional.of(check(authenticator, credentials));
+      sessionId().ifPresent(sessions::end);
+      setCookie(sessions.begin(login.get()));
+    }
+
+    public void signOut() {
+      sessionId().ifPresent(sessions::end);
+      setCookie("; Max-Age=0");
+    }
+
+    /** Without a Path, the cookie goes to the API alone, also under a proxy's prefix. */
+    private void setCookie(String value) {
+      String secure = peer.isEncrypted() ? "; Secure" : "";
+      reply.header("Set-Cookie", cookieName + "=" + value + "; HttpOnly; SameSite=Strict" + secure);
+    }
+
+    private Optional<String> sessionId() {
+      Matcher found = cookie.matcher(request.head().header("cookie").orElse(""));
+      return found.find() ? Optional.of(found.group(1)) : Optional.empty();
+    }
+
+    private void requirePrivateConnection() {
+      if (!peer.isLocal() && !peer.isEncrypted() && !policy.allowsPlaintextSignIn()) {
+        throw new ApiException(
+            Code.FORBIDDEN,
+            "The console takes no passwords over the network without TLS. Use https:// in"
+                + " http.listener, or set console.plaintext.sign.in.enable=true behind a proxy that"
+                + " has TLS.");
+      }
+    }
+
+    /** Each attempt is paid for in advance, so that parallel ones cannot pass the limit. */
+    private Login check(Authenticator authenticator, Credentials credentials) throws IOException {
+      List<Login> accepted = new ArrayList<>();
+      onWorker(
+          () -> {
+            TokenBucket bucket = attempts.of(peer.host());
+            if (pay(bucket, 1) > 0) {
+              pay(bucket, -1);
+              throw new ApiException(
+                  Code.TOO_MANY_REQUESTS, "Too many sign-ins have failed. Wait a few seconds.");
+            }
+            authenticator.authenticate(credentials, peer).ifPresent(accepted::add);
+            pay(bucket, -accepted.size());
+          });
+      if (accepted.isEmpty()) {
+        throw new ApiException(
+            Code.SIGN_IN_REQUIRED,
+            credentials instanceof Credentials.Token
+                ? "The token is not valid."
+                : "The user name or the password is wrong.");
+      }
+      return accepted.getFirst();
+    }
+
+    private long pay(TokenBucket bucket, int count) {
+      return bucket.take(world.clock().nanoTime(), count, 1.0 / FAILURE_SECONDS);
+    }
+
+    private Optional<Login> authenticate(Authenticator authenticator, Credentials credentials)
+        throws IOException {
+      List<Login> accepted = new ArrayList<>();
+      onWorker(() -> authenticator.authenticate(credentials, peer).ifPresent(accepted::add));
+      return accepted.stream().findFirst();
+    }
+
+    private void onWorker(Workers.Task task) throws IOException {
+      if (!checks.run(reply, task)) {
+        throw new ApiException(Code.UNAVAILABLE, "Too many sign-ins are running. Try again.");
+      }
+    }
+
+    /** Refuses unless the request may use endpoints of this kind. Follows {@link #identify}. */
+    public void require(Kind kind) {
+      if (login.isPresent()) {
+        return;
+      }
+      if (cluster.authenticator().isPresent()) {
+        throw new ApiException(Code.SIGN_IN_REQUIRED, "Sign in with a user of the cluster.");
+      }
+      if (!peer.isLocal() && !policy.anonymousKinds().contains(kind)) {
+        throw new ApiException(
+            Code.FORBIDDEN,
+            ("This cluster has no authentication, so the console serves %s only to a browser on the"
+                    + " node's own machine, at localhost. Enable authentication, or set"
+                    + " console.anonymous.access=%s to open this to everyone on the network.")
+                .formatted(
+                    kind == Kind.STATE ? "its pages" : kind.name().toLowerCase(Locale.ROOT),
+                    kind.name().toLowerCase(Locale.ROOT)));
+      }
+    }
+
+    /** Clients for a request that {@link #require} has admitted, to be closed by the caller. */
+    public RequestCaller caller() {
+      return new RequestCaller(world, pool, user(), () -> cluster.route(login, peer));
+    }
+  }
+
+  /** Closes the idle clients. The process is about to end. */
+  @Override
+  public void close() {
+    closed.close();
+    pool.closeIdle();
+  }
+}

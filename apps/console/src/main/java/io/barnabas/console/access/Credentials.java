@@ -1,0 +1,57 @@
+package io.barnabas.console.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.barnabas.console.endpoint.ApiException;
+import io.barnabas.console.endpoint.ApiException.Code;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.types.Password;
+
+/** What a user signs in with. The secrets print as hidden. */
+public sealed interface Credentials {
+  /** For SCRAM and PLAIN. */
+  record UserPassword(String user, Password password) implements Credentials {
+    public UserPassword {
+      if (user.isEmpty() || password.value().isEmpty()) {
+        throw new ApiException(Code.SIGN_IN_REQUIRED, "Give a user name and a password.");
+      }
+    }
+  }
+
+  /** For OAUTHBEARER. */
+  record Token(Password token) implements Credentials {
+    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/=-]+");
+
+    public Token {
+      if (!FORM.matcher(token.value()).matches()) {
+        throw new ApiException(Code.SIGN_IN_REQUIRED, "This is not a bearer token.");
+      }
+    }
+  }
+
+  /** Reads an Authorization header. */
+  static Credentials ofHeader(String header) {
+    String[] parts = header.split(" +", 2);
+    String scheme = parts.length == 2 ? parts[0].toLowerCase(Locale.ROOT) : "";
+    if (scheme.equals("bearer")) {
+      return new Token(new Password(parts[1]));
+    }
+    String[] pair = (scheme.equals("basic") ? decoded(parts[1]) : "").split(":", 2);
+    if (pair.length != 2) {
+      throw new ApiException(
+          Code.SIGN_IN_REQUIRED, "The Authorization header must be Basic or Bearer credentials.");
+    }
+    return new UserPassword(pair[0], new Password(pair[1]));
+  }
+
+  /** Empty if the text is not Base64. */
+  private static String decoded(String text) {
+    try {
+      return new String(Base64.getDecoder().decode(text), UTF_8);
+    } catch (IllegalArgumentException e) {
+      return "";
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package io.barnabas.console.access;
+
+import io.barnabas.console.endpoint.ApiException;
+import io.barnabas.console.endpoint.ApiException.Code;
+import io.barnabas.control.ControllerEndpoints;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.MetadataRecord.Endpoint;
+import io.barnabas.security.settings.SecuritySettings;
+import io.barnabas.server.NodeParts;
+import io.barnabas.server.NodeWatch;
+import io.barnabas.settings.ListenerAddress;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.world.RareLog;
+import io.barnabas.world.World;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/** The cluster as one of its nodes knows it. Chooses the listener for the console's clients. */
+public final class NodeCluster implements Cluster {
+  private static final int MAX_LOGGED_FAILURES = 100;
+  private static final String PLAINTEXT = "PLAINTEXT";
+
+  private final World world;
+  private final NodeSettings settings;
+  private final SecuritySettings security;
+  private final NodeWatch watch;
+  private final Optional<String> onlyListener;
+  private final RareLog failures;
+
+  /**
+   * Follows a node that may still be starting.
+   *
+   * @param onlyListener the listener that the operator has chosen, in capitals
+   */
+  public NodeCluster(
+      World world, NodeSettings settings, NodeWatch watch, Optional<String> onlyListener) {
+    this.world = world;
+    this.settings = settings;
+    this.watch = watch;
+    this.onlyListener = onlyListener;
+    security = SecuritySettings.of(settings);
+    failures = new RareLog(world.clock(), TimeUnit.MINUTES.toNanos(1), MAX_LOGGED_FAILURES);
+  }
+
+  @Override
+  public OptionalInt nodeId() {
+    return OptionalInt.of(settings.nodeId());
+  }
+
+  @Override
+  public Optional<String> id() {
+    return watch.parts().map(node -> node.controller().image().clusterId());
+  }
+
+  @Override
+  public Optional<Authenticator> authenticator() {
+    NodeParts node = node();
+    if (!hasAuthentication(node.controller().image())) {
+      return Optional.empty();
+    }
+    List<String> usable =
+        ownEndpoints(node).stream()
+            .map(Endpoint::listener)
+            .filter(name -> security.sasl(name).isPresent() && !clientAuth(name).equals("required"))
+            .toList();
+    if (usable.isEmpty()) {
+      throw new ApiException(
+          Code.FORBIDDEN,
+          settings.cluster().isBroker()
+              ? "The cluster has authentication, but the console has no listener to sign in at. It"
+                  + " cannot use client certificates: give this node a SASL listener that requires"
+                  + " none, and check console.listener.name."
+              : "This node is only a controller, so it cannot connect to brokers that have TLS or"
+                  + " authentication. Open the console of a broker.");
+    }
+    return Optional.of(new SaslAuthenticator(world.clock(), node, usable, failures));
+  }
+
+  private NodeParts node() {
+    NodeWatch.State state = watch.state();
+    return watch
+        .parts()
+        .filter(_ -> state.stage() == NodeWatch.Stage.SERVES)
+        .orElseThrow(() -> new ApiException(Code.UNAVAILABLE, state.sentence()));
+  }
+
+  /** Of other brokers only the protocols are known, so their TLS may ask for certificates. */
+  private boolean hasAuthentication(ClusterImage image) {
+    List<String> own = settings.listeners().stream().map(ListenerAddress::name).toList();
+    return own.stream()
+            .anyMatch(name -> security.sasl(name).isPresent() || !clientAuth(name).equals("none"))
+        || image.brokers().values().stream()
+            .flatMap(NodeCluster::forClients)
+            .anyMatch(
+                each ->
+                    each.securityProtocol().startsWith("SASL")
+                        || (hasTls(each) && security.tls(each.listener()).isEmpty()));
+  }
+
+  private static Stream<Endpoint> forClients(BrokerImage broker) {
+    return broker.endpoints().stream()
+        .filter(each -> !each.listener().equals(ControllerEndpoints.CONTROLLER_LISTENER));
+  }
+
+  private String clientAuth(String listener) {
+    return security
+        .tls(listener)
+        .map(tls -> String.valueOf(tls.configs().getOrDefault("ssl.client.auth", "none")))
+        .orElse("none");
+  }
+
+  private static boolean hasTls(Endpoint endpoint) {
+    return endpoint.securityProtocol().endsWith("SSL");
+  }
+
+  /**
+   * The listeners of this broker that the console may use, the best first. A loopback address in a
+   * container does not lead to other brokers, whereas the inter-broker listener always does.
+   */
+  private List<Endpoint> ownEndpoints(NodeParts node) {
+    List<String> names = settings.listeners().stream().map(ListenerAddress::name).toList();
+    return node.security().endpoints().stream()
+        .filter(each -> settings.cluster().isBroker() && names.contains(each.listener()))
+        .filter(each -> onlyListener.stream().allMatch(each.listener()::equals))
+        .sorted(
+            Comparator.comparing(
+                    (Endpoint each) -> Peer.isLoopbackName(each.host().toLowerCase(Locale.ROOT)))
+                .thenComparing(each -> !hasTls(each))
+                .thenComparing(
+                    each -> !each.listener().equals(settings.cluster().interBrokerListener())))
+        .toList();
+  }
+
+  @Override
+  public Route route(Optional<Login> login, Peer peer) {
+    NodeParts node = node();
+    ClusterImage image = node.controller().image();
+    requireNoHostBypass(image, login, peer);
+    if (!settings.cluster().isBroker()) {
+      return toBrokers(image, peer);
+    }
+    Endpoint endpoint =
+        ownEndpoints(node).stream()
+            .filter(each -> login.stream().allMatch(it -> it.listener().equals(each.listener())))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new ApiException(
+                        Code.FORBIDDEN,
+                        "The setting console.listener.name must name an advertised listener."));
+    boolean isOnlyBroker = image.brokers().keySet().equals(Set.of(settings.nodeId()));
+    InetSocketAddress address = isOnlyBroker ? bound(node, endpoint) : advertised(endpoint);
+    return Route.plaintext(address, List.of(address), peer)
+        .with(Map.of("security.protocol", endpoint.securityProtocol()))
+        .with(login.map(ClientSecurity::sasl).orElse(Map.of()))
+        .with(
+            node.security()
+                .tls(endpoint.listener())
+                .map(engines -> ClientSecurity.tls(engines, isOnlyBroker))
+                .orElse(Map.of()));
+  }
+
+  /** Brokers see the address of this node, so they would apply ACLs to the wrong host. */
+  private void requireNoHostBypass(ClusterImage image, Optional<Login> login, Peer peer) {
+    String principal =
+        login.map(it -> "User:" + it.user()).orElse(KafkaPrincipal.ANONYMOUS.toString());
+    Optional<String> host = peer.isProxied() ? Optional.empty() : Optional.of(peer.host());
+    if (security.enforcesAcls()
+        && security.authorizer().limitsHost(image.security(), principal, host)) {
+      throw new ApiException(
+          Code.FORBIDDEN,
+          ("ACLs for %s name hosts, and the console cannot apply them to this browser. Use the"
+                  + " command line, or a user whose ACLs hold for all hosts.")
+              .formatted(principal));
+    }
+  }
+
+  /** For a node that is only a controller, of a cluster whose listeners are all open. */
+  private Route toBrokers(ClusterImage image, Peer peer) {
+    List<InetSocketAddress> brokers =
+        image.brokers().values().stream()
+            .sorted(Comparator.comparing(BrokerImage::fenced).thenComparing(BrokerImage::id))
+            .flatMap(
+                broker ->
+                    forClients(broker)
+                        .filter(each -> each.securityProtocol().equals(PLAINTEXT))
+                        .filter(each -> onlyListener.stream().allMatch(each.listener()::equals))
+                        .limit(1))
+            .map(NodeCluster::advertised)
+            .toList();
+    if (brokers.isEmpty()) {
+      throw new ApiException(
+          Code.UNAVAILABLE, "This node is only a controller, and knows no broker yet. Start one.");
+    }
+    return Route.plaintext(brokers.getFirst(), brokers, peer);
+  }
+
+  private static InetSocketAddress advertised(Endpoint endpoint) {
+    return InetSocketAddress.createUnresolved(endpoint.host(), endpoint.port());
+  }
+
+  /**
+   * A container often cannot reach the address that it advertises. A cluster's only broker tells
+   * the console the address that it has connected to, so the console needs no other.
+   */
+  private InetSocketAddress bound(NodeParts node, Endpoint endpoint) {
+    int index =
+        settings.listeners().stream()
+            .map(ListenerAddress::name)
+            .toList()
+            .indexOf(endpoint.listener());
+    InetSocketAddress bound = node.security().listeners().addresses().get(index);
+    InetAddress host =
+        bound.getAddress().isAnyLocalAddress()
+            ? InetAddress.getLoopbackAddress()
+            : bound.getAddress();
+    return InetSocketAddress.createUnresolved(host.getHostAddress(), bound.getPort());
+  }
+}

@@ -1,0 +1,120 @@
+package io.barnabas.console.access;
+
+import io.barnabas.admin.client.Deadline;
+import io.barnabas.admin.client.PortProtocol;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.NodeProbe;
+import io.barnabas.console.endpoint.Caller;
+import io.barnabas.world.HeapShare;
+import io.barnabas.world.World;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.jspecify.annotations.Nullable;
+
+/** The clients of one request. It takes each only when the handler asks, and then gives it back. */
+public final class RequestCaller implements Caller, AutoCloseable {
+  /** Two searches and an export run at a time, and leave a share for the other requests. */
+  private static final int SHARES = 4;
+
+  /** Enough for a batch of the default limit of 1 MiB, decompressed. */
+  private static final long MIN_MEMORY_BYTES = 8L << 20;
+
+  private static final long MAX_MEMORY_BYTES = 64L << 20;
+
+  private final World world;
+  private final ClientPool pool;
+  private final Optional<String> user;
+  private final Supplier<Route> routes;
+  private final Deadline deadline;
+  private @Nullable Route route;
+  private @Nullable UserClients clients;
+  private @Nullable NodeProbe probe;
+
+  RequestCaller(World world, ClientPool pool, Optional<String> user, Supplier<Route> routes) {
+    this.world = world;
+    this.pool = pool;
+    this.user = user;
+    this.routes = routes;
+    long beganNanos = world.clock().nanoTime();
+    deadline =
+        new Deadline(
+            () -> TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - beganNanos), () -> 0);
+  }
+
+  @Override
+  public Optional<String> user() {
+    return user;
+  }
+
+  @Override
+  public World world() {
+    return world;
+  }
+
+  @Override
+  public Admin admin() {
+    return clients().admin();
+  }
+
+  @Override
+  public Reports reports() {
+    return clients().reports();
+  }
+
+  @Override
+  public Properties clientProperties() {
+    return route().properties();
+  }
+
+  @Override
+  public Node anyBroker() {
+    return new Node(
+        Integer.MAX_VALUE, route().broker().getHostString(), route().broker().getPort());
+  }
+
+  @Override
+  public NodeProbe probe() {
+    if (probe == null) {
+      probe = new NodeProbe(route().broker(), PortProtocol.BROKER, clientProperties(), deadline);
+    }
+    return probe;
+  }
+
+  @Override
+  public Deadline deadline() {
+    return deadline;
+  }
+
+  @Override
+  public long memoryBytes() {
+    return Math.clamp(HeapShare.CONSOLE.bytes() / SHARES, MIN_MEMORY_BYTES, MAX_MEMORY_BYTES);
+  }
+
+  private Route route() {
+    if (route == null) {
+      route = routes.get();
+    }
+    return route;
+  }
+
+  private UserClients clients() {
+    if (clients == null) {
+      clients = pool.borrow(route());
+    }
+    return clients;
+  }
+
+  @Override
+  public void close() {
+    if (clients != null) {
+      pool.giveBack(route());
+    }
+    if (probe != null) {
+      probe.close();
+    }
+  }
+}

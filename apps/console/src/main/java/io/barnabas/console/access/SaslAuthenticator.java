@@ -1,0 +1,130 @@
+package io.barnabas.console.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.barnabas.console.access.Credentials.Token;
+import io.barnabas.console.access.Credentials.UserPassword;
+import io.barnabas.metadata.MetadataRecord.ScramUser;
+import io.barnabas.metadata.SecurityImage.StoredScramCredential;
+import io.barnabas.net.Client;
+import io.barnabas.net.sasl.RefusedLoginException;
+import io.barnabas.net.sasl.SaslExchange;
+import io.barnabas.net.sasl.SaslServers;
+import io.barnabas.net.sasl.SaslUser;
+import io.barnabas.server.NodeParts;
+import io.barnabas.world.Clock;
+import io.barnabas.world.RareLog;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import javax.security.sasl.SaslClient;
+import javax.security.sasl.SaslException;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a SASL exchange with the node's listeners, without a connection. So the same code judges
+ * browsers and Kafka's clients. Thread-safe.
+ *
+ * @param listeners the names of listeners with SASL, the preferred one first
+ */
+record SaslAuthenticator(Clock clock, NodeParts node, List<String> listeners, RareLog failures)
+    implements Cluster.Authenticator {
+  private static final Logger LOG = LoggerFactory.getLogger(SaslAuthenticator.class);
+
+  /** SCRAM comes first, because it never sends the password. */
+  private static final List<String> WITH_PASSWORD =
+      List.of(SaslServers.SCRAM_SHA_512, SaslServers.SCRAM_SHA_256, SaslServers.PLAIN);
+
+  @Override
+  public List<String> methods() {
+    return listeners.stream()
+        .flatMap(listener -> servers(listener).mechanisms().stream())
+        .map(mechanism -> WITH_PASSWORD.contains(mechanism) ? "password" : "token")
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public Optional<Login> authenticate(Credentials credentials, Peer peer) {
+    List<String> mechanisms =
+        credentials instanceof Token ? List.of(SaslServers.OAUTHBEARER) : WITH_PASSWORD;
+    Set<String> reasons = new LinkedHashSet<>();
+    for (String listener : listeners) {
+      List<String> enabled = new ArrayList<>(mechanisms);
+      enabled.retainAll(servers(listener).mechanisms());
+      for (String mechanism : enabled) {
+        try {
+          return Optional.of(logIn(credentials, listener, mechanism));
+        } catch (RefusedLoginException e) {
+          reasons.add(e.reason());
+        } catch (SaslException e) {
+          reasons.add("its user name or password cannot be used with " + mechanism);
+        }
+      }
+    }
+    failed(
+        peer,
+        reasons.isEmpty() ? "no listener takes such credentials" : String.join("; ", reasons));
+    return Optional.empty();
+  }
+
+  private Login logIn(Credentials credentials, String listener, String mechanism)
+      throws RefusedLoginException, SaslException {
+    // Read first: if the password changes during the exchange, the login is not current.
+    Optional<StoredScramCredential> stored = stored(credentials, mechanism);
+    SaslExchange exchange = servers(listener).begin(mechanism).orElseThrow();
+    switch (credentials) {
+      case Token given -> {
+        byte[] message = ("n,,\1auth=Bearer " + given.token().value() + "\1\1").getBytes(UTF_8);
+        exchange.answer(message, message.length);
+      }
+      case UserPassword given -> {
+        SaslClient client = new SaslUser(mechanism, given.user(), given.password()).begin();
+        byte[] challenge = new byte[0];
+        while (!exchange.isComplete()) {
+          byte[] message = client.evaluateChallenge(challenge);
+          challenge = exchange.answer(message, message.length);
+        }
+      }
+    }
+    long sessionNanos = TimeUnit.MILLISECONDS.toNanos(exchange.sessionMs());
+    OptionalLong endNanos =
+        sessionNanos == 0 ? OptionalLong.empty() : OptionalLong.of(clock.nanoTime() + sessionNanos);
+    return new Login(exchange.user(), credentials, listener, mechanism, stored, endNanos);
+  }
+
+  @Override
+  public boolean isCurrent(Login login) {
+    return login.stored().equals(stored(login.credentials(), login.mechanism()))
+        && login.endNanos().stream().allMatch(endNanos -> endNanos - clock.nanoTime() > 0);
+  }
+
+  private Optional<StoredScramCredential> stored(Credentials credentials, String mechanism) {
+    if (!(credentials instanceof UserPassword given)) {
+      return Optional.empty();
+    }
+    ScramUser user = new ScramUser(given.user(), ScramMechanism.fromMechanismName(mechanism));
+    return Optional.ofNullable(node.controller().image().security().scramCredentials().get(user));
+  }
+
+  private SaslServers servers(String listener) {
+    return node.security().listeners().sasl(listener).orElseThrow();
+  }
+
+  private void failed(Peer peer, String reason) {
+    String line = "A sign-in to the console from %s failed: %s".formatted(peer.host(), reason);
+    if (failures.take(peer.host(), line).isPresent()) {
+      LOG.info(line);
+    }
+    InetSocketAddress browser = new InetSocketAddress(peer.address(), 0);
+    node.security().admission().loginFailed(new Client(-1, "HTTP", browser, browser), reason);
+  }
+}

@@ -1,0 +1,61 @@
+package io.barnabas.console.http;
+
+import io.barnabas.world.Connection;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/** The bytes that one client sends, as lines and blocks. For the thread of the current request. */
+final class HttpInput {
+  private static final int BUFFER_BYTES = 4096;
+
+  private final Connection connection;
+  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).flip();
+
+  HttpInput(Connection connection) {
+    this.connection = connection;
+  }
+
+  /**
+   * The next line in Latin-1, without its end.
+   *
+   * @return empty if no line ends within this many bytes
+   * @throws EOFException if the client has closed the connection
+   */
+  Optional<String> line(int maxBytes) throws IOException {
+    StringBuilder line = new StringBuilder();
+    while (line.length() < maxBytes) {
+      fill();
+      char next = (char) Byte.toUnsignedInt(buffer.get());
+      if (next == '\n') {
+        boolean hasReturn = !line.isEmpty() && line.charAt(line.length() - 1) == '\r';
+        return Optional.of(line.substring(0, line.length() - (hasReturn ? 1 : 0)));
+      }
+      line.append(next);
+    }
+    return Optional.empty();
+  }
+
+  /** Copies exactly this many bytes. */
+  void copy(int bytes, OutputStream target) throws IOException {
+    for (int left = bytes; left > 0; ) {
+      fill();
+      int count = Math.min(left, buffer.remaining());
+      target.write(buffer.array(), buffer.position(), count);
+      buffer.position(buffer.position() + count);
+      left -= count;
+    }
+  }
+
+  private void fill() throws IOException {
+    if (!buffer.hasRemaining()) {
+      int read = connection.read(buffer.clear());
+      buffer.flip();
+      if (read < 0) {
+        throw new EOFException("the client has closed the connection");
+      }
+    }
+  }
+}

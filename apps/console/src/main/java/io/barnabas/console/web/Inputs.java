@@ -1,0 +1,150 @@
+package io.barnabas.console.web;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.barnabas.console.endpoint.ApiException;
+import io.barnabas.console.endpoint.ApiException.Code;
+import io.barnabas.reports.json.Json;
+import io.barnabas.world.Printable;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Makes the input record of an endpoint from the path, the query and the body. It refuses unknown
+ * names, because a misspelt option of a change must not pass for its absence.
+ */
+final class Inputs {
+  private static final int MAX_SHOWN_LENGTH = 60;
+
+  /** A short token can become an object of many times its size. */
+  private static final int MAX_TOKENS = 100_000;
+
+  private static final JsonFactory FACTORY =
+      new JsonFactoryBuilder()
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+          .build();
+
+  /** The components that the path does not give, by their keys. */
+  private final Map<String, RecordComponent> open = new LinkedHashMap<>();
+
+  private final JsonGenerator out;
+
+  private Inputs(JsonGenerator out) {
+    this.out = out;
+  }
+
+  /**
+   * Reads an input.
+   *
+   * @param query empty if there is none, or the input is in the body
+   * @param body empty if there is none
+   */
+  static <I extends Record> I read(
+      Class<I> type, Map<String, String> variables, String query, byte[] body) {
+    ByteArrayOutputStream json = new ByteArrayOutputStream();
+    try (JsonGenerator out = FACTORY.createGenerator(json)) {
+      Inputs inputs = new Inputs(out);
+      out.writeStartObject();
+      for (RecordComponent component : type.getRecordComponents()) {
+        String key = Json.keyOf(component);
+        if (variables.containsKey(key)) {
+          out.writeStringField(key, variables.get(key));
+        } else {
+          inputs.open.put(key, component);
+        }
+      }
+      inputs.copyQuery(query);
+      inputs.copyBody(body);
+      out.writeEndObject();
+    } catch (StreamConstraintsException e) {
+      throw new ApiException(Code.TOO_LARGE, "The body has too many values.");
+    } catch (IOException e) {
+      throw new ApiException(Code.BAD_REQUEST, "The body is not JSON.");
+    }
+    return Json.read(json.toByteArray(), type);
+  }
+
+  private void copyQuery(String query) throws IOException {
+    Map<String, List<String>> byName = new LinkedHashMap<>();
+    for (String parameter : query.split("&", -1)) {
+      String[] pair = parameter.split("=", 2);
+      if (!parameter.isEmpty()) {
+        byName
+            .computeIfAbsent(Router.decoded(pair[0]), _ -> new ArrayList<>())
+            .add(pair.length == 2 ? Router.decoded(pair[1]) : "true");
+      }
+    }
+    for (Map.Entry<String, List<String>> each : byName.entrySet()) {
+      RecordComponent component = component(each.getKey());
+      boolean isList = Collection.class.isAssignableFrom(component.getType());
+      if (!isList && each.getValue().size() > 1) {
+        throw new ApiException(
+            Code.BAD_REQUEST, "Give the parameter %s only once.".formatted(each.getKey()));
+      }
+      out.writeFieldName(each.getKey());
+      if (isList) {
+        out.writeStartArray();
+      }
+      for (String value : each.getValue()) {
+        if (isBoolean(component.getGenericType()) && value.matches("true|false")) {
+          out.writeBoolean(value.equals("true"));
+        } else {
+          out.writeString(value);
+        }
+      }
+      if (isList) {
+        out.writeEndArray();
+      }
+    }
+  }
+
+  private static boolean isBoolean(Type type) {
+    return type instanceof ParameterizedType generic
+        ? isBoolean(generic.getActualTypeArguments()[0])
+        : type.equals(boolean.class) || type.equals(Boolean.class);
+  }
+
+  private void copyBody(byte[] body) throws IOException {
+    if (body.length == 0) {
+      return;
+    }
+    try (JsonParser in = FACTORY.createParser(body)) {
+      boolean isObject = in.nextToken() == JsonToken.START_OBJECT;
+      while (isObject && in.nextToken() == JsonToken.FIELD_NAME) {
+        out.writeFieldName(Json.keyOf(component(in.currentName())));
+        in.nextToken();
+        out.copyCurrentStructure(in);
+      }
+      if (!isObject || in.nextToken() != null) {
+        throw new ApiException(Code.BAD_REQUEST, "The body must be one JSON object.");
+      }
+    }
+  }
+
+  private RecordComponent component(String key) {
+    RecordComponent component = open.get(key);
+    if (component == null) {
+      throw new ApiException(
+          Code.BAD_REQUEST,
+          "This endpoint does not take \"%s\". It takes: %s."
+              .formatted(
+                  Printable.line(key, MAX_SHOWN_LENGTH),
+                  open.isEmpty() ? "nothing" : String.join(", ", open.keySet())));
+    }
+    return component;
+  }
+}

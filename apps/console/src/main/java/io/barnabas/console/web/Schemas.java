@@ -1,0 +1,209 @@
+package io.barnabas.console.web;
+
+import io.barnabas.reports.json.Json;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON Schema of what {@link Json} writes or reads for a Java type. */
+final class Schemas {
+  /** The same record has another schema in each use. */
+  enum Use {
+    RESULT(""),
+    /** A line of a download, whose 64-bit numbers are numbers. */
+    LINE("Line"),
+    /** Keys with a default may be missing. */
+    INPUT("Input");
+
+    private final String suffix;
+
+    Use(String suffix) {
+      this.suffix = suffix;
+    }
+  }
+
+  private static final Map<Class<?>, Class<?>> OPTIONAL_NUMBERS =
+      Map.of(
+          OptionalInt.class,
+          int.class,
+          OptionalLong.class,
+          long.class,
+          OptionalDouble.class,
+          double.class);
+  private static final Set<Class<?>> TEXTS =
+      Set.of(String.class, Path.class, Uuid.class, TopicPartition.class);
+  private static final Set<Class<?>> INTEGERS =
+      Set.of(int.class, Integer.class, short.class, Short.class);
+
+  private final Use use;
+  private final Map<String, Object> components;
+  private final Map<Class<?>, String> names = new HashMap<>();
+
+  /** The keys of one object. */
+  private record Keys(Map<String, Object> schemas, List<String> required) {}
+
+  /**
+   * Knows no record yet.
+   *
+   * @param components takes the schemas of records, by name
+   */
+  Schemas(Use use, Map<String, Object> components) {
+    this.use = use;
+    this.components = components;
+  }
+
+  /** A JSON object of keys and values in turn, which keeps their order. */
+  static Map<String, Object> object(Object... keysAndValues) {
+    Map<String, Object> object = new LinkedHashMap<>();
+    for (int i = 0; i < keysAndValues.length; i += 2) {
+      object.put((String) keysAndValues[i], keysAndValues[i + 1]);
+    }
+    return object;
+  }
+
+  Object of(Type type) {
+    Class<?> raw = raw(type);
+    if (isOptional(raw)) {
+      return orNull(of(present(type)));
+    } else if (Iterable.class.isAssignableFrom(raw) && raw != Path.class) {
+      return object("type", "array", "items", of(argument(type, 0)));
+    } else if (Map.class.isAssignableFrom(raw)) {
+      return object("type", "object", "additionalProperties", of(argument(type, 1)));
+    } else if (raw.isEnum()) {
+      List<String> constants = Arrays.stream(raw.getEnumConstants()).map(Object::toString).toList();
+      return object("type", "string", "enum", constants);
+    } else if (raw.isRecord()) {
+      return Map.of("$ref", "#/components/schemas/" + name(raw));
+    } else if (raw.isSealed()) {
+      return Map.of("anyOf", Arrays.stream(raw.getPermittedSubclasses()).map(this::of).toList());
+    }
+    return scalar(raw);
+  }
+
+  private Object scalar(Class<?> type) {
+    if (TEXTS.contains(type)) {
+      return Map.of("type", "string");
+    } else if (INTEGERS.contains(type)) {
+      return object("type", "integer", "format", "int32");
+    } else if (type == long.class || type == Long.class) {
+      return use == Use.LINE
+          ? object("type", "integer", "format", "int64")
+          : object("type", "string", "format", "int64", "pattern", "^-?[0-9]+$");
+    } else if (type == double.class || type == Double.class) {
+      return Map.of("type", "number");
+    } else if (type == boolean.class || type == Boolean.class) {
+      return Map.of("type", "boolean");
+    } else if (type == Object.class) {
+      return Map.of();
+    }
+    throw new IllegalArgumentException("no JSON for " + type);
+  }
+
+  /** Describes the record at its first use. Records of the same name get numbers. */
+  private String name(Class<?> record) {
+    String known = names.get(record);
+    if (known != null) {
+      return known;
+    }
+    String plain = record.getName().replaceAll(".*\\.|Endpoints\\$|\\$", "") + use.suffix;
+    String name = plain;
+    for (int number = 2; components.containsKey(name); number++) {
+      name = plain + number;
+    }
+    names.put(record, name);
+    // Takes the name first, because the record may contain itself.
+    components.put(name, Map.of());
+    components.put(name, ofComponents(List.of(record.getRecordComponents())));
+    return name;
+  }
+
+  /** An object with these components of a record. */
+  Object ofComponents(List<RecordComponent> all) {
+    Keys keys = new Keys(new LinkedHashMap<>(), new ArrayList<>());
+    add(all, true, keys);
+    return object("type", "object", "properties", keys.schemas(), "required", keys.required());
+  }
+
+  private void add(List<RecordComponent> all, boolean isPresent, Keys keys) {
+    for (RecordComponent each : all) {
+      Type type = each.getGenericType();
+      if (each.isAnnotationPresent(Json.Inline.class)) {
+        addInline(raw(present(type)), isPresent && !isOptional(each.getType()), keys);
+      } else if (!each.isAnnotationPresent(Json.Ignore.class)) {
+        boolean isNullable = each.getAnnotatedType().isAnnotationPresent(Nullable.class);
+        Object schema = isNullable ? orNull(of(type)) : of(type);
+        add(Json.keyOf(each), schema, isPresent && isRequired(each), keys);
+      }
+    }
+  }
+
+  private void addInline(Class<?> type, boolean isPresent, Keys keys) {
+    if (type == TopicPartition.class) {
+      add("topic", of(String.class), isPresent, keys);
+      add("partition", of(int.class), isPresent, keys);
+    } else if (type.isRecord()) {
+      add(List.of(type.getRecordComponents()), isPresent, keys);
+    } else if (type.isSealed()) {
+      Arrays.stream(type.getPermittedSubclasses()).forEach(each -> addInline(each, false, keys));
+    }
+  }
+
+  private static void add(String key, Object schema, boolean isRequired, Keys keys) {
+    keys.schemas()
+        .merge(
+            key, schema, (old, now) -> old.equals(now) ? old : Map.of("anyOf", List.of(old, now)));
+    if (isRequired) {
+      keys.required().add(key);
+    }
+  }
+
+  boolean isRequired(RecordComponent component) {
+    Class<?> type = component.getType();
+    return use == Use.INPUT
+        ? !isOptional(type)
+            && !List.of(List.class, Set.class, Map.class, boolean.class).contains(type)
+        : !component.isAnnotationPresent(Json.OmitEmpty.class);
+  }
+
+  private static Object orNull(Object schema) {
+    return Map.of("anyOf", List.of(schema, Map.of("type", "null")));
+  }
+
+  private static boolean isOptional(Class<?> type) {
+    return type == Optional.class || OPTIONAL_NUMBERS.containsKey(type);
+  }
+
+  /** The type inside an optional; any other type itself. */
+  private static Type present(Type type) {
+    Class<?> number = OPTIONAL_NUMBERS.get(raw(type));
+    return number != null ? number : raw(type) == Optional.class ? argument(type, 0) : type;
+  }
+
+  /** A type variable or a wildcard stands for anything. */
+  private static Class<?> raw(Type type) {
+    return switch (type) {
+      case Class<?> plain -> plain;
+      case ParameterizedType generic -> (Class<?>) generic.getRawType();
+      default -> Object.class;
+    };
+  }
+
+  private static Type argument(Type type, int index) {
+    return ((ParameterizedType) type).getActualTypeArguments()[index];
+  }
+}
