@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Answers queries about this node's replicas, disks and traffic. It serves no API of its own. */
 public final class DiagnosticsFeature implements Feature {
@@ -157,6 +158,10 @@ public final class DiagnosticsFeature implements Feature {
         image.clusterId(),
         image.version(),
         controller.leadership().leaderId(),
+        image.brokers().values().stream()
+            .filter(each -> each.fenced())
+            .map(each -> each.id())
+            .collect(Collectors.toSet()),
         image.topics().size(),
         partitions,
         assignments);

@@ -146,6 +146,11 @@ public final class NodeClient implements Closeable {
     return new HashSet<>(nodes);
   }
 
+  /** How long the node's quota still forbids a request. */
+  int throttleDelayMs(Node node) {
+    return Math.toIntExact(client.throttleDelayMs(node, Time.SYSTEM.milliseconds()));
+  }
+
   /** Whether the node has sent at least one byte to this client. */
   public boolean hasHeard(Node node) {
     return heard.contains(node.idString());

@@ -21,7 +21,7 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
  */
 final class NodeLink implements AutoCloseable {
   private static final int RESPONSE_LIMIT_MS = 5_000;
-  private static final int MAX_IDLE_CLIENTS = 2;
+  private static final int MAX_IDLE_CLIENTS = 4;
 
   /** For this long a silent node is not asked again, so that a view waits for it only once. */
   private static final long SKIP_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
@@ -102,7 +102,9 @@ final class NodeLink implements AutoCloseable {
     boolean isKept = false;
     try {
       if (client.hasHeard(node)) {
-        AbstractResponse _ = client.ask(node, new ApiVersionsRequest.Builder(), silenceLimitMs);
+        // A node that throttles this client is alive.
+        int limitMs = silenceLimitMs + Math.min(client.throttleDelayMs(node), RESPONSE_LIMIT_MS);
+        AbstractResponse _ = client.ask(node, new ApiVersionsRequest.Builder(), limitMs);
       } else if (client.connect(List.of(node), silenceLimitMs).isEmpty()) {
         throw new SocketTimeoutException();
       }

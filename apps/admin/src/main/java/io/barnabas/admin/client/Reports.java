@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ApiException;
@@ -258,12 +260,22 @@ public final class Reports implements AutoCloseable {
             .map(it -> new Node(it.brokerId(), it.host(), it.port(), it.rack(), it.isFenced()))
             .sorted(Comparator.comparingInt(Node::id))
             .toList();
+    Set<String> addresses = known.stream().map(Reports::address).collect(Collectors.toSet());
+    links.forEach(
+        (address, link) -> {
+          if (!addresses.contains(address) && links.remove(address, link)) {
+            link.close();
+          }
+        });
+  }
+
+  private static String address(Node node) {
+    return node.host() + ":" + node.port();
   }
 
   private NodeLink link(Node node) {
     NodeLink link =
-        links.computeIfAbsent(
-            node.host() + ":" + node.port(), _ -> new NodeLink(config, node.host(), node.port()));
+        links.computeIfAbsent(address(node), _ -> new NodeLink(config, node.host(), node.port()));
     if (isClosed) {
       link.close();
     }

@@ -42,8 +42,8 @@ public record ClusterOverview(
     List<MissingNode> missing) {
   private static final int QUORUM_LIMIT_MS = 3_000;
 
-  /** The active controller may be the silent node, and the request would wait for the next one. */
-  private static final int DOUBTFUL_QUORUM_LIMIT_MS = 250;
+  /** For an active controller that may be gone. A view that has waited already takes a quarter. */
+  private static final int DOUBTFUL_QUORUM_LIMIT_MS = 1_000;
 
   private static final Set<EventKind> STATE_CHANGES =
       Set.of(
@@ -105,7 +105,7 @@ public record ClusterOverview(
           broker.isPresent()
               ? absence.filter(MissingNode::isSilent).isPresent()
               : quorum.isSilent(id);
-      boolean isFenced = broker.filter(Node::isFenced).isPresent();
+      boolean isFenced = cluster.fencedBrokers().contains(id);
       return new NodeView(
           id,
           broker.map(it -> it.host() + ":" + it.port()),
@@ -147,7 +147,7 @@ public record ClusterOverview(
     Map<Integer, Node> brokers =
         reports.brokers().stream().collect(Collectors.toMap(Node::id, each -> each));
     List<Event> events =
-        answers.missing().isEmpty() && brokers.values().stream().noneMatch(Node::isFenced)
+        answers.missing().isEmpty() && cluster.fencedBrokers().isEmpty()
             ? List.of()
             : reports
                 .ask(
@@ -181,9 +181,14 @@ public record ClusterOverview(
 
   private static QuorumView quorum(
       Reports reports, int node, OptionalInt active, Answers<NodeReport> answers) {
-    boolean isSure = active.isPresent() && answers.byNode().containsKey(active.getAsInt());
+    int limitMs;
+    if (active.isPresent() && answers.byNode().containsKey(active.getAsInt())) {
+      limitMs = QUORUM_LIMIT_MS;
+    } else {
+      limitMs = DOUBTFUL_QUORUM_LIMIT_MS / (answers.missing().isEmpty() ? 1 : 4);
+    }
     return reports
-        .request(node, QuorumView.request(), isSure ? QUORUM_LIMIT_MS : DOUBTFUL_QUORUM_LIMIT_MS)
+        .request(node, QuorumView.request(), limitMs)
         .map(response -> QuorumView.of(((DescribeQuorumResponse) response).data()))
         .orElseGet(
             () ->

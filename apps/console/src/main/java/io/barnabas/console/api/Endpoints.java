@@ -10,6 +10,8 @@ public final class Endpoints {
 
   public static List<Endpoint<?, ?>> all() {
     List<Endpoint<?, ?>> all = new ArrayList<>();
+    all.addAll(ClusterEndpoints.all());
+    all.addAll(TopicEndpoints.all());
     all.addAll(RecordEndpoints.all());
     all.addAll(ChangeEndpoints.all());
     all.addAll(ExplainEndpoints.all());

@@ -2,6 +2,7 @@ package io.barnabas.reports.node;
 
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * The state of a node. It names only the topics that the caller may describe.
@@ -25,6 +26,7 @@ public record NodeReport(
       String id,
       long metadataVersion,
       OptionalInt activeController,
+      Set<Integer> fencedBrokers,
       int topics,
       PartitionCounts partitions,
       List<Assignment> assignments) {}
