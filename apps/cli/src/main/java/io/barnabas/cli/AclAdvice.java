@@ -102,6 +102,14 @@ final class AclAdvice {
 
   private static List<Need> needsOfOperators(String command) {
     return switch (command) {
+      case "explain cluster", "explain node" -> List.of(Kind.CLUSTER.needs("describe"));
+      case "explain topic", "explain partition" -> List.of(Kind.TOPIC.needs("describe"));
+      case "explain group" -> List.of(Kind.GROUP.needs("describe"));
+      case "events" ->
+          List.of(
+              Kind.TOPIC.needs("describe"),
+              Kind.GROUP.needs("describe"),
+              Kind.CLUSTER.needs("describe"));
       case "groups config get" -> List.of(Kind.GROUP.needs("describe-configs"));
       case "groups config set", "groups config unset" -> List.of(Kind.GROUP.needs("alter-configs"));
       case "cluster config get", "cluster client-metrics list", "quotas list" ->

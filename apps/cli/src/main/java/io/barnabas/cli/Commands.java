@@ -5,6 +5,7 @@ import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.cli.cluster.ClusterCommand;
 import io.barnabas.cli.config.ConfigCommand;
 import io.barnabas.cli.dev.DevCommand;
+import io.barnabas.cli.explain.EventsCommand;
 import io.barnabas.cli.explain.ExplainCommand;
 import io.barnabas.cli.files.LogCommand;
 import io.barnabas.cli.groups.GroupsCommand;
@@ -85,6 +86,7 @@ public final class Commands implements Callable<Integer> {
     all.put("transactions", TransactionsCommand::new);
     all.put("cluster", ClusterCommand::new);
     all.put("explain", ExplainCommand::new);
+    all.put("events", EventsCommand::new);
     all.put("log", LogCommand::new);
     all.put("restore", RestoreCommand::new);
     all.put("strays", StraysCommand::new);

@@ -65,7 +65,9 @@ record RehearsedClients(String bootstrap, Path directory) {
   boolean useJson() throws IOException {
     return run(
         List.of("produce", "rehearsal", lines(), "--json"),
-        List.of("consume", "rehearsal", "--json", "--from", "-10"));
+        List.of("consume", "rehearsal", "--json", "--from", "-10"),
+        List.of("explain", "topic", "rehearsal"),
+        List.of("events"));
   }
 
   /** Needs two brokers. */

@@ -10,14 +10,24 @@ import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.cluster.ClusterCause;
 import io.barnabas.admin.explain.topic.TopicCause;
+import io.barnabas.reports.events.Event;
+import io.barnabas.reports.events.EventKind;
+import io.barnabas.reports.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The situations of partitions, topics and nodes; see {@link ExplainTest}. */
 interface ClusterSituations {
@@ -79,6 +89,8 @@ interface ClusterSituations {
     assertThat(causes(stopped)).containsExactly("LEADER_SHUT_DOWN");
     Finding handover = stopped.findings().getFirst();
     assertThat(handover.what()).contains("from node " + preferred);
+    assertThat(situation.runProcess(List.of("topics", "describe", topic)).output())
+        .containsPattern("shipments-0: leader . since .*Z, because .* controlled shutdown");
 
     assertThat(situation.runSuggested(commands(handover).getFirst()).exitCode()).isZero();
     assertThat(causes(situation.explain(TopicCause.PREFERRED_ELECTION, "topic", topic)))
@@ -154,6 +166,63 @@ interface ClusterSituations {
           .containsExactly("barnabas explain client 'camera'\\''s feed'");
     } finally {
       situation.admin().deleteTopics(List.of(topic)).all().get();
+    }
+  }
+
+  @Test
+  default void followingMissesAndRepeatsNoEventAcrossAFailover(
+      Situation situation, @TempDir Path directory) throws Exception {
+    String topic = situation.topic("followed", 6, Map.of());
+    String since = Instant.now().toString();
+    List<String> events = List.of("events", "--json", "--max", "2000", "--since", since);
+    List<String> follow = new ArrayList<>(events);
+    follow.add("--follow");
+    Process follower = CommandLine.begin(directory, situation.withCluster(follow));
+    try {
+      joinAndLeave(situation, topic, "before");
+      ClusterSubject.await("the first events", () -> !lines(directory).isEmpty());
+      situation.cluster().node(activeControllerFirst(situation).getFirst()).kill();
+      situation.awaitPartitions(topic, each -> each.isr().size() == 2);
+      joinAndLeave(situation, topic, "after");
+      situation.restartNodes();
+      situation.run(List.of("cluster", "elect-leaders"));
+
+      List<String> all = situation.run(events).output().lines().toList();
+      assertThat(all.stream().map(line -> Json.read(line, Event.class).kind()))
+          .contains(
+              EventKind.CONTROLLER_CHANGED,
+              EventKind.LEADER_CHANGED,
+              EventKind.ISR_EXPANDED,
+              EventKind.GROUP_STABILIZED);
+      ClusterSubject.await("all events", () -> lines(directory).containsAll(all));
+      assertThat(lines(directory)).doesNotHaveDuplicates();
+      situation.runProcess(List.of("events", "--topic", topic, "--partition", "0"));
+      assertThat(situation.runProcess(List.of("events", "--group", "after-0")).output().lines())
+          .isNotEmpty()
+          .allMatch(line -> line.contains("after-0"));
+    } finally {
+      follower.destroyForcibly().waitFor();
+    }
+  }
+
+  private static List<String> lines(Path directory) throws IOException {
+    return Files.readAllLines(directory.resolve("out"));
+  }
+
+  /** The names of these groups put one on each partition of {@code __consumer_offsets}. */
+  private static void joinAndLeave(Situation situation, String topic, String prefix)
+      throws Exception {
+    for (int i = 0; i < 3; i++) {
+      try (KafkaConsumer<byte[], byte[]> consumer =
+          situation.clients().consumer(Map.of("group.id", prefix + "-" + i))) {
+        consumer.subscribe(List.of(topic));
+        ClusterSubject.await(
+            "an assignment",
+            () -> {
+              consumer.poll(Duration.ofMillis(100));
+              return !consumer.assignment().isEmpty();
+            });
+      }
     }
   }
 

@@ -6,6 +6,8 @@ import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
 import io.barnabas.admin.balance.BalanceExecution;
 import io.barnabas.admin.balance.ReplicationChange;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.explain.topic.LeaderChanges;
 import io.barnabas.admin.topics.LogPosition;
 import io.barnabas.admin.topics.OffsetTarget;
 import io.barnabas.admin.topics.ReplicaProbe;
@@ -93,14 +95,15 @@ public final class TopicsCommand extends CommandGroup {
     @Override
     protected void run(ClientFactory cluster, Output out) {
       try (Admin admin = cluster.admin();
-          ReplicaProbe probe = cluster.replicaProbe()) {
+          ReplicaProbe probe = cluster.replicaProbe();
+          Reports reports = cluster.reports()) {
         Outcomes<TopicView> topics =
             TopicView.read(admin, names, replicas ? Optional.of(probe) : Optional.empty());
-        showEach(names, topics, topic -> print(out, topic), out);
+        showEach(names, topics, topic -> print(out, topic, reports), out);
       }
     }
 
-    private void print(Output out, TopicView topic) {
+    private void print(Output out, TopicView topic, Reports reports) {
       out.line(
           "%s: %s, %s, id %s"
               .formatted(
@@ -123,6 +126,8 @@ public final class TopicsCommand extends CommandGroup {
       if (replicas) {
         out.line(replicaTable(topic.partitions()));
       }
+      out.flush();
+      LeaderChanges.of(reports, topic).forEach(out::line);
     }
 
     /** A dash stands for a value that a replica does not report. */

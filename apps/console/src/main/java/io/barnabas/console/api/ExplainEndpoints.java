@@ -1,12 +1,19 @@
 package io.barnabas.console.api;
 
+import io.barnabas.admin.events.EventFeed;
+import io.barnabas.admin.events.EventFilter;
+import io.barnabas.admin.events.EventList;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.cluster.ClusterExplainer;
 import io.barnabas.admin.explain.topic.TopicExplainer;
+import io.barnabas.console.endpoint.Caller;
 import io.barnabas.console.endpoint.Endpoint;
 import io.barnabas.console.endpoint.Endpoint.Handler;
 import io.barnabas.console.endpoint.Endpoint.NoInput;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** The endpoints of {@code barnabas explain} and {@code barnabas events}. */
 final class ExplainEndpoints {
@@ -16,10 +23,26 @@ final class ExplainEndpoints {
 
   record ExplainedPartition(String topic, int partition) {}
 
+  /** See {@link EventFilter}. */
+  record EventSelection(
+      Optional<String> topic,
+      OptionalInt partition,
+      OptionalInt node,
+      Optional<String> group,
+      OptionalLong sinceMs,
+      OptionalLong untilMs,
+      OptionalInt limit) {}
+
   private ExplainEndpoints() {}
 
   static List<Endpoint<?, ?>> all() {
     return List.of(
+        Endpoint.state(
+            "/events",
+            "The latest changes of partitions, nodes and groups, with their causes, oldest first.",
+            EventSelection.class,
+            EventList.class,
+            ExplainEndpoints::events),
         explain(
             "cluster",
             "the cluster",
@@ -43,6 +66,14 @@ final class ExplainEndpoints {
             (caller, in) ->
                 TopicExplainer.partition(
                     caller.admin(), caller.reports(), in.topic(), in.partition())));
+  }
+
+  private static EventList events(Caller caller, EventSelection in) {
+    EventFilter filter =
+        new EventFilter(
+            in.topic(), in.partition(), in.node(), in.group(), in.sinceMs(), in.untilMs());
+    return new EventFeed(caller.reports(), filter)
+        .latest(in.limit().orElse(EventFeed.DEFAULT_LIMIT));
   }
 
   private static <I extends Record> Endpoint<I, Explanation> explain(

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.apache.kafka.common.TopicPartition;
 
 /** What clients do to a topic: refused writes and long transactions. Other commands say more. */
 public final class ClientFindings {
@@ -91,21 +90,17 @@ public final class ClientFindings {
         .orElse(finding);
   }
 
-  /** The long transactions that hold up these partitions, the oldest first. */
-  static List<Finding> openTransactions(
-      List<TransactionSummary> transactions, Set<TopicPartition> partitions) {
-    List<Finding> findings = new ArrayList<>();
-    for (TransactionSummary transaction : transactions) {
-      List<HeldUpPartition> held =
-          transaction.holdsUp().stream().filter(each -> partitions.contains(each.id())).toList();
-      if (!held.isEmpty() && transaction.openForMs().orElse(0) > LONG_TRANSACTION_MS) {
-        findings.add(open(transaction, held));
-      }
-    }
-    return findings.stream().limit(MAX_FINDINGS).toList();
+  /** The long ones among the transactions that hold up partitions. */
+  static List<Finding> openTransactions(List<TransactionSummary> transactions) {
+    return transactions.stream()
+        .filter(each -> each.openForMs().orElse(0) > LONG_TRANSACTION_MS)
+        .limit(MAX_FINDINGS)
+        .map(ClientFindings::open)
+        .toList();
   }
 
-  private static Finding open(TransactionSummary transaction, List<HeldUpPartition> held) {
+  private static Finding open(TransactionSummary transaction) {
+    List<HeldUpPartition> held = transaction.holdsUp();
     Finding finding =
         Finding.of(
                 TopicCause.OPEN_TRANSACTION,

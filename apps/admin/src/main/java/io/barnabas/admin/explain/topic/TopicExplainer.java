@@ -116,7 +116,7 @@ public final class TopicExplainer {
       return;
     }
     try {
-      out.findings(ClientFindings.openTransactions(TransactionSummary.all(admin, false), held));
+      out.findings(ClientFindings.openTransactions(TransactionSummary.holdingUp(admin, held)));
     } catch (ApiException e) {
       out.unknowns(List.of(Unknown.of("Transactions cannot be listed.", e)));
     }

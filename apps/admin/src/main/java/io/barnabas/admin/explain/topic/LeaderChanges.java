@@ -1,0 +1,58 @@
+package io.barnabas.admin.explain.topic;
+
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.topics.TopicView;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.events.Event;
+import io.barnabas.reports.events.EventKind;
+import io.barnabas.reports.events.EventsQuery;
+import io.barnabas.reports.events.EventsReport;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/** Since when and why the partitions of a topic have their leaders, in a few lines. */
+public final class LeaderChanges {
+  private static final int MAX_LINES = 3;
+
+  private LeaderChanges() {}
+
+  /** The latest changes first; none if no leader has changed, or the cluster has no history. */
+  public static List<String> of(Reports reports, TopicView topic) {
+    EventsQuery query =
+        EventsQuery.latest(EventsQuery.MAX_LIMIT)
+            .ofTopic(topic.topic(), OptionalInt.empty())
+            .ofKinds(Set.of(EventKind.LEADER_CHANGED))
+            .current();
+    Map<Integer, Integer> leaders = new HashMap<>();
+    topic.partitions().forEach(each -> leaders.put(each.partition(), each.leader()));
+    Map<String, List<TopicPartition>> alike = new LinkedHashMap<>();
+    for (Event event : reports.askAny(query).first().map(EventsReport::events).orElse(List.of())) {
+      int partition = event.partition().orElse(-1);
+      event
+          .change()
+          .filter(change -> change.leader() == leaders.getOrDefault(partition, Integer.MIN_VALUE))
+          .map(
+              change ->
+                  "%s since %s, because %s."
+                      .formatted(
+                          change.leader() < 0 ? "no leader" : "leader " + change.leader(),
+                          Amounts.second(event.timeMs()),
+                          event.reason()))
+          .ifPresent(
+              text ->
+                  alike
+                      .computeIfAbsent(text, _ -> new ArrayList<>())
+                      .add(new TopicPartition(topic.topic(), partition)));
+    }
+    return List.copyOf(alike.entrySet()).reversed().stream()
+        .limit(MAX_LINES)
+        .map(each -> new PartitionNames(each.getValue()) + ": " + each.getKey())
+        .toList();
+  }
+}

@@ -1,0 +1,138 @@
+package io.barnabas.cli.explain;
+
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.events.EventFeed;
+import io.barnabas.admin.events.EventFilter;
+import io.barnabas.admin.events.EventList;
+import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.units.Times;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.text.Output;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code barnabas events}. */
+@Command(
+    name = "events",
+    description = "Show each change of a leader, an ISR, a node or a group, with its cause.")
+public final class EventsCommand extends ClientCommand {
+  private static final long PAUSE_MS = 500;
+
+  @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic's events.")
+  private @Nullable String topic;
+
+  @Option(
+      names = "--partition",
+      paramLabel = "N",
+      description = "With --topic, only this partition's events.")
+  private @Nullable Integer partition;
+
+  @Option(
+      names = "--node",
+      paramLabel = "NODE",
+      description = "Only the events that changed this node or its replicas, or that it caused.")
+  private @Nullable Integer node;
+
+  @Option(names = "--group", paramLabel = "GROUP", description = "Only this group's events.")
+  private @Nullable String group;
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "A time such as 2026-11-21T13:00:00Z, or a duration such as 1h30m before now.")
+  private @Nullable String since;
+
+  @Option(names = "--until", paramLabel = "TIME", description = "Only events before this time.")
+  private @Nullable String until;
+
+  @Option(
+      names = {"-n", "--max"},
+      paramLabel = "COUNT",
+      description =
+          "How many of the latest events, up to "
+              + EventFeed.MAX_LIMIT
+              + ". Default: "
+              + EventFeed.DEFAULT_LIMIT
+              + ".")
+  private int limit = EventFeed.DEFAULT_LIMIT;
+
+  @Option(
+      names = {"-f", "--follow"},
+      description = "Then print new events until Ctrl-C.")
+  private boolean follows;
+
+  /** A gap is reported when it appears, not at each look. */
+  private List<Unknown> reported = List.of();
+
+  @Override
+  protected void run(ClientFactory cluster, Output out) {
+    if (follows && until != null) {
+      throw new InvalidArgumentException("The options --follow and --until exclude each other.");
+    }
+    EventFilter filter =
+        new EventFilter(
+            Optional.ofNullable(topic),
+            number(partition),
+            number(node),
+            Optional.ofNullable(group),
+            time(since),
+            time(until));
+    try (Reports reports = cluster.reports()) {
+      EventFeed feed = new EventFeed(reports, filter);
+      EventList list = feed.latest(limit);
+      if (list.more()) {
+        out.warn("Earlier events are left out. Use --max or --until to see them.");
+      } else if (list.events().isEmpty() && !follows && !out.isJson()) {
+        out.line("There are no such events.");
+      }
+      print(list, out);
+      while (follows && out.flush()) {
+        if (!list.more()) {
+          Blocking.sleep(PAUSE_MS);
+        }
+        list = feed.next();
+        print(list, out);
+      }
+    }
+  }
+
+  private void print(EventList list, Output out) {
+    list.events().forEach(event -> out.show(event, ExplanationText.line(event)));
+    out.flush();
+    list.unknowns().stream()
+        .filter(unknown -> !reported.contains(unknown))
+        .forEach(unknown -> out.warn(unknown.text()));
+    reported = list.unknowns();
+  }
+
+  private static OptionalInt number(@Nullable Integer value) {
+    return value == null ? OptionalInt.empty() : OptionalInt.of(value);
+  }
+
+  private static OptionalLong time(@Nullable String text) {
+    if (text == null) {
+      return OptionalLong.empty();
+    }
+    return OptionalLong.of(
+        Times.parse(text)
+            .filter(time -> time.isAfter(Instant.EPOCH))
+            .filter(time -> time.isBefore(Instant.ofEpochMilli(Long.MAX_VALUE)))
+            .map(Instant::toEpochMilli)
+            .or(() -> Times.duration(text).map(age -> Times.nowMs() - age.toMillis()))
+            .orElseThrow(
+                () ->
+                    new InvalidArgumentException(
+                        ("'%s' is not a time such as 2026-11-21T13:00:00Z, or a duration"
+                                + " such as 1h30m.")
+                            .formatted(text))));
+  }
+}
