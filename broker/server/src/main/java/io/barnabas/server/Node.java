@@ -26,6 +26,7 @@ import io.barnabas.control.membership.NodeIdentity;
 import io.barnabas.diagnostics.DiagnosticsFeature;
 import io.barnabas.diagnostics.Storage;
 import io.barnabas.diagnostics.clients.ClientsFeature;
+import io.barnabas.diagnostics.history.HistoryFeature;
 import io.barnabas.groups.GroupsFeature;
 import io.barnabas.log.LogDirectories;
 import io.barnabas.log.LogDirectory;
@@ -147,6 +148,7 @@ public final class Node implements AutoCloseable {
     controller.onLeadership(missingVoters::heard);
     security.follow(controller::image);
     MetadataCatchUp.await(world, opened.quorum(), controller, ended);
+    controller.logEventsFor(nodeId());
     data.checkAgainst(controller.image());
     progress.reached(Stage.TAKES_PART);
     OverriddenSettings.log(live, controller.image());
@@ -213,6 +215,7 @@ public final class Node implements AutoCloseable {
             new TransactionsFeature(
                 world, settings, controller, replicas, client, coordinators, offsets),
             diagnostics,
+            new HistoryFeature(controller::history),
             new ClientsFeature(world.clock(), nodeId(), images, server.table()),
             new AuditFeature(world, settings, images, client, trail));
     pipeline.install(features);
