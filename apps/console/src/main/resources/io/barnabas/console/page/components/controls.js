@@ -25,7 +25,12 @@ function Field({ label, hint, children }) {
   return html`<label class="field"><span>${label}</span>${children}${hint && html`<small>${hint}</small>`}</label>`;
 }
 
-const typed = (value, onChange) => ({ value: value ?? '', autocomplete: 'off', spellcheck: false, onInput: (event) => onChange(event.target.value) });
+const typed = (value, onChange) => ({
+  value: value ?? '',
+  autocomplete: 'off',
+  spellcheck: false,
+  onInput: (event) => onChange(event.target.value),
+});
 
 export function TextField({ label, hint, value, onChange, ...rest }) {
   return html`<${Field} label=${label} hint=${hint}><input type="text" ...${typed(value, onChange)} ...${rest} /><//>`;
@@ -35,7 +40,8 @@ export function TextArea({ label, hint, value, onChange, ...rest }) {
   return html`<${Field} label=${label} hint=${hint}><textarea rows="5" ...${typed(value, onChange)} ...${rest} /><//>`;
 }
 
-const optionOf = (option) => (Array.isArray(option) ? option : typeof option === 'object' ? [option.value, option.label] : [option, option]);
+const optionOf = (option) =>
+  Array.isArray(option) ? option : typeof option === 'object' ? [option.value, option.label] : [option, option];
 
 /** `options` are values, {value, label} or [value, label]. */
 export function SelectField({ label, hint, value, onChange, options, ...rest }) {
@@ -58,17 +64,30 @@ export const FormRow = ({ children }) => html`<div class="form-row">${children}<
 /** One of a few `options`, all in view. */
 export function Segments({ label, value, onChange, options }) {
   const segment = ([each, text]) =>
-    html`<button key=${each} type="button" aria-pressed=${String(each === value)} onClick=${() => onChange(each)}>${text}</button>`;
+    html`<button key=${each} type="button" aria-pressed=${String(each === value)} onClick=${() => onChange(each)}>
+      ${text}
+    </button>`;
   return html`<div class="segments" role="group" aria-label=${label}>${options.map(optionOf).map(segment)}</div>`;
 }
 
 /** Edits the key `q` of the address, and goes back to the first page. The key "/" focuses it. */
 export function Filter({ label }) {
   const [query, setQuery] = useQuery();
-  const firstPages = Object.fromEntries(Object.keys(query).filter((key) => /(^|\.)page$/.test(key)).map((key) => [key, '']));
+  const firstPages = Object.fromEntries(
+    Object.keys(query)
+      .filter((key) => /(^|\.)page$/.test(key))
+      .map((key) => [key, '']),
+  );
   return html`<label class="filter">
     <${Icon} name="search" />
-    <input type="search" data-filter aria-label=${label} aria-keyshortcuts="/" placeholder=${label} ...${typed(query.q, (q) => setQuery({ ...firstPages, q }))} />
+    <input
+      type="search"
+      data-filter
+      aria-label=${label}
+      aria-keyshortcuts="/"
+      placeholder=${label}
+      ...${typed(query.q, (q) => setQuery({ ...firstPages, q }))}
+    />
     <kbd aria-hidden="true">/</kbd>
   </label>`;
 }
@@ -77,7 +96,10 @@ export function Filter({ label }) {
 export function matches(filter, ...texts) {
   if (!filter) return true;
   const all = texts.flat().join('\n').toLowerCase();
-  return filter.toLowerCase().split(/\s+/).every((word) => all.includes(word));
+  return filter
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => all.includes(word));
 }
 
 /** Wraps an asynchronous action. `run` never throws: its failure is `error`. */

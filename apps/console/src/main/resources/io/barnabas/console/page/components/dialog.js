@@ -20,7 +20,10 @@ export function Dialog({ title, onClose, wide, children }) {
     onClose();
   };
   return html`<dialog ref=${dialog} class="dialog ${wide ? 'wide' : ''}" aria-label=${title} oncancel=${onCancel}>
-    <header><h2>${title}</h2><${Button} kind="quiet" icon="close" label="Close" onClick=${onClose} /></header>
+    <header>
+      <h2>${title}</h2>
+      <${Button} kind="quiet" icon="close" label="Close" onClick=${onClose} />
+    </header>
     <div class="dialog-body">${children}</div>
   </dialog>`;
 }
@@ -34,7 +37,20 @@ export function Dialog({ title, onClose, wide, children }) {
  * onDone         gets the result of `run`; the dialog then closes
  * typeToConfirm  a name that must be typed first
  */
-export function ActionDialog({ title, confirm, danger, wide, disabled, preview, effect, run, onClose, onDone, typeToConfirm, children }) {
+export function ActionDialog({
+  title,
+  confirm,
+  danger,
+  wide,
+  disabled,
+  preview,
+  effect,
+  run,
+  onClose,
+  onDone,
+  typeToConfirm,
+  children,
+}) {
   const [previewed, setPreviewed] = useState(null);
   const [typed, setTyped] = useState('');
   const needsPreview = Boolean(preview) && !previewed;
@@ -47,7 +63,8 @@ export function ActionDialog({ title, confirm, danger, wide, disabled, preview, 
   useEffect(() => {
     if (needsPreview && !children) action.run();
   }, []);
-  const isBlocked = disabled || action.busy || (!needsPreview && typeToConfirm !== undefined && typed !== typeToConfirm);
+  const isBlocked =
+    disabled || action.busy || (!needsPreview && typeToConfirm !== undefined && typed !== typeToConfirm);
   const onSubmit = (event) => {
     event.preventDefault();
     if (!isBlocked) action.run();
@@ -56,10 +73,16 @@ export function ActionDialog({ title, confirm, danger, wide, disabled, preview, 
     <form class="form" onSubmit=${onSubmit}>
       ${children && html`<div class="form" hidden=${Boolean(previewed)}>${children}</div>`}
       ${previewed && html`<div class="form effect" role="status">${effect(previewed.result)}</div>`}
-      ${!needsPreview && typeToConfirm !== undefined && html`<${TextField} label="Type ${typeToConfirm} to confirm" value=${typed} onChange=${setTyped} />`}
+      ${
+        !needsPreview && typeToConfirm !== undefined &&
+        html`<${TextField} label="Type ${typeToConfirm} to confirm" value=${typed} onChange=${setTyped} />`
+      }
       ${action.error && html`<${Notice} tone="bad">${action.error.message}<//>`}
       <footer>
-        ${previewed && children && html`<${Button} kind="quiet" icon="left" onClick=${() => setPreviewed(null)}>Back<//>`}
+        ${
+          previewed && children &&
+          html`<${Button} kind="quiet" icon="left" onClick=${() => setPreviewed(null)}>Back<//>`
+        }
         <${Button} onClick=${onClose}>Cancel<//>
         <${Button} type="submit" kind=${danger && !needsPreview ? 'danger' : 'primary'} disabled=${isBlocked}>
           ${needsPreview ? 'Show the effect' : confirm}

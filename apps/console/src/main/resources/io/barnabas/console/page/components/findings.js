@@ -14,21 +14,37 @@ const FIRST_FINDINGS = 4;
 /** What `barnabas explain` says about a subject, such as 'topic' with the params {topic}. */
 export function Explain({ subject, params, folded }) {
   const explanation = useApi(`explain/${subject}`, params, { everyMs: 4000 });
-  return html`<${Loaded} from=${explanation}>${(data) => html`<${Explanation} explanation=${data} folded=${folded} />`}<//>`;
+  return html`<${Loaded} from=${explanation}>
+    ${(data) => html`<${Explanation} explanation=${data} folded=${folded} />`}
+  <//>`;
 }
 
 /** The findings of an Explanation record, worst first. The first problem is unfolded, unless `folded`. */
 export function Explanation({ explanation: { healthy, findings, facts, unknowns }, folded }) {
   const [showsAll, setShowsAll] = useState(false);
   const shown = showsAll ? findings : findings.slice(0, FIRST_FINDINGS);
-  const keyOf = (finding, index) => `${finding.cause} ${findings.slice(0, index).filter((each) => each.cause === finding.cause).length}`;
+  const keyOf = (finding, index) =>
+    `${finding.cause} ${findings.slice(0, index).filter((each) => each.cause === finding.cause).length}`;
   return html`<section class="card findings" aria-label="Findings">
-    ${healthy && html`<div class="finding-line ok"><${Icon} name="ok" /><p><b>No problems found.</b> <span class="muted">${facts[0]}</span></p></div>`}
-    ${shown.map((finding, index) => html`<${Finding} key=${keyOf(finding, index)} finding=${finding} open=${!folded && !healthy && index === 0} />`)}
-    ${findings.length > FIRST_FINDINGS &&
-    html`<div class="more">
-      <button type="button" onClick=${() => setShowsAll(!showsAll)}>${showsAll ? 'Show fewer' : `Show all ${findings.length} findings`}</button>
-    </div>`}
+    ${
+      healthy &&
+      html`<div class="finding-line ok">
+        <${Icon} name="ok" />
+        <p><b>No problems found.</b> <span class="muted">${facts[0]}</span></p>
+      </div>`
+    }
+    ${shown.map(
+      (finding, index) =>
+        html`<${Finding} key=${keyOf(finding, index)} finding=${finding} open=${!folded && !healthy && index === 0} />`,
+    )}
+    ${
+      findings.length > FIRST_FINDINGS &&
+      html`<div class="more">
+        <button type="button" onClick=${() => setShowsAll(!showsAll)}>
+          ${showsAll ? 'Show fewer' : `Show all ${findings.length} findings`}
+        </button>
+      </div>`
+    }
     <${Unknowns} unknowns=${unknowns} />
   </section>`;
 }
@@ -36,17 +52,36 @@ export function Explanation({ explanation: { healthy, findings, facts, unknowns 
 function Finding({ finding: { severity, what, sinceMs, why, details, steps }, open }) {
   const { tone, name } = SEVERITIES[severity] ?? SEVERITIES.NOTE;
   const [isOpenAtFirst] = useState(open);
+  const since = tone === 'info' ? html`<${Ago} ms=${sinceMs} />` : html`for <${Ago} ms=${sinceMs} suffix="" />`;
   const headline = html`<${Icon} name=${tone} />
     <p><span class="visually-hidden">${name}: </span>${what}</p>
-    ${sinceMs && html`<span class="muted nowrap">${tone === 'info' ? html`<${Ago} ms=${sinceMs} />` : html`for <${Ago} ms=${sinceMs} suffix="" />`}</span>`}`;
-  if (!why && details.length === 0 && steps.length === 0) return html`<div class="finding finding-line ${tone}">${headline}</div>`;
+    ${sinceMs && html`<span class="muted nowrap">${since}</span>`}`;
+  if (!why && details.length === 0 && steps.length === 0)
+    return html`<div class="finding finding-line ${tone}">${headline}</div>`;
   return html`<details class="finding ${tone}" open=${isOpenAtFirst}>
     <summary class="finding-line">${headline}<${Icon} name="right" /></summary>
     <dl>
-      ${why && html`<dt>Why</dt><dd>${why}</dd>`}
-      ${details.length > 0 && html`<dt>Details</dt><dd>${details.map((line) => html`<p>${line}</p>`)}</dd>`}
-      ${steps.length > 0 &&
-      html`<dt>What to do</dt><dd class="steps">${steps.map(({ text, command }) => html`<p>${text}</p>${command && html`<${Code} text=${command} />`}`)}</dd>`}
+      ${
+        why &&
+        html`<dt>Why</dt>
+          <dd>${why}</dd>`
+      }
+      ${
+        details.length > 0 &&
+        html`<dt>Details</dt>
+          <dd>${details.map((line) => html`<p>${line}</p>`)}</dd>`
+      }
+      ${
+        steps.length > 0 &&
+        html`<dt>What to do</dt>
+          <dd class="steps">
+            ${steps.map(
+              ({ text, command }) =>
+                html`<p>${text}</p>
+                  ${command && html`<${Code} text=${command} />`}`,
+            )}
+          </dd>`
+      }
     </dl>
   </details>`;
 }
@@ -54,5 +89,8 @@ function Finding({ finding: { severity, what, sinceMs, why, details, steps }, op
 /** What could not be found out, as the last lines of a card. */
 export function Unknowns({ unknowns }) {
   if (unknowns.length === 0) return null;
-  return html`<div class="unknowns"><${Badge}>Incomplete<//><p>${unknowns.map((each) => each.text).join(' ')}</p></div>`;
+  return html`<div class="unknowns">
+    <${Badge}>Incomplete<//>
+    <p>${unknowns.map((each) => each.text).join(' ')}</p>
+  </div>`;
 }

@@ -9,10 +9,12 @@ export function Page({ title, crumbs = [], badges, note, actions, children }) {
   return html`<div class="page">
     <header class="page-head">
       <div class="page-title">
-        ${crumbs.length > 0 &&
-        html`<nav class="crumbs" aria-label="Breadcrumb">
-          ${crumbs.map((crumb) => html`<a href=${crumb.href}><bdi>${crumb.label}</bdi></a>`)}
-        </nav>`}
+        ${
+          crumbs.length > 0 &&
+          html`<nav class="crumbs" aria-label="Breadcrumb">
+            ${crumbs.map((crumb) => html`<a href=${crumb.href}><bdi>${crumb.label}</bdi></a>`)}
+          </nav>`
+        }
         <h1><bdi>${title}</bdi></h1>
         ${badges}
       </div>
@@ -42,31 +44,49 @@ export const Toolbar = ({ children }) => html`<div class="toolbar">${children}</
 /** `tabs` are {label, href, current}: links, because each has its own address. */
 export function Tabs({ tabs, label = 'Sections' }) {
   return html`<nav class="tabs" aria-label=${label}>
-    ${tabs.map((tab) => html`<a key=${tab.label} href=${tab.href} aria-current=${tab.current ? 'page' : undefined}>${tab.label}</a>`)}
+    ${tabs.map(
+      (tab) =>
+        html`<a key=${tab.label} href=${tab.href} aria-current=${tab.current ? 'page' : undefined}>${tab.label}</a>`,
+    )}
   </nav>`;
 }
 
 /** `items` are {label, value} or [label, value]; false ones are left out. */
 export function Facts({ items }) {
   const pairs = items.filter(Boolean).map((item) => (Array.isArray(item) ? item : [item.label, item.value]));
-  return html`<dl class="facts">${pairs.map(([label, value]) => html`<div key=${label}><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>`;
+  return html`<dl class="facts">
+    ${pairs.map(
+      ([label, value]) =>
+        html`<div key=${label}>
+          <dt>${label}</dt>
+          <dd>${value}</dd>
+        </div>`,
+    )}
+  </dl>`;
 }
 
 /** The few numbers that sum a page up. `items` are {label, value, note, tone}; false ones are left out. */
 export function Stats({ items }) {
-  const stat = ({ label, value, note, tone }) => html`<div key=${label}>
-    <dt>${label}</dt>
-    <dd class=${tone}>${tone && html`<${Icon} name=${tone} />`}<strong>${value}</strong>${note && html`<small>${note}</small>`}</dd>
-  </div>`;
+  const stat = ({ label, value, note, tone }) =>
+    html`<div key=${label}>
+      <dt>${label}</dt>
+      <dd class=${tone}>
+        ${tone && html`<${Icon} name=${tone} />`}<strong>${value}</strong>${note && html`<small>${note}</small>`}
+      </dd>
+    </div>`;
   return html`<dl class="stats">${items.filter(Boolean).map(stat)}</dl>`;
 }
 
 export function Notice({ tone = 'info', children }) {
-  return html`<div class="notice ${tone}" role=${tone === 'bad' ? 'alert' : undefined}><${Icon} name=${tone} /><div>${children}</div></div>`;
+  return html`<div class="notice ${tone}" role=${tone === 'bad' ? 'alert' : undefined}>
+    <${Icon} name=${tone} />
+    <div>${children}</div>
+  </div>`;
 }
 
 export function Empty({ title, icon, children }) {
   return html`<div class="empty">
-    ${icon && html`<${Icon} name=${icon} />`}${title && html`<strong>${title}</strong>`}${children && html`<div>${children}</div>`}
+    ${icon && html`<${Icon} name=${icon} />`}${title && html`<strong>${title}</strong>`}
+    ${children && html`<div>${children}</div>`}
   </div>`;
 }

@@ -12,14 +12,19 @@ const OVERDUE_MS = 8000;
 export function Loaded({ from, children }) {
   if (from.data !== undefined) return html`<${Stale} from=${from} />${children(from.data)}`;
   if (from.error) return html`<div class="card"><${Failure} from=${from} /></div>`;
-  return html`<div class="card loading" role="status" aria-busy="true"><span class="visually-hidden">Loading</span><i /><i /><i /></div>`;
+  return html`<div class="card loading" role="status" aria-busy="true">
+    <span class="visually-hidden">Loading</span><i /><i /><i />
+  </div>`;
 }
 
 function Failure({ from: { error, reload } }) {
   if (error.status === 403) return html`<${Empty} icon="lock" title="Not authorized">${error.message}<//>`;
   if (error.status === 404) return html`<${Empty} icon="search" title="Not found">${error.message}<//>`;
   return html`<${Empty} icon="warn" title="This could not be loaded">
-    <div class="stack"><p>${error.message}</p><p><${Button} icon="restart" onClick=${reload}>Try again<//></p></div>
+    <div class="stack">
+      <p>${error.message}</p>
+      <p><${Button} icon="restart" onClick=${reload}>Try again<//></p>
+    </div>
   <//>`;
 }
 
@@ -27,13 +32,19 @@ function Stale({ from: { error, readMs, everyMs } }) {
   const isOverdue = clock.use() - readMs > everyMs + OVERDUE_MS && everyMs > 0;
   // Without any response, the shell's banner speaks for the whole page.
   if (error ? error.status === 0 : !isOverdue) return null;
-  return html`<${Notice} tone="warn">${error?.message ?? 'The response is overdue.'} This is the state of <${Ago} ms=${readMs} />.<//>`;
+  return html`<${Notice} tone="warn">
+    ${error?.message ?? 'The response is overdue.'} This is the state of <${Ago} ms=${readMs} />.
+  <//>`;
 }
 
 /** Names the nodes that gave no report; `nodes` are the API's MissingNode records. */
 export function MissingNodes({ nodes }) {
   if (!nodes?.length) return null;
   const line = ({ node, message, lastHeardMs }) =>
-    html`<p key=${node}>${message} ${lastHeardMs && html`<span class="muted">Its last response was <${Ago} ms=${lastHeardMs} />.</span>`}</p>`;
-  return html`<${Notice} tone=${nodes.some((each) => each.reason === 'SILENT') ? 'warn' : 'info'}>${nodes.map(line)}<//>`;
+    html`<p key=${node}>
+      ${message} ${lastHeardMs && html`<span class="muted">Its last response was <${Ago} ms=${lastHeardMs} />.</span>`}
+    </p>`;
+  return html`<${Notice} tone=${nodes.some((each) => each.reason === 'SILENT') ? 'warn' : 'info'}>
+    ${nodes.map(line)}
+  <//>`;
 }

@@ -17,7 +17,18 @@ const NAMES = new Intl.Collator('en', { numeric: true });
  * detail   a function of the row that renders what a click on it unfolds
  * footer   a Pager for rows that the API pages
  */
-export function Table({ id, label, rows, rowKey, columns, order, pageSize = 50, empty = 'Nothing to show.', detail, footer }) {
+export function Table({
+  id,
+  label,
+  rows,
+  rowKey,
+  columns,
+  order,
+  pageSize = 50,
+  empty = 'Nothing to show.',
+  detail,
+  footer,
+}) {
   const [query, setQuery] = useQuery();
   const [sortKey, pageKey] = ['sort', 'page'].map((name) => (id ? `${id}.${name}` : name));
   const shown = columns.filter(Boolean);
@@ -34,17 +45,21 @@ export function Table({ id, label, rows, rowKey, columns, order, pageSize = 50, 
         <thead>
           <tr>
             ${detail && html`<td class="unfold" />`}
-            ${shown.map((column) => html`<${Heading} key=${column.key} column=${column} sorting=${sorting} sortBy=${sortBy} />`)}
+            ${shown.map(
+              (column) => html`<${Heading} key=${column.key} column=${column} sorting=${sorting} sortBy=${sortBy} />`,
+            )}
           </tr>
         </thead>
         <tbody>
           ${sorted
             .slice((page - 1) * pageSize, page * pageSize)
-            .map((row, index) => html`<${Row} key=${keyOf(row, index)} row=${row} columns=${shown} detail=${detail} />`)}
+            .map(
+              (row, index) => html`<${Row} key=${keyOf(row, index)} row=${row} columns=${shown} detail=${detail} />`,
+            )}
         </tbody>
       </table>
     </div>
-    <${Pager} page=${page} pageSize=${pageSize} total=${rows.length} onChange=${(next) => setQuery({ [pageKey]: next > 1 && next })} />
+    <${Pager} page=${page} pageSize=${pageSize} total=${rows.length} name=${pageKey} />
     ${footer}
   </div>`;
 }
@@ -54,11 +69,15 @@ export function pageOf(text, total, pageSize) {
   return Math.max(1, Math.min(Number.parseInt(text, 10) || 1, Math.ceil(total / pageSize)));
 }
 
-export function Pager({ page, pageSize, total, onChange }) {
+/** Turns the pages. `name` is the page's key in the address. */
+export function Pager({ page, pageSize, total, name = 'page' }) {
+  const [, setQuery] = useQuery();
+  const onChange = (next) => setQuery({ [name]: next > 1 && next });
   if (total <= pageSize && page === 1) return null;
   const last = Math.min(total, page * pageSize);
+  const first = Math.min(last, (page - 1) * pageSize + 1);
   return html`<nav class="pager" aria-label="Pages">
-    <span>${format.number(Math.min(last, (page - 1) * pageSize + 1))}–${format.number(last)} of ${format.number(total)}</span>
+    <span>${format.number(first)}–${format.number(last)} of ${format.number(total)}</span>
     <${Button} icon="left" label="Previous page" disabled=${page === 1} onClick=${() => onChange(page - 1)} />
     <${Button} icon="right" label="Next page" disabled=${last === total} onClick=${() => onChange(page + 1)} />
   </nav>`;
@@ -95,14 +114,27 @@ function Heading({ column, sorting, sortBy }) {
 
 function Row({ row, columns, detail }) {
   const [isOpen, setOpen] = useState(false);
-  const cells = columns.map((column) => html`<td key=${column.key} class=${classOf(column)}>${column.cell ? column.cell(row) : row[column.key]}</td>`);
-  if (!detail) return html`<tr>${cells}</tr>`;
+  const cells = columns.map(
+    (column) =>
+      html`<td key=${column.key} class=${classOf(column)}>${column.cell ? column.cell(row) : row[column.key]}</td>`,
+  );
+  if (!detail)
+    return html`<tr>
+      ${cells}
+    </tr>`;
   const onClick = ({ target }) => target.closest('a, button, input') || !getSelection().isCollapsed || setOpen(!isOpen);
   return html`<tr class="unfolds" onClick=${onClick}>
       <td class="unfold">
-        <button type="button" aria-label="Details" aria-expanded=${String(isOpen)} onClick=${() => setOpen(!isOpen)}><${Icon} name="right" /></button>
+        <button type="button" aria-label="Details" aria-expanded=${String(isOpen)} onClick=${() => setOpen(!isOpen)}>
+          <${Icon} name="right" />
+        </button>
       </td>
       ${cells}
     </tr>
-    ${isOpen && html`<tr class="detail"><td colspan=${columns.length + 1}>${detail(row)}</td></tr>`}`;
+    ${
+      isOpen &&
+      html`<tr class="detail">
+        <td colspan=${columns.length + 1}>${detail(row)}</td>
+      </tr>`
+    }`;
 }

@@ -8,7 +8,9 @@ import { toast } from './toast.js';
 
 /** `tone` is ok, warn, bad or info; without one the badge is a plain label. */
 export function Badge({ tone, icon = tone, title, children }) {
-  return html`<span class="badge ${tone ?? ''}" title=${title}>${icon && html`<${Icon} name=${icon} />`}${children}</span>`;
+  return html`<span class="badge ${tone ?? ''}" title=${title}>
+    ${icon && html`<${Icon} name=${icon} />`}${children}
+  </span>`;
 }
 
 /** A state in a table: quieter than a badge. */
@@ -38,18 +40,23 @@ export function Code({ text }) {
   }
   return html`<div class="code">
     <code ref=${code}>${text}</code>
-    <button type="button" class="button quiet square" aria-label="Copy" title="Copy" onClick=${copy}><${Icon} name="copy" /></button>
+    <button type="button" class="button quiet square" aria-label="Copy" title="Copy" onClick=${copy}>
+      <${Icon} name="copy" />
+    </button>
   </div>`;
 }
 
 /** How full something is, from 0 to 1. */
 export function Meter({ value, tone, label }) {
   const percent = format.percent(Math.min(1, Math.max(0, value)));
-  return html`<span class="meter ${tone ?? ''}" role="img" aria-label="${label}: ${percent}"><span style=${{ width: percent }} /></span>`;
+  return html`<span class="meter ${tone ?? ''}" role="img" aria-label="${label}: ${percent}">
+    <span style=${{ width: percent }}
+  /></span>`;
 }
 
 // A name may hold characters that reverse the text around it; bdi keeps their effect inside.
-const link = (segments, text) => html`<a class="name" href=${href(segments)}><bdi>${text === '' ? '(empty)' : text}</bdi></a>`;
+const link = (segments, text) =>
+  html`<a class="name" href=${href(segments)}><bdi>${text === '' ? '(empty)' : text}</bdi></a>`;
 
 export const TopicLink = ({ topic }) => link(['topics', topic], topic);
 export const GroupLink = ({ group }) => link(['groups', group], group);

@@ -39,7 +39,9 @@ function kindOf({ kind, change }) {
 export function RecentEvents({ filter = {}, lines = 8 }) {
   const events = useApi('events', { ...filter, limit: 300 }, { everyMs: 2000 });
   return html`<${Section} title="Recent events" actions=${html`<a href=${href(['events'], filter)}>All events</a>`}>
-    <${Loaded} from=${events}>${(data) => html`<${Timeline} events=${data.events} unknowns=${data.unknowns} lines=${lines} />`}<//>
+    <${Loaded} from=${events}>
+      ${(data) => html`<${Timeline} events=${data.events} unknowns=${data.unknowns} lines=${lines} />`}
+    <//>
   <//>`;
 }
 
@@ -47,7 +49,8 @@ export function RecentEvents({ filter = {}, lines = 8 }) {
 export function Timeline({ events, unknowns = [], lines, empty = 'No events yet.' }) {
   const bursts = burstsOf(events).reverse().slice(0, lines);
   const days = [Date.now(), ...bursts.map(([first]) => first.timeMs)].map((ms) => format.day(ms));
-  const keyOf = ([{ group, sequence, kind, topic, partition, node }]) => JSON.stringify([group, sequence, kind, topic, partition, node]);
+  const keyOf = ([{ group, sequence, kind, topic, partition, node }]) =>
+    JSON.stringify([group, sequence, kind, topic, partition, node]);
   return html`<div class="card">
     ${bursts.length === 0 && html`<${Empty}>${empty}<//>`}
     <ol class="timeline">
@@ -82,7 +85,9 @@ function Burst({ events }) {
   const [first] = events;
   const { title, tone, icon = tone ?? 'info' } = kindOf(first);
   const unfold = html`<button type="button" aria-expanded=${String(isOpen)} onClick=${() => setOpen(!isOpen)}>
-    ${format.count(new Set(events.map((each) => `${each.topic}-${each.partition}`)).size, 'partition')}<${Icon} name="right" />
+    ${format.count(new Set(events.map((each) => `${each.topic}-${each.partition}`)).size, 'partition')}<${Icon}
+      name="right"
+    />
   </button>`;
   return html`<li class=${tone}>
     <time title=${format.exactTime(first.timeMs)}>${format.time(first.timeMs)}</time>
@@ -91,13 +96,21 @@ function Burst({ events }) {
       <p class="event">
         <b title=${first.message}>${title}</b>
         ${events.length === 1 ? html`<${Subject} event=${first} />` : unfold}
-        ${first.reason && first.kind !== 'PARTITION_CREATED' && html`<span class="reason">because ${first.reason}</span>`}
+        ${
+          first.reason && first.kind !== 'PARTITION_CREATED' &&
+          html`<span class="reason">because ${first.reason}</span>`
+        }
       </p>
-      ${isOpen &&
-      html`<ul class="burst">
-        ${events.slice(0, MAX_UNFOLDED).map((event) => html`<li class="event"><${Subject} event=${event} /></li>`)}
-        ${events.length > MAX_UNFOLDED && html`<li class="muted">and ${format.number(events.length - MAX_UNFOLDED)} more</li>`}
-      </ul>`}
+      ${
+        isOpen &&
+        html`<ul class="burst">
+          ${events.slice(0, MAX_UNFOLDED).map((event) => html`<li class="event"><${Subject} event=${event} /></li>`)}
+          ${
+            events.length > MAX_UNFOLDED &&
+            html`<li class="muted">and ${format.number(events.length - MAX_UNFOLDED)} more</li>`
+          }
+        </ul>`
+      }
     </div>
   </li>`;
 }
@@ -105,7 +118,10 @@ function Burst({ events }) {
 function Subject({ event: { kind, topic, partition, group, node, change } }) {
   if (group !== null) return html`<${GroupLink} group=${group} />`;
   if (partition === null) return node !== null && html`<${NodeLink} node=${node} />`;
-  return html`<${PartitionLink} topic=${topic} partition=${partition} />${change && html`<span class="change">${changeOf(kind, change)}</span>`}`;
+  return html`<${PartitionLink}
+      topic=${topic}
+      partition=${partition}
+    />${change && html`<span class="change">${changeOf(kind, change)}</span>`}`;
 }
 
 function changeOf(kind, { leaderBefore, leader, isrBefore, isr, replicasBefore, replicas, unclean }) {

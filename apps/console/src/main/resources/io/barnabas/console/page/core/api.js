@@ -28,10 +28,17 @@ async function exchange(method, path, { params, body, signal, timeoutMs = TIMEOU
   const headers = { 'X-Barnabas-Request': '1', ...(body !== undefined && { 'Content-Type': 'application/json' }) };
   const signals = [signal, timeoutMs && AbortSignal.timeout(timeoutMs)].filter(Boolean);
   try {
-    const response = await fetch(`api/v1/${path}${queryString(params)}`, { method, headers, body: JSON.stringify(body), signal: AbortSignal.any(signals) });
+    const response = await fetch(`api/v1/${path}${queryString(params)}`, {
+      method,
+      headers,
+      body: JSON.stringify(body),
+      signal: AbortSignal.any(signals),
+    });
     if (response.ok) return await read(response);
     // A proxy's error page is not JSON.
-    const { error, message = `The request failed with HTTP status ${response.status}.` } = await response.json().catch(() => ({}));
+    const { error, message = `The request failed with HTTP status ${response.status}.` } = await response
+      .json()
+      .catch(() => ({}));
     if (response.status === 401 && path !== 'session') signInDemands.set(signInDemands.get() + 1);
     throw new ApiError(response.status, error, message);
   } catch (error) {
@@ -53,9 +60,9 @@ export async function download(path, params, fileName) {
 }
 
 /**
- * Reads a path, and again `everyMs` after each response while the page is visible; 0 reads it once, and a null path not at all.
- * Returns {data, error, readMs, everyMs, reload}. After a transient error, `data` is the last result and `readMs` its time.
- * With `keep`, the last result also stays while that for other parameters is on its way.
+ * Reads a path, and again `everyMs` after each response while the page is visible; 0 reads it once, and a null path
+ * not at all. Returns {data, error, readMs, everyMs, reload}. After a transient error, `data` is the last result and
+ * `readMs` its time. With `keep`, the last result also stays while that for other parameters is on its way.
  */
 export function useApi(path, params, { everyMs = POLL_MS, keep = false, timeoutMs } = {}) {
   const key = path && path + queryString(params);

@@ -1,12 +1,20 @@
-// The API sends 64-bit numbers as strings. What must be exact goes through BigInt; only sizes, rates and times are rounded.
+// The API sends 64-bit numbers as strings. What must be exact goes through BigInt; sizes and times are rounded.
 
 const ABSENT = '–';
 const GROUPED = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 });
 const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB', 'EiB'];
 const COUNT_UNITS = ['', 'k', 'M', 'G', 'T', 'P', 'E'];
-const TIME_UNITS = [['d', 86_400_000], ['h', 3_600_000], ['min', 60_000], ['s', 1000]];
+const TIME_UNITS = [
+  ['d', 86_400_000],
+  ['h', 3_600_000],
+  ['min', 60_000],
+  ['s', 1000],
+];
 
-const orAbsent = (write) => (value, ...more) => (value === null || value === undefined ? ABSENT : write(value, ...more));
+const orAbsent =
+  (write) =>
+  (value, ...more) =>
+    value === null || value === undefined ? ABSENT : write(value, ...more);
 const pad = (value, width = 2) => String(value).padStart(width, '0');
 
 /** A whole number of the API as a BigInt; null stays null. */
@@ -69,6 +77,10 @@ export const format = {
   list: (items) => new Intl.ListFormat('en-GB').format(items.map(String)),
   /** A constant as words: PreparingRebalance and PREPARING_REBALANCE are "Preparing rebalance". */
   words: orAbsent((name) =>
-    name.replace(/([a-z])([A-Z])/g, '$1 $2').replace(/[_-]/g, ' ').toLowerCase().replace(/^./, (first) => first.toUpperCase()),
+    name
+      .replace(/([a-z])([A-Z])/g, '$1 $2')
+      .replace(/[_-]/g, ' ')
+      .toLowerCase()
+      .replace(/^./, (first) => first.toUpperCase()),
   ),
 };

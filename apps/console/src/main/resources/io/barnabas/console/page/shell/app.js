@@ -23,9 +23,13 @@ export function App() {
     return html`<${SignIn} session=${session} onSignedIn=${reload} />`;
   }
   if (!session.allowed.state) return html`<${Gate}><${Notice} tone="warn">${session.refusal}<//><//>`;
-  const banner = error && html`<div class="banner">
-    <${Notice} tone="bad"><b>${error.message}</b> This page shows the state of <${Ago} ms=${readMs} />, and keeps trying.<//>
-  </div>`;
+  const banner =
+    error &&
+    html`<div class="banner">
+      <${Notice} tone="bad">
+        <b>${error.message}</b> This page shows the state of <${Ago} ms=${readMs} />, and keeps trying.
+      <//>
+    </div>`;
   return html`<${SessionContext.Provider} value=${session}>
     <${Shell} key=${session.user} banner=${banner} onSignedOut=${reload} />
   <//>`;
@@ -60,7 +64,13 @@ function Shell({ banner, onSignedOut }) {
 }
 
 function focusFilter(event) {
-  if (event.key !== '/' || event.ctrlKey || event.metaKey || event.target.closest('input:not([type=checkbox]), textarea, select, dialog')) return;
+  if (
+    event.key !== '/' ||
+    event.ctrlKey ||
+    event.metaKey ||
+    event.target.closest('input:not([type=checkbox]), textarea, select, dialog')
+  )
+    return;
   const filter = document.querySelector('[data-filter]');
   if (!filter) return;
   event.preventDefault();
@@ -76,11 +86,16 @@ class Route extends Component {
   }
 
   render({ segments }, { error }) {
-    if (error) return html`<${Page} title="This page failed"><${Notice} tone="bad">This is a bug in the console: ${String(error)}<//><//>`;
+    if (error)
+      return html`<${Page} title="This page failed">
+        <${Notice} tone="bad">This is a bug in the console: ${String(error)}<//>
+      <//>`;
     for (const [pattern, page] of Object.entries(routes)) {
       const params = match(pattern, segments);
       if (params) return html`<${page} ...${params} />`;
     }
-    return html`<${Page} title="Not found"><div class="card"><${Empty} icon="search">The console has no page at this address.<//></div><//>`;
+    return html`<${Page} title="Not found">
+      <div class="card"><${Empty} icon="search">The console has no page at this address.<//></div>
+    <//>`;
   }
 }

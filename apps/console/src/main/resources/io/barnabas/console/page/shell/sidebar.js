@@ -17,18 +17,28 @@ export function Sidebar({ onSignedOut }) {
   const [first = ''] = useAddress().segments;
   const signOut = useAction(() => send('DELETE', 'session').then(onSignedOut));
   const entry = ({ label, icon = 'info', path, also = [] }) =>
-    html`<a key=${path} href=${href([path])} aria-current=${[path, ...also].includes(first) ? 'page' : undefined}><${Icon} name=${icon} />${label}</a>`;
+    html`<a key=${path} href=${href([path])} aria-current=${[path, ...also].includes(first) ? 'page' : undefined}>
+      <${Icon} name=${icon} />${label}
+    </a>`;
   return html`<aside class="sidebar">
     <div>
       <${Brand} />
       <nav class="navigation" aria-label="Main">${navigation.map(entry)}</nav>
       <footer>
-        ${refusal && html`<details><summary>${allowed.changes ? 'Limited access' : 'Read-only'}</summary>${refusal}</details>`}
-        ${user !== null &&
-        html`<div>
-          <${Status} icon="user"><bdi>${user}</bdi><//>
-          <${Button} kind="quiet" onClick=${signOut.run}>Sign out<//>
-        </div>`}
+        ${
+          refusal &&
+          html`<details>
+            <summary>${allowed.changes ? 'Limited access' : 'Read-only'}</summary>
+            ${refusal}
+          </details>`
+        }
+        ${
+          user !== null &&
+          html`<div>
+            <${Status} icon="user"><bdi>${user}</bdi><//>
+            <${Button} kind="quiet" onClick=${signOut.run}>Sign out<//>
+          </div>`
+        }
         ${signOut.error && html`<p role="alert">${signOut.error.message}</p>`}
         <${ThemeSwitch} />
         <div class="origin"><span>${dev ? 'Dev cluster' : `Node ${node}`}</span><span>${version}</span></div>
@@ -40,7 +50,14 @@ export function Sidebar({ onSignedOut }) {
 function ThemeSwitch() {
   const { choice } = theme.use();
   const button = ([name, label]) =>
-    html`<button key=${name} type="button" aria-label=${label} title=${label} aria-pressed=${String(name === choice)} onClick=${() => chooseTheme(name)}>
+    html`<button
+      key=${name}
+      type="button"
+      aria-label=${label}
+      title=${label}
+      aria-pressed=${String(name === choice)}
+      onClick=${() => chooseTheme(name)}
+    >
       <${Icon} name=${name} />
     </button>`;
   return html`<div class="segments" role="group" aria-label="Theme">${Object.entries(THEMES).map(button)}</div>`;

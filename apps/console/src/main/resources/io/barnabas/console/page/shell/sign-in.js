@@ -14,7 +14,9 @@ export function SignIn({ session: { methods, refusal }, onSignedIn }) {
   const [secret, setSecret] = useState('');
   const form = useRef();
   const isToken = method === 'token';
-  const signIn = useAction(() => send('POST', 'session', { body: isToken ? { token: secret } : { user, password: secret } }).then(onSignedIn));
+  const signIn = useAction(() =>
+    send('POST', 'session', { body: isToken ? { token: secret } : { user, password: secret } }).then(onSignedIn),
+  );
   useEffect(() => {
     document.title = 'Sign in · Barnabas';
     form.current.querySelector('input').focus();
@@ -29,10 +31,29 @@ export function SignIn({ session: { methods, refusal }, onSignedIn }) {
         <h1>Sign in</h1>
         <p class="muted">Use the credentials of a Kafka client of this cluster. Its ACLs apply here, too.</p>
       </div>
-      ${methods.length > 1 &&
-      html`<div><${Segments} label="Method" value=${method} onChange=${setMethod} options=${methods.map((each) => [each, format.words(each)])} /></div>`}
-      ${!isToken && html`<${TextField} label="User" autocomplete="username" required value=${user} onChange=${setUser} />`}
-      <${TextField} label=${isToken ? 'Token' : 'Password'} type="password" autocomplete=${isToken ? 'off' : 'current-password'} required value=${secret} onChange=${setSecret} />
+      ${
+        methods.length > 1 &&
+        html`<div>
+          <${Segments}
+            label="Method"
+            value=${method}
+            onChange=${setMethod}
+            options=${methods.map((each) => [each, format.words(each)])}
+          />
+        </div>`
+      }
+      ${
+        !isToken &&
+        html`<${TextField} label="User" autocomplete="username" required value=${user} onChange=${setUser} />`
+      }
+      <${TextField}
+        label=${isToken ? 'Token' : 'Password'}
+        type="password"
+        autocomplete=${isToken ? 'off' : 'current-password'}
+        required
+        value=${secret}
+        onChange=${setSecret}
+      />
       ${signIn.error && html`<${Notice} tone="bad">${signIn.error.message}<//>`}
       <${Button} type="submit" kind="primary" disabled=${signIn.busy}>Sign in<//>
     </form>

@@ -1,4 +1,19 @@
-import { Ago, Explain, Loaded, MissingNodes, NodeLink, Page, RecentEvents, Section, Stats, Table, format, href, html, useApi } from '../../kit.js';
+import {
+  Ago,
+  Explain,
+  Loaded,
+  MissingNodes,
+  NodeLink,
+  Page,
+  RecentEvents,
+  Section,
+  Stats,
+  Table,
+  format,
+  href,
+  html,
+  useApi,
+} from '../../kit.js';
 import { Faults } from '../dev/faults.js';
 import { LastHour } from './last-hour.js';
 import { DiskUse, NodeState, rateStats, rolesOf } from './parts.js';
@@ -6,14 +21,18 @@ import { DiskUse, NodeState, rateStats, rolesOf } from './parts.js';
 export function ClusterPage() {
   const cluster = useApi('cluster', {}, { everyMs: 2000 });
   const { data, error } = cluster;
-  return html`<${Page} title="Cluster" actions=${data && html`<span class="muted">Id <code>${data.clusterId}</code></span>`}>
+  return html`<${Page}
+    title="Cluster"
+    actions=${data && html`<span class="muted">Id <code>${data.clusterId}</code></span>`}
+  >
     <${Faults} />
     ${error?.status !== 403 && html`<${Explain} subject="cluster" />`}
     <${Loaded} from=${cluster}>
-      ${() => html`<${Summary} cluster=${data} />
-        <${Section} title="Nodes"><${Nodes} cluster=${data} /><${MissingNodes} nodes=${data.missing} /><//>
-        <${LastHour} />
-        <${RecentEvents} lines=${10} />`}
+      ${() =>
+        html`<${Summary} cluster=${data} />
+          <${Section} title="Nodes"><${Nodes} cluster=${data} /><${MissingNodes} nodes=${data.missing} /><//>
+          <${LastHour} />
+          <${RecentEvents} lines=${10} />`}
     <//>
   <//>`;
 }
@@ -21,13 +40,24 @@ export function ClusterPage() {
 function Summary({ cluster: { nodes, activeController, quorum, topics, partitions, rates } }) {
   const running = nodes.filter((each) => each.state === 'OK').length;
   const problems = (label, count, tone) =>
-    count > 0 ? { label, tone, value: format.number(count), note: html`<a href=${href(['partitions'])}>Show</a>` } : { label, value: 0 };
+    count > 0
+      ? { label, tone, value: format.number(count), note: html`<a href=${href(['partitions'])}>Show</a>` }
+      : { label, value: 0 };
   return html`<${Stats}
     items=${[
-      { label: 'Nodes running', value: running, note: `of ${nodes.length}`, tone: running < nodes.length ? 'warn' : undefined },
+      {
+        label: 'Nodes running',
+        value: running,
+        note: `of ${nodes.length}`,
+        tone: running < nodes.length ? 'warn' : undefined,
+      },
       activeController === null
         ? { label: 'Active controller', value: 'None', tone: 'bad' }
-        : { label: 'Active controller', value: `Node ${activeController}`, note: quorum.epoch !== null && `epoch ${quorum.epoch}` },
+        : {
+            label: 'Active controller',
+            value: `Node ${activeController}`,
+            note: quorum.epoch !== null && `epoch ${quorum.epoch}`,
+          },
       { label: 'Partitions', value: format.number(partitions.total), note: `in ${format.count(topics, 'topic')}` },
       problems('Under-replicated', partitions.underReplicated, 'warn'),
       problems('Offline', partitions.offline, 'bad'),
@@ -37,18 +67,45 @@ function Summary({ cluster: { nodes, activeController, quorum, topics, partition
 }
 
 function Nodes({ cluster: { nodes, activeController } }) {
-  const numeric = (key, title, valueOf, write = format.number) => ({ key, title, numeric: true, sort: valueOf, cell: (node) => write(valueOf(node)) });
+  const numeric = (key, title, valueOf, write = format.number) => ({
+    key,
+    title,
+    numeric: true,
+    sort: valueOf,
+    cell: (node) => write(valueOf(node)),
+  });
   const columns = [
     { key: 'node', title: 'Node', sort: true, cell: ({ node }) => html`<${NodeLink} node=${node} />` },
     { key: 'state', title: 'State', sort: true, cell: (node) => html`<${NodeState} node=${node} />` },
-    { key: 'roles', title: 'Roles', cell: (node) => html`<span class="nowrap">${rolesOf(node, activeController)}</span>` },
+    {
+      key: 'roles',
+      title: 'Roles',
+      cell: (node) => html`<span class="nowrap">${rolesOf(node, activeController)}</span>`,
+    },
     { key: 'address', title: 'Address', cell: ({ address }) => html`<span class="mono muted">${address}</span>` },
-    nodes.some((each) => each.rack) && { key: 'rack', title: 'Rack', sort: true, cell: ({ rack }) => html`<span class="nowrap">${rack}</span>` },
+    nodes.some((each) => each.rack) && {
+      key: 'rack',
+      title: 'Rack',
+      sort: true,
+      cell: ({ rack }) => html`<span class="nowrap">${rack}</span>`,
+    },
     numeric('leads', 'Leaders', (node) => node.leads),
     numeric('replicas', 'Replicas', (node) => node.replicas),
     numeric('in', 'Bytes in', (node) => node.rates?.bytesInPerSecond, format.byteRate),
-    { key: 'disks', title: 'Disks', cell: ({ disks }) => (disks.length ? disks.map((disk) => html`<div key=${disk.directory}><${DiskUse} disk=${disk} /></div>`) : format.bytes(null)) },
-    { key: 'uptime', title: 'Uptime', numeric: true, cell: ({ startedMs }) => html`<${Ago} ms=${startedMs} suffix="" />` },
+    {
+      key: 'disks',
+      title: 'Disks',
+      cell: ({ disks }) =>
+        disks.length
+          ? disks.map((disk) => html`<div key=${disk.directory}><${DiskUse} disk=${disk} /></div>`)
+          : format.bytes(null),
+    },
+    {
+      key: 'uptime',
+      title: 'Uptime',
+      numeric: true,
+      cell: ({ startedMs }) => html`<${Ago} ms=${startedMs} suffix="" />`,
+    },
   ];
   return html`<${Table} id="nodes" label="Nodes" rows=${nodes} rowKey="node" columns=${columns} />`;
 }

@@ -1,6 +1,8 @@
 import { Chart, Loaded, Section, format, html, useApi, useMemo, useRef } from '../../kit.js';
 
 const HOUR_MS = 3_600_000;
+/** More points than this would be noise in a chart of this width. */
+const MAX_POINTS = 90;
 const CHARTS = [
   ['Bytes in', 'bytesInPerSecond', format.byteRate],
   ['Bytes out', 'bytesOutPerSecond', format.byteRate],
@@ -22,18 +24,34 @@ export function LastHour({ node }) {
   const afterMs = hour.data && Math.max(0, ...hour.data.nodes.map((each) => Number(each.samples.at(-3)?.timeMs ?? 0)));
   const recent = useApi(hour.data ? 'cluster/samples' : null, { afterMs }, { everyMs: 5000 });
   const seen = useRef(new Map());
-  const { times, nodes } = useMemo(() => gather(seen.current, [hour.data, recent.data], node), [hour.data, recent.data]);
+  const { spans, nodes } = useMemo(
+    () => gather(seen.current, [hour.data, recent.data], node),
+    [hour.data, recent.data],
+  );
   const chart = ([title, key, unit]) => {
-    const series = nodes.map(([id, samples], index) => ({ label: `Node ${id}`, colour: index, values: times.map((time) => samples.get(time)?.[key] ?? null) }));
-    return html`<${Chart} key=${key} title=${title} unit=${unit} times=${times} series=${series} />`;
+    const valuesOf = (samples) =>
+      spans.map((span) =>
+        summary(
+          key,
+          span.map((time) => samples.get(time)?.[key] ?? null),
+        ),
+      );
+    const series = nodes.map(([id, samples]) => ({ label: `Node ${id}`, values: valuesOf(samples) }));
+    return html`<${Chart}
+      key=${key}
+      title=${title}
+      unit=${unit}
+      times=${spans.map((span) => span.at(-1))}
+      series=${series}
+    />`;
   };
-  const charts = useMemo(() => [...CHARTS, ...(node === undefined ? [] : NODE_CHARTS)].map(chart), [times]);
+  const charts = useMemo(() => [...CHARTS, ...(node === undefined ? [] : NODE_CHARTS)].map(chart), [spans]);
   return html`<${Section} title="Last hour" note="Each node keeps its own samples, until it restarts.">
     <${Loaded} from=${recent.data ? recent : hour}>${() => html`<div class="charts">${charts}</div>`}<//>
   <//>`;
 }
 
-/** Adds responses to the samples seen so far, by node and time, so that the line of a node that has gone silent stays. */
+/** Adds responses to the samples seen so far, by node and time, so that the line of a silent node stays. */
 function gather(seen, responses, only) {
   for (const { node, samples } of responses.flatMap((response) => response?.nodes ?? [])) {
     if (only !== undefined && node !== only) continue;
@@ -43,5 +61,15 @@ function gather(seen, responses, only) {
   const all = [...new Set([...seen.values()].flatMap((samples) => [...samples.keys()]))].sort((a, b) => a - b);
   const oldest = all.at(-1) - HOUR_MS;
   for (const samples of seen.values()) samples.forEach((_, time) => time < oldest && samples.delete(time));
-  return { times: all.filter((time) => time >= oldest), nodes: [...seen].sort(([a], [b]) => a - b) };
+  const times = all.filter((time) => time >= oldest);
+  const spanMs = Math.ceil(times.length / MAX_POINTS) * (times[1] - times[0] || 1);
+  const spans = [...Map.groupBy(times, (time) => Math.floor(time / spanMs)).values()];
+  return { spans, nodes: [...seen].sort(([a], [b]) => a - b) };
+}
+
+/** One point for several samples: the mean of rates, and the worst of all else, so that no peak is lost. */
+function summary(key, values) {
+  const known = values.filter((value) => value !== null).map(Number);
+  if (known.length === 0) return null;
+  return key.endsWith('PerSecond') ? known.reduce((a, b) => a + b) / known.length : Math.max(...known);
 }

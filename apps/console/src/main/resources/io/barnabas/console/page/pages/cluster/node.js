@@ -1,12 +1,32 @@
 import {
-  Ago, Badge, ClientLink, Columns, Empty, Explain, Loaded, MissingNodes, Page, RecentEvents, Section, Stats, Table, TopicLink, format, href, html, useApi,
+  Ago,
+  Badge,
+  ClientLink,
+  Columns,
+  Empty,
+  Explain,
+  Loaded,
+  MissingNodes,
+  Page,
+  RecentEvents,
+  Section,
+  Stats,
+  Table,
+  TopicLink,
+  format,
+  href,
+  html,
+  useApi,
 } from '../../kit.js';
 import { Faults } from '../dev/faults.js';
 import { LastHour } from './last-hour.js';
 import { DiskUse, NodeState, rateStats, rolesOf } from './parts.js';
 
 const numeric = (title, cell) => ({ key: title, title, numeric: true, cell });
-const TRAFFIC = [numeric('Bytes in', ({ rates }) => format.byteRate(rates.bytesInPerSecond)), numeric('Bytes out', ({ rates }) => format.byteRate(rates.bytesOutPerSecond))];
+const TRAFFIC = [
+  numeric('Bytes in', ({ rates }) => format.byteRate(rates.bytesInPerSecond)),
+  numeric('Bytes out', ({ rates }) => format.byteRate(rates.bytesOutPerSecond)),
+];
 const TOPIC = { key: 'topic', title: 'Topic', cell: ({ topic }) => html`<${TopicLink} topic=${topic} />` };
 const GROWTH = numeric('Growth', ({ growthBytesPerSecond }) => format.byteRate(growthBytesPerSecond));
 const SIZE = numeric('Size', ({ bytes }) => format.bytes(bytes));
@@ -14,11 +34,12 @@ const SIZE = numeric('Size', ({ bytes }) => format.bytes(bytes));
 export function NodePage({ node: id }) {
   const cluster = useApi('cluster', {}, { everyMs: 2000 });
   const node = cluster.data?.nodes.find((each) => String(each.node) === id);
+  const notes = node && [rolesOf(node, cluster.data.activeController), node.address, node.rack && `rack ${node.rack}`];
   return html`<${Page}
     title="Node ${id}"
     crumbs=${[{ label: 'Cluster', href: href([]) }]}
     badges=${node && html`<${NodeState} node=${node} as=${Badge} />`}
-    note=${node && [rolesOf(node, cluster.data.activeController), node.address, node.rack && `rack ${node.rack}`].filter(Boolean).join(' · ')}
+    note=${notes?.filter(Boolean).join(' · ')}
   >
     <${Faults} />
     <${Loaded} from=${cluster}>
@@ -40,28 +61,49 @@ function Details({ node, missing }) {
   return html`<${MissingNodes} nodes=${missing} />
     <${Explain} subject="node" params=${{ node: node.node }} />
     <${Stats} items=${stats} />
-    ${node.disks.length > 0 &&
-    html`<${Disks} disks=${node.disks} />
-      <${Columns}>
-        <${Section} title="Busiest topics">
-          <${Table} id="topics" label="Busiest topics" rows=${node.busiest} rowKey="topic" columns=${[TOPIC, ...TRAFFIC]} empty="No topic has traffic here." />
+    ${
+      node.disks.length > 0 &&
+      html`<${Disks} disks=${node.disks} />
+        <${Columns}>
+          <${Section} title="Busiest topics">
+            <${Table}
+              id="topics"
+              label="Busiest topics"
+              rows=${node.busiest}
+              rowKey="topic"
+              columns=${[TOPIC, ...TRAFFIC]}
+              empty="No topic has traffic here."
+            />
+          <//>
+          <${BusiestClients} node=${node.node} />
         <//>
-        <${BusiestClients} node=${node.node} />
-      <//>
-      <${LastHour} node=${node.node} />`}
+        <${LastHour} node=${node.node} />`
+    }
     <${RecentEvents} filter=${{ node: node.node }} />`;
 }
 
 function Disks({ disks }) {
   const columns = [
-    { key: 'directory', title: 'Log directory', wide: true, cell: (disk) => html`<code>${disk.directory}</code> ${disk.cordoned && html`<${Badge}>Cordoned<//>`}` },
+    {
+      key: 'directory',
+      title: 'Log directory',
+      wide: true,
+      cell: (disk) => html`<code>${disk.directory}</code> ${disk.cordoned && html`<${Badge}>Cordoned<//>`}`,
+    },
     { key: 'use', title: 'Disk', cell: (disk) => html`<${DiskUse} disk=${disk} /> ${disk.failure}` },
     numeric('Replicas', ({ replicas }) => format.number(replicas)),
     SIZE,
     GROWTH,
     numeric('Full in', ({ untilFullMs }) => format.duration(untilFullMs)),
   ];
-  const largest = (disk) => html`<${Table} id="largest" label="Largest topics" rows=${disk.largest} rowKey="topic" columns=${[TOPIC, SIZE, GROWTH]} />`;
+  const largest = (disk) =>
+    html`<${Table}
+      id="largest"
+      label="Largest topics"
+      rows=${disk.largest}
+      rowKey="topic"
+      columns=${[TOPIC, SIZE, GROWTH]}
+    />`;
   return html`<${Section} title="Disks" note="Unfold one for its largest topics.">
     <${Table} id="disks" label="Disks" rows=${disks} rowKey="directory" columns=${columns} detail=${largest} />
   <//>`;
@@ -72,7 +114,15 @@ function BusiestClients({ node }) {
   const client = { key: 'client', title: 'Client', cell: ({ key }) => html`<${ClientLink} client=${key.clientId} />` };
   return html`<${Section} title="Busiest clients">
     <${Loaded} from=${clients}>
-      ${(data) => html`<${Table} id="clients" label="Busiest clients" rows=${data.clients} rowKey=${({ key }) => JSON.stringify(key)} columns=${[client, ...TRAFFIC]} empty="No client is connected." />`}
+      ${(data) =>
+        html`<${Table}
+          id="clients"
+          label="Busiest clients"
+          rows=${data.clients}
+          rowKey=${({ key }) => JSON.stringify(key)}
+          columns=${[client, ...TRAFFIC]}
+          empty="No client is connected."
+        />`}
     <//>
   <//>`;
 }

@@ -24,7 +24,9 @@ export function DiskUse({ disk: { directory, state, totalBytes, usableBytes } })
   if (totalBytes === null || usableBytes === null) return format.bytes(null);
   const used = 1 - Number(usableBytes) / Number(totalBytes);
   return html`<span class="status" title=${directory}>
-    <${Meter} label="Used" value=${used} tone=${used > NEARLY_FULL ? 'warn' : undefined} /><span class="muted">${format.bytes(usableBytes)} free</span>
+    <${Meter} label="Used" value=${used} tone=${used > NEARLY_FULL ? 'warn' : undefined} /><span class="muted">
+      ${format.bytes(usableBytes)} free
+    </span>
   </span>`;
 }
 

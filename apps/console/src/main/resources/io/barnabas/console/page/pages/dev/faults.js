@@ -15,14 +15,24 @@ export function Faults() {
   if (!dev || !allowed.changes) return null;
   return html`<section class="faults" aria-label="Faults">
       <p><b>Try a failure</b></p>
-      <ul>${nodes.data?.nodes.map((node) => html`<${NodeFaults} key=${node.id} node=${node} action=${action} />`)}</ul>
+      <ul>
+        ${nodes.data?.nodes.map((node) => html`<${NodeFaults} key=${node.id} node=${node} action=${action} />`)}
+      </ul>
     </section>
     ${action.error && html`<${Notice} tone="bad">${action.error.message}<//>`}`;
 }
 
 function NodeFaults({ node: { id, state }, action }) {
   const button = (name, icon, isPossible) =>
-    html`<${Button} kind="quiet" icon=${icon} label="${name} node ${id}" disabled=${!isPossible} onClick=${() => action.run(id, name.toLowerCase())}>${name}<//>`;
+    html`<${Button}
+      kind="quiet"
+      icon=${icon}
+      label="${name} node ${id}"
+      disabled=${!isPossible}
+      onClick=${() => action.run(id, name.toLowerCase())}
+    >
+      ${name}
+    <//>`;
   return html`<li>
     <${Status} ...${STATES[state]}>Node ${id}${state !== 'running' && ` ${state}`}<//>
     ${state === 'paused' ? button('Resume', 'play', true) : button('Pause', 'pause', state === 'running')}

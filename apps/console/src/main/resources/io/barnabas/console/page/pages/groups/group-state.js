@@ -21,5 +21,7 @@ export function GroupState({ state, as = Status }) {
 }
 
 export function Trend({ trend }) {
-  return trend ? html`<${Status} ...${TRENDS[trend.direction]}>${format.words(trend.direction)}<//>` : format.number(null);
+  return trend
+    ? html`<${Status} ...${TRENDS[trend.direction]}>${format.words(trend.direction)}<//>`
+    : format.number(null);
 }

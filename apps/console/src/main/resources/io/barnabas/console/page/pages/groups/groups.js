@@ -1,5 +1,22 @@
 import {
-  Ago, Badge, Filter, GroupLink, Loaded, MissingNodes, NodeLink, Page, Pager, Segments, Table, Toolbar, TopicLink, format, html, pageOf, useApi, useQuery,
+  Ago,
+  Badge,
+  Filter,
+  GroupLink,
+  Loaded,
+  MissingNodes,
+  NodeLink,
+  Page,
+  Pager,
+  Segments,
+  Table,
+  Toolbar,
+  TopicLink,
+  format,
+  html,
+  pageOf,
+  useApi,
+  useQuery,
 } from '../../kit.js';
 import { GroupState, Trend } from './group-state.js';
 
@@ -29,33 +46,50 @@ function topicsOf({ topics }) {
 
 function lastRebalanceOf({ lastRebalanceMs, recentRebalances }) {
   return html`<span class="inline">
-    <${Ago} ms=${lastRebalanceMs} />${recentRebalances >= MANY_REBALANCES && html`<${Badge} tone="warn">${recentRebalances} in 10 min<//>`}
+    <${Ago}
+      ms=${lastRebalanceMs}
+    />${recentRebalances >= MANY_REBALANCES && html`<${Badge} tone="warn">${recentRebalances} in 10 min<//>`}
   </span>`;
 }
 
 export const GroupsPage = () => html`<${Page} title="Groups"><${TopicGroups} /><//>`;
 
-/** The groups that read a topic, with their lag in it; without a topic, all groups. The API filters, sorts and pages them. */
+/** The groups that read a topic, with their lag in it, or else all groups. The API filters, sorts and pages them. */
 export function TopicGroups({ topic }) {
   const [query, setQuery] = useQuery();
   const sort = query.sort === 'name' ? 'name' : 'lag';
   const page = pageOf(query.page, Infinity, PAGE_SIZE);
-  const list = useApi('groups', { topic, search: query.q, sort, offset: (page - 1) * PAGE_SIZE, limit: PAGE_SIZE }, { keep: true });
-  const none = topic ? 'No group reads this topic.' : 'There are no groups that you may see. A group appears when its first consumer joins.';
+  const list = useApi(
+    'groups',
+    { topic, search: query.q, sort: sort.toUpperCase(), offset: (page - 1) * PAGE_SIZE, limit: PAGE_SIZE },
+    { keep: true },
+  );
+  const none = topic
+    ? 'No group reads this topic.'
+    : 'There are no groups that you may see. A group appears when its first consumer joins.';
   return html`<${Toolbar}>
       <${Filter} label="Filter groups" />
-      <${Segments} label="Order" value=${sort} onChange=${(next) => setQuery({ sort: next, page: '' })} options=${[['lag', 'By lag'], ['name', 'By name']]} />
+      <${Segments}
+        label="Order"
+        value=${sort}
+        onChange=${(next) => setQuery({ sort: next, page: '' })}
+        options=${[
+          ['lag', 'By lag'],
+          ['name', 'By name'],
+        ]}
+      />
     <//>
     <${Loaded} from=${list}>
-      ${({ groups, total, silent }) => html`<${MissingNodes} nodes=${silent} />
-        <${Table}
-          id="groups"
-          label="Groups"
-          rows=${groups}
-          rowKey="group"
-          columns=${COLUMNS}
-          empty=${total > 0 ? 'This page is past the last group.' : query.q ? 'No group matches the filter.' : none}
-          footer=${html`<${Pager} page=${page} pageSize=${PAGE_SIZE} total=${total} onChange=${(next) => setQuery({ page: next > 1 && next })} />`}
-        />`}
+      ${({ groups, total, missing }) =>
+        html`<${MissingNodes} nodes=${missing} />
+          <${Table}
+            id="groups"
+            label="Groups"
+            rows=${groups}
+            rowKey="group"
+            columns=${COLUMNS}
+            empty=${total > 0 ? 'This page is past the last group.' : query.q ? 'No group matches the filter.' : none}
+            footer=${html`<${Pager} page=${page} pageSize=${PAGE_SIZE} total=${total} />`}
+          />`}
     <//>`;
 }

@@ -9,5 +9,7 @@ export function PartitionStates({ counts: { offline, underMinIsr, underReplicate
     [reassigning, 'info', 'reassigning'],
   ].filter(([count]) => count > 0);
   if (states.length === 0) return html`<${as} tone="ok">In sync<//>`;
-  return html`<span class="inline">${states.map(([count, tone, name]) => html`<${as} key=${name} tone=${tone}>${format.number(count)} ${name}<//>`)}</span>`;
+  return html`<span class="inline">
+    ${states.map(([count, tone, name]) => html`<${as} key=${name} tone=${tone}>${format.number(count)} ${name}<//>`)}
+  </span>`;
 }

@@ -1,4 +1,19 @@
-import { Ago, Explain, Facts, Loaded, MissingNodes, NodeLink, Page, RecentEvents, Section, Stats, format, href, html, useApi } from '../../kit.js';
+import {
+  Ago,
+  Explain,
+  Facts,
+  Loaded,
+  MissingNodes,
+  NodeLink,
+  Page,
+  RecentEvents,
+  Section,
+  Stats,
+  format,
+  href,
+  html,
+  useApi,
+} from '../../kit.js';
 import { Faults } from '../dev/faults.js';
 import { PartitionBadge, Replicas } from './replicas.js';
 import { LIVE, topicPath } from './topic.js';
@@ -6,25 +21,31 @@ import { LIVE, topicPath } from './topic.js';
 export function PartitionPage({ topic, partition }) {
   const view = useApi(`${topicPath(topic)}/partitions/${encodeURIComponent(partition)}`, {}, LIVE);
   const state = view.data?.partitions[0];
-  const link = (tab, label) => html`<a class="button" href=${href(['topics', topic, tab], tab === 'records' ? { partition } : {})}>${label}</a>`;
+  const link = (tab, label) =>
+    html`<a class="button" href=${href(['topics', topic, tab], tab === 'records' ? { partition } : {})}>${label}</a>`;
   const event = state?.leaderEvent;
+  const leadership = state?.leader === null ? 'It has had no leader' : `Node ${state?.leader} has led it`;
   return html`<${Page}
     title="Partition ${partition}"
-    crumbs=${[{ label: 'Topics', href: href(['topics']) }, { label: topic, href: href(['topics', topic]) }]}
+    crumbs=${[
+      { label: 'Topics', href: href(['topics']) },
+      { label: topic, href: href(['topics', topic]) },
+    ]}
     badges=${state && html`<${PartitionBadge} partition=${state} healthy />`}
-    note=${event && html`${state.leader === null ? 'It has had no leader' : `Node ${state.leader} has led it`} for <${Ago} ms=${event.timeMs} suffix="" />, because ${event.reason}.`}
+    note=${event && html`${leadership} for <${Ago} ms=${event.timeMs} suffix="" />, because ${event.reason}.`}
     actions=${html`${link('records', 'Records')}${link('clients', 'Clients')}${link('groups', 'Groups')}`}
   >
     <${Faults} />
     <${Loaded} from=${view}>
-      ${(page) => html`<${Summary} partition=${state} />
-        <${Section} title="Replicas" note="Live. A bar is to scale right of its break.">
-          <${Replicas} page=${page} />
-          <${MissingNodes} nodes=${page.missing} />
-        <//>
-        <${Explain} subject="partition" params=${{ topic, partition }} />
-        ${state.leader !== null && html`<${Retention} topic=${topic} partition=${partition} />`}
-        <${RecentEvents} filter=${{ topic, partition }} lines=${12} />`}
+      ${(page) =>
+        html`<${Summary} partition=${state} />
+          <${Section} title="Replicas" note="Live. A bar is to scale right of its break.">
+            <${Replicas} page=${page} />
+            <${MissingNodes} nodes=${page.missing} />
+          <//>
+          <${Explain} subject="partition" params=${{ topic, partition }} />
+          ${state.leader !== null && html`<${Retention} topic=${topic} partition=${partition} />`}
+          <${RecentEvents} filter=${{ topic, partition }} lines=${12} />`}
     <//>
   <//>`;
 }
@@ -33,8 +54,18 @@ function Summary({ partition: { leader, leaderEpoch, isr, minIsr, elr, replicas 
   const leading = replicas.find((each) => each.leader);
   return html`<${Stats}
     items=${[
-      { label: 'Leader', value: leader === null ? 'None' : html`<${NodeLink} node=${leader} />`, tone: leader === null ? 'bad' : undefined, note: `epoch ${leaderEpoch}` },
-      { label: 'In-sync replicas', value: isr.join(', ') || 'None', tone: isr.length < minIsr ? 'bad' : undefined, note: `min ${minIsr}` },
+      {
+        label: 'Leader',
+        value: leader === null ? 'None' : html`<${NodeLink} node=${leader} />`,
+        tone: leader === null ? 'bad' : undefined,
+        note: `epoch ${leaderEpoch}`,
+      },
+      {
+        label: 'In-sync replicas',
+        value: isr.join(', ') || 'None',
+        tone: isr.length < minIsr ? 'bad' : undefined,
+        note: `min ${minIsr}`,
+      },
       elr.length > 0 && { label: 'Eligible leader replicas', value: elr.join(', ') },
       { label: 'High watermark', value: format.number(leading?.highWatermark) },
       { label: 'Last stable offset', value: format.number(leading?.lastStableOffset) },
@@ -59,7 +90,10 @@ function Retention({ topic, partition }) {
   ];
   return html`<${Section} title="Retention">
     <${Loaded} from=${retention}>
-      ${({ partitions: [own] }) => html`<div class="card padded">${own ? html`<${Facts} items=${facts(own)} />` : 'The leader has not reported.'}</div>`}
+      ${({ partitions: [own] }) =>
+        html`<div class="card padded">
+          ${own ? html`<${Facts} items=${facts(own)} />` : 'The leader has not reported.'}
+        </div>`}
     <//>
   <//>`;
 }

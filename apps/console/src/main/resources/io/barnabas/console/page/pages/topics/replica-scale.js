@@ -28,7 +28,12 @@ export function track(last, partition, timeMs, firstRate) {
     const end = big(replica.logEndOffset) ?? seen?.end;
     if (end === undefined) continue;
     const start = big(replica.logStartOffset) ?? seen?.start ?? null;
-    positions.set(replica.node, { start, highWatermark: big(replica.highWatermark) ?? seen?.highWatermark ?? null, end, isCurrent: replica.source === 'OWN' });
+    positions.set(replica.node, {
+      start,
+      highWatermark: big(replica.highWatermark) ?? seen?.highWatermark ?? null,
+      end,
+      isCurrent: replica.source === 'OWN',
+    });
   }
   if (positions.size === 0) return { positions, timeMs };
 

@@ -2,11 +2,20 @@
 import { Ago, Badge, NodeLink, PartitionLink, Status, format, html, useMemo, useRef } from '../../kit.js';
 import { hasStub, place, track } from './replica-scale.js';
 
+const LATE_FETCH_MS = 2000;
+
 const percent = (fraction) => `${(fraction * 100).toFixed(2)}%`;
 
 /** `page` is the API's PartitionPage. */
 export function Replicas({ page: { partitions, timeMs, topic }, footer }) {
   const firstRate = topic ? topic.rates.recordsInPerSecond / topic.partitions.total : 0;
+  const rowsOf = (each) =>
+    html`<${Partition}
+      key="${each.topic}-${each.partition}"
+      partition=${each}
+      timeMs=${Number(timeMs)}
+      firstRate=${firstRate}
+    />`;
   return html`<div class="card">
     <div class="scroll">
       <table class="replicas" aria-label="Replicas">
@@ -14,21 +23,25 @@ export function Replicas({ page: { partitions, timeMs, topic }, footer }) {
           <tr>
             <th scope="col" colspan="2">Replica</th>
             <th scope="col" class="log"><${Legend} /></th>
-            ${['Log start', 'High watermark', 'Log end', 'Behind'].map((title) => html`<th scope="col" class="numeric">${title}</th>`)}
+            ${['Log start', 'High watermark', 'Log end', 'Behind'].map(
+              (title) => html`<th scope="col" class="numeric">${title}</th>`,
+            )}
           </tr>
         </thead>
-        ${partitions.map((each) => html`<${Partition} key="${each.topic}-${each.partition}" partition=${each} timeMs=${Number(timeMs)} firstRate=${firstRate} />`)}
+        ${partitions.map(rowsOf)}
       </table>
     </div>
     ${footer}
   </div>`;
 }
 
-const Legend = () => html`<ul class="legend">
-  <li><i class="swatch committed" />Committed</li>
-  <li><i class="swatch uncommitted" />Above the high watermark</li>
-  <li><i class="swatch missing" />Missing</li>
-</ul>`;
+const Legend = () =>
+  html`<ul class="legend">
+    <li><i class="swatch committed" />Committed</li>
+    <li><i class="swatch watermark" />High watermark</li>
+    <li><i class="swatch uncommitted" />Uncommitted</li>
+    <li><i class="swatch missing" />Missing</li>
+  </ul>`;
 
 export function PartitionBadge({ partition: { leader, isr, minIsr, replicas }, healthy }) {
   if (leader === null) return html`<${Badge} tone="bad">Offline<//>`;
@@ -42,21 +55,32 @@ function Partition({ partition, timeMs, firstRate }) {
   const last = useRef();
   const drawn = useMemo(() => (last.current = track(last.current, partition, timeMs, firstRate)), [partition]);
   const { topic, isr, minIsr, leaderEpoch, replicas } = partition;
-  const summary = [`ISR ${isr.length} of ${replicas.length}, min ${minIsr}`, `epoch ${leaderEpoch}`, drawn.rate > 0 && format.rate(Math.round(drawn.rate * 10) / 10)];
+  const summary = [
+    `ISR ${isr.length} of ${replicas.length}, min ${minIsr}`,
+    `epoch ${leaderEpoch}`,
+    drawn.rate > 0 && format.rate(Math.round(drawn.rate * 10) / 10),
+  ];
   return html`<tbody data-partition="${topic}-${partition.partition}">
     <tr class="partition">
-      <th scope="rowgroup" colspan="2"><${PartitionLink} topic=${topic} partition=${partition.partition} /> <${PartitionBadge} partition=${partition} /></th>
-      <td>${drawn.scale && html`<${Axis} scale=${drawn.scale} />`}</td>
+      <th scope="rowgroup" colspan="2">
+        <${PartitionLink} topic=${topic} partition=${partition.partition} />
+        <${PartitionBadge} partition=${partition} />
+      </th>
+      <td class="log">${drawn.scale && html`<${Axis} scale=${drawn.scale} />`}</td>
       <td colspan="4" class="numeric muted">${summary.filter(Boolean).join(' · ')}</td>
     </tr>
-    ${replicas.map((replica) => html`<${Replica} key=${replica.node} replica=${replica} partition=${partition} drawn=${drawn} />`)}
+    ${replicas.map(
+      (replica) => html`<${Replica} key=${replica.node} replica=${replica} partition=${partition} drawn=${drawn} />`,
+    )}
   </tbody>`;
 }
 
 function Axis({ scale }) {
   const ticks = [scale.from, scale.from + scale.span / 2n, scale.from + scale.span];
   return html`<div class="axis" aria-hidden="true">
-    ${ticks.map((offset) => html`<span style=${{ left: percent(place(scale, offset)) }}>${format.number(offset)}</span>`)}
+    ${ticks.map(
+      (offset) => html`<span style=${{ left: percent(place(scale, offset)) }}>${format.number(offset)}</span>`,
+    )}
   </div>`;
 }
 
@@ -68,11 +92,17 @@ function roleOf({ node, leader, inSync, adding, source }, { elr }) {
 }
 
 /** Sentences on why a replica is not where it should be. */
-function troublesOf({ source, offlineReason, disk, refusing, throttled, fetchError, removing }, position) {
+function troublesOf(
+  { source, offlineReason, disk, refusing, throttled, fetchError, removing, inSync, sinceFetchMs },
+  position,
+) {
   return [
-    source !== 'OWN' && !offlineReason && `The node does not report${position ? '; this is its last known position' : ''}.`,
+    source !== 'OWN' &&
+      !offlineReason &&
+      `The node does not report${position ? '; this is its last known position' : ''}.`,
     offlineReason,
     disk && disk !== 'OK' && `Its disk is ${format.words(disk).toLowerCase()}.`,
+    !inSync && sinceFetchMs >= LATE_FETCH_MS && `Its last fetch was ${format.duration(sinceFetchMs)} ago.`,
     refusing && 'It fetches the same records again and again.',
     fetchError,
     throttled && 'A replication quota throttles it.',
@@ -86,23 +116,31 @@ function Replica({ replica, partition, drawn }) {
   const goal = drawn.positions.get(partition.leader);
   const behind = position && goal && !leader ? (goal.end > position.end ? goal.end - position.end : 0n) : null;
   const { name, ...look } = roleOf(replica, partition);
+  const absence =
+    event && !inSync && html`Out of the ISR for <${Ago} ms=${event.timeMs} suffix="" />, because ${event.reason}. `;
   const troubles = troublesOf(replica, position);
   const classes = [leader && 'leader', !inSync && 'out', !position?.isCurrent && 'silent'].filter(Boolean).join(' ');
   return html`<tr class="replica ${classes}" data-node=${node}>
       <th scope="row"><${NodeLink} node=${node} /></th>
       <td class="role"><${Status} ...${look}>${name}<//></td>
-      <td><${Bar} position=${position} goal=${goal} scale=${drawn.scale} /></td>
-      ${[position?.start, position?.highWatermark, position?.end].map((offset) => html`<td class="numeric offset">${format.number(offset)}</td>`)}
+      <td class="log"><${Bar} position=${position} goal=${goal} scale=${drawn.scale} /></td>
+      ${[position?.start, position?.highWatermark, position?.end].map(
+        (offset) => html`<td class="numeric offset">${format.number(offset)}</td>`,
+      )}
       <td class="numeric behind">${leader ? '' : format.number(behind)}</td>
     </tr>
-    ${(troubles.length > 0 || (event && !inSync)) &&
-    html`<tr class="cause">
-      <td colspan="2" />
-      <td colspan="5">${event && !inSync && html`Out of the ISR for <${Ago} ms=${event.timeMs} suffix="" />, because ${event.reason}. `}${troubles.join(' ')}</td>
-    </tr>`}`;
+    ${
+      (troubles.length > 0 || absence) &&
+      html`<tr class="cause">
+        <td colspan="2" />
+        <td colspan="5">
+          ${absence}${troubles.join(' ')}
+        </td>
+      </tr>`
+    }`;
 }
 
-/** `goal` is the leader's position. The cells beside the bar have the same numbers, so it is hidden from screen readers. */
+/** `goal` is the leader's position. Screen readers get the same numbers from the cells beside the bar. */
 function Bar({ position, goal, scale }) {
   if (!position) return html`<div class="bar unknown" aria-hidden="true" />`;
   const { end } = position;
@@ -110,9 +148,13 @@ function Bar({ position, goal, scale }) {
   const highWatermark = position.highWatermark ?? goal?.highWatermark ?? end;
   const committed = highWatermark < end ? highWatermark : end;
   const stretch = (name, from, to) =>
-    html`<i class=${name} style=${{ left: percent(place(scale, from)), right: percent(1 - place(scale, to > from ? to : from)) }} />`;
+    html`<i
+      class=${name}
+      style=${{ left: percent(place(scale, from)), right: percent(1 - place(scale, to > from ? to : from)) }}
+    />`;
   return html`<div class="bar" aria-hidden="true">
-    ${stretch('missing', end, goal?.end ?? end)} ${stretch('uncommitted', committed, end)} ${stretch('committed', start, committed)}
+    ${stretch('missing', end, goal?.end ?? end)} ${stretch('uncommitted', committed, end)}
+    ${stretch('committed', start, committed)}
     <b class="watermark" style=${{ left: percent(place(scale, committed)) }} />
     ${hasStub(scale) && html`<b class="break" />`}
   </div>`;

@@ -1,5 +1,21 @@
 import {
-  CheckField, Empty, Explain, Loaded, MissingNodes, Page, Pager, RecentEvents, Section, Stats, Tabs, format, href, html, pageOf, useApi, useQuery,
+  CheckField,
+  Empty,
+  Explain,
+  Loaded,
+  MissingNodes,
+  Page,
+  Pager,
+  RecentEvents,
+  Section,
+  Stats,
+  Tabs,
+  format,
+  href,
+  html,
+  pageOf,
+  useApi,
+  useQuery,
 } from '../../kit.js';
 import { Faults } from '../dev/faults.js';
 import { PartitionStates } from './counts.js';
@@ -12,16 +28,18 @@ export const topicPath = (topic) => `topics/${encodeURIComponent(topic)}`;
 
 /** Polls the page of partitions that the address asks for. */
 function usePartitions(path, problemsOnly) {
-  const [query, setQuery] = useQuery();
+  const [query] = useQuery();
   const page = pageOf(query.page, Infinity, PAGE_SIZE);
   const view = useApi(path, { from: (page - 1) * PAGE_SIZE, limit: PAGE_SIZE, problemsOnly }, LIVE);
-  const pager = view.data && html`<${Pager} page=${page} pageSize=${PAGE_SIZE} total=${view.data.total} onChange=${(next) => setQuery({ page: next > 1 && next })} />`;
+  const pager = view.data && html`<${Pager} page=${page} pageSize=${PAGE_SIZE} total=${view.data.total} />`;
   return { view, pager };
 }
 
 function Partitions({ page, pager }) {
   if (page.partitions.length > 0) return html`<${Replicas} page=${page} footer=${pager} />`;
-  return html`<div class="card"><${Empty}>${page.total > 0 ? 'This page is past the last partition.' : 'No partition has a problem.'}<//>${pager}</div>`;
+  return html`<div class="card">
+    <${Empty}>${page.total > 0 ? 'This page is past the last partition.' : 'No partition has a problem.'}<//>${pager}
+  </div>`;
 }
 
 export function TopicPage({ topic, tab, tabs, actions }) {
@@ -39,30 +57,43 @@ export function TopicPage({ topic, tab, tabs, actions }) {
     actions=${actions.map((action) => html`<${action} topic=${topic} />`)}
   >
     <${Tabs} tabs=${links} />
-    ${other ? html`<${other.component} topic=${topic} />` : html`<${Overview} topic=${topic} view=${view} pager=${pager} />`}
+    ${
+      other
+        ? html`<${other.component} topic=${topic} />`
+        : html`<${Overview} topic=${topic} view=${view} pager=${pager} />`
+    }
   <//>`;
 }
 
 function Overview({ topic, view, pager }) {
   const [query, setQuery] = useQuery();
-  const onlyProblems = html`<${CheckField} label="Only with problems" value=${query.problems === 'true'} onChange=${(problems) => setQuery({ problems, page: '' })} />`;
+  const onlyProblems = html`<${CheckField}
+    label="Only with problems"
+    value=${query.problems === 'true'}
+    onChange=${(problems) => setQuery({ problems, page: '' })}
+  />`;
   // The buttons come before all that grows and shrinks in a failure, so that they stay under the pointer.
   return html`<${Faults} />
     <${Loaded} from=${view}>
-      ${(page) => html`${page.topic && html`<${Summary} topic=${page.topic} />`}
-        <${Explain} subject="topic" params=${{ topic }} folded />
-        <${Section} title="Replicas" note="Live. A bar is to scale right of its break." actions=${onlyProblems}>
-          <${Partitions} page=${page} pager=${pager} />
-          <${MissingNodes} nodes=${page.missing} />
-        <//>
-        <${RecentEvents} filter=${{ topic }} />`}
+      ${(page) =>
+        html`${page.topic && html`<${Summary} topic=${page.topic} />`}
+          <${Explain} subject="topic" params=${{ topic }} folded />
+          <${Section} title="Replicas" note="Live. A bar is to scale right of its break." actions=${onlyProblems}>
+            <${Partitions} page=${page} pager=${pager} />
+            <${MissingNodes} nodes=${page.missing} />
+          <//>
+          <${RecentEvents} filter=${{ topic }} />`}
     <//>`;
 }
 
 function Summary({ topic: { partitions, replicationFactor, rates, offsets, bytes } }) {
   return html`<${Stats}
     items=${[
-      { label: 'Partitions', value: format.number(partitions.total), note: `× ${format.count(replicationFactor, 'replica')}` },
+      {
+        label: 'Partitions',
+        value: format.number(partitions.total),
+        note: `× ${format.count(replicationFactor, 'replica')}`,
+      },
       { label: 'Records in', value: format.rate(rates.recordsInPerSecond) },
       { label: 'Bytes in', value: format.byteRate(rates.bytesInPerSecond) },
       { label: 'Bytes out', value: format.byteRate(rates.bytesOutPerSecond) },
@@ -77,6 +108,8 @@ export function ProblemPartitionsPage() {
   const { view, pager } = usePartitions('partitions', true);
   return html`<${Page} title="Partitions with problems" crumbs=${[{ label: 'Cluster', href: href([]) }]}>
     <${Faults} />
-    <${Loaded} from=${view}>${(page) => html`<${MissingNodes} nodes=${page.missing} /><${Partitions} page=${page} pager=${pager} />`}<//>
+    <${Loaded} from=${view}>
+      ${(page) => html`<${MissingNodes} nodes=${page.missing} /><${Partitions} page=${page} pager=${pager} />`}
+    <//>
   <//>`;
 }

@@ -1,15 +1,45 @@
 import {
-  Badge, CheckField, Filter, Loaded, MissingNodes, Page, Pager, Segments, Status, Table, Toolbar, TopicLink, format, html, pageOf, useApi, useQuery,
+  Badge,
+  CheckField,
+  Filter,
+  Loaded,
+  MissingNodes,
+  Page,
+  Pager,
+  Segments,
+  Status,
+  Table,
+  Toolbar,
+  TopicLink,
+  format,
+  html,
+  pageOf,
+  useApi,
+  useQuery,
 } from '../../kit.js';
 import { PartitionStates } from './counts.js';
 
 const PAGE_SIZE = 50;
-const ORDERS = [['name', 'By name'], ['problems', 'Problems'], ['traffic', 'Traffic'], ['bytes', 'Size'], ['partitions', 'Partitions']];
+const ORDERS = [
+  ['name', 'By name'],
+  ['problems', 'Problems'],
+  ['traffic', 'Traffic'],
+  ['bytes', 'Size'],
+  ['partitions', 'Partitions'],
+];
 
 const numeric = (title, cell) => ({ key: title, title, numeric: true, cell });
 const COLUMNS = [
-  { key: 'topic', title: 'Topic', cell: ({ topic, internal }) => html`<${TopicLink} topic=${topic} /> ${internal && html`<${Badge}>Internal<//>`}` },
-  { key: 'state', title: 'State', cell: ({ partitions }) => html`<${PartitionStates} counts=${partitions} as=${Status} />` },
+  {
+    key: 'topic',
+    title: 'Topic',
+    cell: ({ topic, internal }) => html`<${TopicLink} topic=${topic} /> ${internal && html`<${Badge}>Internal<//>`}`,
+  },
+  {
+    key: 'state',
+    title: 'State',
+    cell: ({ partitions }) => html`<${PartitionStates} counts=${partitions} as=${Status} />`,
+  },
   numeric('Partitions', ({ partitions }) => format.number(partitions.total)),
   numeric('Replication factor', ({ replicationFactor }) => replicationFactor),
   numeric('Records in', ({ rates }) => format.rate(rates.recordsInPerSecond)),
@@ -25,24 +55,39 @@ export function TopicsPage({ actions }) {
   const [sort] = ORDERS.find(([key]) => key === query.sort) ?? ORDERS[0];
   const page = pageOf(query.page, Infinity, PAGE_SIZE);
   const internal = query.internal === 'true';
-  const list = useApi('topics', { contains: query.q, internal, sort: sort.toUpperCase(), from: (page - 1) * PAGE_SIZE, limit: PAGE_SIZE }, { keep: true });
+  const list = useApi(
+    'topics',
+    { contains: query.q, internal, sort: sort.toUpperCase(), from: (page - 1) * PAGE_SIZE, limit: PAGE_SIZE },
+    { keep: true },
+  );
+  const none = query.q ? 'No topic matches the filter.' : 'There are no topics that you may see.';
   return html`<${Page} title="Topics" actions=${actions.map((action) => html`<${action} />`)}>
     <${Toolbar}>
       <${Filter} label="Filter topics" />
-      <${Segments} label="Order" value=${sort} options=${ORDERS} onChange=${(next) => setQuery({ sort: next, page: '' })} />
-      <${CheckField} label="Show internal topics" value=${internal} onChange=${(next) => setQuery({ internal: next, page: '' })} />
+      <${Segments}
+        label="Order"
+        value=${sort}
+        options=${ORDERS}
+        onChange=${(next) => setQuery({ sort: next, page: '' })}
+      />
+      <${CheckField}
+        label="Show internal topics"
+        value=${internal}
+        onChange=${(next) => setQuery({ internal: next, page: '' })}
+      />
     <//>
     <${Loaded} from=${list}>
-      ${({ topics, total, missing }) => html`<${MissingNodes} nodes=${missing} />
-        <${Table}
-          id="topics"
-          label="Topics"
-          rows=${topics}
-          rowKey="topic"
-          columns=${COLUMNS}
-          empty=${total > 0 ? 'This page is past the last topic.' : query.q ? 'No topic matches the filter.' : 'There are no topics that you may see.'}
-          footer=${html`<${Pager} page=${page} pageSize=${PAGE_SIZE} total=${total} onChange=${(next) => setQuery({ page: next > 1 && next })} />`}
-        />`}
+      ${({ topics, total, missing }) =>
+        html`<${MissingNodes} nodes=${missing} />
+          <${Table}
+            id="topics"
+            label="Topics"
+            rows=${topics}
+            rowKey="topic"
+            columns=${COLUMNS}
+            empty=${total > 0 ? 'This page is past the last topic.' : none}
+            footer=${html`<${Pager} page=${page} pageSize=${PAGE_SIZE} total=${total} />`}
+          />`}
     <//>
   <//>`;
 }
