@@ -31,14 +31,9 @@ public record Advice(
     SINGLE_REPLICA
   }
 
-  public static Advice onFenced(List<Integer> nodes) {
-    return new Advice(
-        Problem.BROKER_FENCED,
-        nodes,
-        "Start %s again, or see its log output if it runs. A node that lost its disk starts"
-                .formatted(Amounts.nodes(nodes))
-            + " with an empty directory; for one that will not return, run"
-            + " 'barnabas cluster remove-broker NODE'.");
+  /** The first thing to do about fenced brokers. */
+  public static String toStart(List<Integer> nodes) {
+    return "Start %s again, or see its log output if it runs.".formatted(Amounts.nodes(nodes));
   }
 
   /** The advice behind {@link ClusterHealth#toDo}. */

@@ -63,7 +63,13 @@ final class ClusterAdvice {
     }
     List<Member> fenced = view.members(Member.State.FENCED);
     if (!fenced.isEmpty()) {
-      advice.add(Advice.onFenced(ids(fenced)));
+      advice.add(
+          new Advice(
+              Problem.BROKER_FENCED,
+              ids(fenced),
+              Advice.toStart(ids(fenced))
+                  + " A node that lost its disk starts with an empty directory; for one that will"
+                  + " not return, run 'barnabas cluster remove-broker NODE'."));
     } else if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
       advice.add(
           new Advice(

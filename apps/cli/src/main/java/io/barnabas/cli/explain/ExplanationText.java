@@ -75,6 +75,8 @@ final class ExplanationText {
           case NOTE -> "Note:    ";
         };
     List<String> lines = new ArrayList<>(List.of(label + finding.what()));
+    finding.why().ifPresent(why -> lines.add("  Why:   " + why));
+    finding.details().forEach(detail -> lines.add(INDENT + "- " + detail));
     finding
         .sinceMs()
         .ifPresent(
@@ -82,8 +84,6 @@ final class ExplanationText {
                 lines.add(
                     "  Since: %s, %s ago"
                         .formatted(Amounts.second(sinceMs), Amounts.duration(nowMs - sinceMs))));
-    finding.why().ifPresent(why -> lines.add("  Why:   " + why));
-    finding.details().forEach(detail -> lines.add(INDENT + "- " + detail));
     for (Step step : finding.steps()) {
       lines.add("  To do: " + step.text());
       step.words().map(connected).ifPresent(command -> lines.add(INDENT + "$ " + command));

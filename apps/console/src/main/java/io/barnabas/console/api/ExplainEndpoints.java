@@ -4,6 +4,7 @@ import io.barnabas.admin.events.EventFeed;
 import io.barnabas.admin.events.EventFilter;
 import io.barnabas.admin.events.EventList;
 import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.client.ClientExplainer;
 import io.barnabas.admin.explain.cluster.ClusterExplainer;
 import io.barnabas.admin.explain.topic.TopicExplainer;
 import io.barnabas.console.endpoint.Caller;
@@ -22,6 +23,8 @@ final class ExplainEndpoints {
   record ExplainedTopic(String topic) {}
 
   record ExplainedPartition(String topic, int partition) {}
+
+  record ExplainedClient(String client) {}
 
   /** See {@link EventFilter}. */
   record EventSelection(
@@ -54,6 +57,11 @@ final class ExplainEndpoints {
             "a node",
             ExplainedNode.class,
             (caller, in) -> ClusterExplainer.node(caller.probe(), caller.reports(), in.node())),
+        explain(
+            "client",
+            "the clients with an id, or at an address",
+            ExplainedClient.class,
+            (caller, in) -> ClientExplainer.explain(caller.reports(), in.client())),
         explain(
             "topic",
             "a topic",

@@ -4,6 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.Advice;
 import io.barnabas.admin.cluster.ClusterHealth;
 import io.barnabas.admin.cluster.ClusterView;
 import io.barnabas.admin.cluster.ClusterView.Member;
@@ -138,12 +139,12 @@ public final class ClusterExplainer {
     }
     notes.forEach(note -> out.finding(note.as(Severity.NOTE)));
     out.fact(
-        "It has %s, %s and %s, of which %s offline and %s under-replicated."
+        "The cluster has %s, %s and %s: %s offline, %s under-replicated."
             .formatted(
                 Amounts.count(view.members().size(), "node"),
                 Amounts.count(health.topics().orElseThrow(), "topic"),
                 Amounts.count(health.partitions().orElseThrow(), "partition"),
-                view.withoutLeader() == 1 ? "1 is" : Amounts.count(view.withoutLeader()) + " are",
+                Amounts.count(view.withoutLeader()),
                 Amounts.count(view.underReplicated())));
     view.activeController()
         .ifPresent(id -> out.fact("Node %s is the active controller.".formatted(id)));
@@ -193,19 +194,22 @@ public final class ClusterExplainer {
             .map(AtNode::finding)
             .toList();
     out.findings(problems);
-    if (member.state() == Member.State.SILENT
+    // Without an active controller, the advice is about the quorum alone.
+    if (member.state() != Member.State.OK
         && problems.stream().allMatch(it -> it.is(ClusterCause.NO_ACTIVE_CONTROLLER))) {
       out.finding(
-          Finding.of(ClusterCause.NODE_SILENT, "Node %s does not respond.".formatted(id))
-              .step("Start it, or see its log output if it runs."));
+          member.state() == Member.State.FENCED
+              ? brokers.fenced(id)
+              : Finding.of(ClusterCause.NODE_SILENT, "Node %s does not respond.".formatted(id))
+                  .step(Advice.toStart(List.of(id))));
     }
     Optional<NodeReport> report = Optional.ofNullable(nodes.byNode().get(id));
     report.ifPresent(it -> addUsage(id, it));
     out.fact(
-        "Its roles are %s%s."
+        "The node is a %s%s."
             .formatted(
                 Amounts.list(member.roles()),
-                member.isActiveController() ? ", and it is the active controller" : ""));
+                member.isActiveController() ? ". It is the active controller" : ""));
     if (member.isBroker()) {
       out.fact(
           "It has %s, and leads %s."

@@ -145,7 +145,7 @@ final class UsageFindings {
     Finding finding =
         Finding.of(
                 ClusterCause.NODE_LOAD,
-                "The clients of node %s move %s."
+                "In the last seconds, the clients of node %s moved %s."
                     .formatted(
                         node,
                         traffic(

@@ -5,6 +5,7 @@ import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.Advice;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
@@ -59,8 +60,10 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
         .map(
             event ->
                 event.kind() == EventKind.BROKER_FENCED
-                    ? "Node %s is fenced, because %s.".formatted(node, event.reason())
-                    : "Node %s has started, and is fenced until it has caught up with the metadata."
+                    ? "Node %s is fenced, because %s."
+                        .formatted(
+                            node, event.reason().replaceFirst("^broker " + node + " ", "it "))
+                    : "Node %s is fenced: it has started, but has not become ready since."
                         .formatted(node))
         .orElse("Node %s is fenced.".formatted(node));
   }
@@ -69,7 +72,10 @@ public record BrokerStates(List<Node> brokers, List<Event> events) {
   public Finding fenced(int node) {
     Finding finding =
         Finding.of(TopicCause.BROKER_FENCED, whyFenced(node))
-            .step(Advice.onFenced(List.of(node)).sentence());
+            .step(Advice.toStart(List.of(node)))
+            .step(
+                "If it will not return, move its replicas to other brokers.",
+                ShellCommand.of("cluster remove-broker", node));
     return fencing(node).map(event -> finding.since(event.timeMs())).orElse(finding);
   }
 

@@ -1,6 +1,7 @@
 package io.barnabas.admin.explain.topic;
 
 import io.barnabas.admin.ErrorMessages;
+import io.barnabas.admin.cluster.Advice;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Step;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
@@ -36,7 +37,7 @@ record Diagnosis(TopicCause cause, String why, List<Step> steps) {
   }
 
   private static Optional<Diagnosis> ofDisk(int node, DiskState disk) {
-    String why = "Its disk on node %s %s.";
+    String why = "The disk of the replica on node %s %s.";
     return switch (disk) {
       case OK, UNKNOWN -> Optional.empty();
       case FULL ->
@@ -69,7 +70,7 @@ record Diagnosis(TopicCause cause, String why, List<Step> steps) {
 
   private static Diagnosis ofFenced(int node, BrokerStates brokers) {
     return new Diagnosis(
-        TopicCause.BROKER_FENCED, brokers.whyFenced(node), brokers.fenced(node).steps());
+        TopicCause.BROKER_FENCED, brokers.whyFenced(node), Step.of(Advice.toStart(List.of(node))));
   }
 
   static Diagnosis ofSilent(int node) {

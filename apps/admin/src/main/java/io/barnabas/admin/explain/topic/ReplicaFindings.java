@@ -10,6 +10,7 @@ import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.events.Event;
+import io.barnabas.reports.events.EventKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Why partitions are offline or under-replicated. Partitions with the same symptom, node and cause
@@ -57,7 +59,9 @@ public final class ReplicaFindings {
     page.partitions().stream()
         .flatMap(
             each -> each.leader().isEmpty() ? offline(each, brokers) : led(each, brokers, silent))
-        .sorted(Comparator.comparing(each -> each.key().symptom()))
+        .sorted(
+            Comparator.comparing((Case each) -> each.key().symptom())
+                .thenComparing(each -> Topic.isInternal(each.id().topic())))
         .forEach(each -> alike.computeIfAbsent(each.key(), _ -> new ArrayList<>()).add(each));
     return alike.values().stream().map(ReplicaFindings::finding).toList();
   }
@@ -186,12 +190,12 @@ public final class ReplicaFindings {
       return finding.details(
           first
               .since()
-              .filter(event -> event.topic().isPresent())
-              .filter(event -> !first.diagnosis().why().contains(event.reason()))
+              .filter(event -> event.kind() == EventKind.ISR_SHRANK)
+              .filter(_ -> first.key().cause() != TopicCause.BROKER_FENCED)
               .stream()
               .map(
                   event ->
-                      "It is out of the ISR of %s because %s."
+                      "The replica left the ISR of %s because %s."
                           .formatted(first.id(), event.reason()))
               .toList());
     }

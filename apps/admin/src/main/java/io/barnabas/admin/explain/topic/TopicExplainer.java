@@ -142,7 +142,7 @@ public final class TopicExplainer {
 
   private static List<String> facts(TopicReport topic) {
     return List.of(
-        "It has %s with %s, and %s in all."
+        "The topic has %s with %s. All replicas together take %s."
             .formatted(
                 Amounts.count(topic.partitions().total(), "partition"),
                 Amounts.count(topic.replicationFactor(), "replica"),
