@@ -1,10 +1,12 @@
 package io.barnabas.cli.explain;
 
+import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.client.ClientExplainer;
 import io.barnabas.admin.explain.cluster.ClusterExplainer;
+import io.barnabas.admin.explain.group.GroupExplainer;
 import io.barnabas.admin.explain.topic.TopicExplainer;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.client.ClientFactory;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Parameters;
       ExplainCommand.OfNode.class,
       ExplainCommand.OfTopic.class,
       ExplainCommand.OfPartition.class,
+      ExplainCommand.OfGroup.class,
       ExplainCommand.OfClient.class
     })
 public final class ExplainCommand extends CommandGroup {
@@ -111,6 +114,22 @@ public final class ExplainCommand extends CommandGroup {
     Explanation explain(ClientFactory cluster, Reports reports) {
       try (Admin admin = cluster.admin()) {
         return TopicExplainer.partition(admin, reports, topic, partition);
+      }
+    }
+  }
+
+  @Command(
+      name = "group",
+      description = "Explain why a group lags, rebalances, gets nothing, or lost its position.")
+  static final class OfGroup extends Subject {
+    @Parameters(paramLabel = "GROUP", description = "The group.")
+    private String group = "";
+
+    @Override
+    Explanation explain(ClientFactory cluster, Reports reports) {
+      try (Admin admin = cluster.admin();
+          NodeClient client = cluster.nodeClient()) {
+        return GroupExplainer.explain(admin, client, reports, group);
       }
     }
   }

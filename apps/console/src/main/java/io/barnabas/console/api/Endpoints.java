@@ -12,6 +12,7 @@ public final class Endpoints {
     List<Endpoint<?, ?>> all = new ArrayList<>();
     all.addAll(ClusterEndpoints.all());
     all.addAll(TopicEndpoints.all());
+    all.addAll(GroupEndpoints.all());
     all.addAll(RecordEndpoints.all());
     all.addAll(ChangeEndpoints.all());
     all.addAll(ExplainEndpoints.all());

@@ -123,7 +123,7 @@ public sealed interface GroupCommand {
     public boolean isAdmin() {
       return id.startsWith("adminclient-")
           || id.equals("barnabas-cli")
-          || id.equals("barnabas-console");
+          || id.startsWith("barnabas-console@");
     }
 
     /** Names a client that is no member. */

@@ -1,0 +1,294 @@
+package io.barnabas.admin.explain.group;
+
+import io.barnabas.admin.clients.ClientView;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.groups.GroupView;
+import io.barnabas.admin.groups.GroupWords;
+import io.barnabas.admin.transactions.HeldUpPartition;
+import io.barnabas.admin.transactions.TransactionSummary;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.clients.PartitionFetch;
+import io.barnabas.reports.clients.Refusal;
+import io.barnabas.reports.groups.GroupEvent;
+import io.barnabas.reports.groups.GroupReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.apache.kafka.common.GroupState;
+
+/** Why the consumers of a group get no records. */
+final class DeliveryFindings {
+  /** Shorter transactions are ordinary work. */
+  private static final long LONG_TRANSACTION_MS = 5_000;
+
+  /** A client that has not repeated a refused request, or a commit, for so long has stopped. */
+  private static final long RECENT_MS = 120_000;
+
+  private DeliveryFindings() {}
+
+  /** What keeps records from the group. Each of these explains any lag. */
+  static List<Finding> obstacles(GroupEvidence evidence) {
+    GroupView group = evidence.group();
+    List<Finding> findings = new ArrayList<>();
+    findings.addAll(
+        denials(
+            evidence.clients(),
+            it -> it.topic().filter(name -> subscribes(group, name)).isPresent(),
+            evidence.nowMs()));
+    unavailable(group).ifPresent(findings::add);
+    group.transactions().stream()
+        .filter(it -> it.openForMs().orElse(0) >= LONG_TRANSACTION_MS)
+        .filter(it -> it.holdsUp().stream().anyMatch(held -> mayWaitAt(evidence, held)))
+        .forEach(it -> findings.add(held(it)));
+    pending(evidence).ifPresent(findings::add);
+    noMembers(evidence).ifPresent(findings::add);
+    return findings;
+  }
+
+  private static Set<String> missingTopics(GroupView group) {
+    return new TreeSet<>(group.report().map(GroupReport::missingTopics).orElse(Set.of()));
+  }
+
+  private static boolean subscribes(GroupView group, String topic) {
+    return OffsetFindings.reads(group, topic) || missingTopics(group).contains(topic);
+  }
+
+  /** The recent refusals of clients that may not join a group, or not commit for it. */
+  static List<Finding> groupDenials(String group, List<ClientView> clients, long nowMs) {
+    Optional<Refusal.Resource> wanted = Optional.of(new Refusal.Resource("GROUP", group));
+    return denials(
+        clients,
+        it -> it.resource().equals(wanted) && !it.api().matches(".*(Describe|Delete).*"),
+        nowMs);
+  }
+
+  private static List<Finding> denials(
+      List<ClientView> clients, Predicate<Refusal> isOfGroup, long nowMs) {
+    return clients.stream()
+        .flatMap(
+            client ->
+                client.refusals().stream()
+                    .filter(it -> it.denial().isPresent() && !it.api().equals("Produce"))
+                    .filter(it -> nowMs - it.lastMs() < RECENT_MS && isOfGroup.test(it))
+                    .limit(1)
+                    .map(refusal -> denied(client, refusal)))
+        .limit(3)
+        .toList();
+  }
+
+  private static Finding denied(ClientView client, Refusal refusal) {
+    Refusal.Resource resource = refusal.resource().orElseThrow();
+    return Finding.of(
+            GroupProblem.CONSUMER_NOT_AUTHORIZED,
+            "The client %s at %s gets %s."
+                .formatted(client.key().clientId(), client.key().host(), refusal.error()))
+        .since(refusal.firstMs())
+        .because(
+            "The ACLs do not allow %s the operation %s on the %s %s."
+                .formatted(
+                    client.key().principal(),
+                    refusal.denial().orElseThrow().operation(),
+                    resource.type().toLowerCase(Locale.ROOT),
+                    resource.name()))
+        .step("See the deciding ACL.", ShellCommand.of("explain client", client.key().clientId()));
+  }
+
+  private static Optional<Finding> unavailable(GroupView group) {
+    List<GroupView.Partition> offline =
+        group.partitions().stream().filter(it -> it.end().isEmpty()).toList();
+    return offline.stream()
+        .findFirst()
+        .map(
+            first ->
+                Finding.of(
+                        GroupProblem.PARTITION_UNAVAILABLE,
+                        "No leader responds for %s."
+                            .formatted(
+                                GroupWords.some(
+                                    offline.stream().map(GroupView.Partition::id).toList())))
+                    .step(
+                        "See why.",
+                        ShellCommand.of(
+                            "explain partition", first.id().topic(), first.id().partition())));
+  }
+
+  /** A consumer that has passed the last stable offset reads uncommitted records too. */
+  private static boolean mayWaitAt(GroupEvidence evidence, HeldUpPartition held) {
+    long stable = held.producer().currentTransactionStartOffset().orElse(Long.MAX_VALUE);
+    return evidence
+        .partition(held.id())
+        .filter(it -> it.committed().orElse(0) <= stable)
+        .filter(it -> evidence.fetch(it).map(PartitionFetch::offset).orElse(0L) <= stable)
+        .isPresent();
+  }
+
+  private static Finding held(TransactionSummary transaction) {
+    Finding finding =
+        Finding.of(GroupProblem.HELD_BY_TRANSACTION, GroupWords.heldUp(transaction))
+            .since(transaction.sinceMs())
+            .because(
+                "These consumers read no further than the first record of an open transaction.");
+    return transaction
+        .transaction()
+        .map(
+            id ->
+                finding
+                    .step(
+                        "Look at its producer and its timeout.",
+                        ShellCommand.of("transactions describe", id))
+                    .step(
+                        "If the producer is gone, abort it.",
+                        ShellCommand.of("transactions abort", id)))
+        .orElseGet(
+            () -> finding.step("See whether it hangs.", ShellCommand.of("transactions list")));
+  }
+
+  private static Optional<Finding> pending(GroupEvidence evidence) {
+    List<GroupReport.Commit> pending =
+        evidence.group().partitions().stream()
+            .flatMap(each -> evidence.commit(each).stream())
+            .filter(
+                it ->
+                    it.pendingSinceMs().orElse(evidence.nowMs())
+                        <= evidence.nowMs() - LONG_TRANSACTION_MS)
+            .toList();
+    if (pending.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.of(
+                GroupProblem.PENDING_OFFSETS,
+                "An open transaction has committed offsets for %s."
+                    .formatted(
+                        GroupWords.some(
+                            pending.stream()
+                                .map(it -> it.topic() + "-" + it.partition())
+                                .toList())))
+            .since(pending.stream().flatMapToLong(it -> it.pendingSinceMs().stream()).min())
+            .because(
+                "A member that is assigned these partitions waits until the transaction ends"
+                    + " (UNSTABLE_OFFSET_COMMIT).")
+            .step("Find the transaction.", ShellCommand.of("transactions list")));
+  }
+
+  private static Optional<Finding> noMembers(GroupEvidence evidence) {
+    GroupView group = evidence.group();
+    long changedMs = evidence.events().stream().mapToLong(GroupEvent::timeMs).max().orElse(0);
+    OptionalLong commitMs =
+        group.partitions().stream().flatMapToLong(it -> it.lastCommitMs().stream()).max();
+    // Consumers that assign their own partitions commit without being members.
+    boolean hasOutsiders = commitMs.orElse(0) > Math.max(changedMs, evidence.nowMs() - RECENT_MS);
+    if (!group.members().isEmpty() || group.lag() == 0 || hasOutsiders) {
+      return Optional.empty();
+    }
+    Finding finding =
+        Finding.of(
+                GroupProblem.NO_MEMBERS,
+                "The group has no members, and %s to read."
+                    .formatted(Amounts.count(group.lag(), "record")))
+            .step("Start its consumers, or delete the group if it is no longer needed.");
+    return Optional.of(
+        evidence.events().reversed().stream()
+            .filter(
+                it ->
+                    it.kind() != GroupEvent.Kind.STABILIZED
+                        && it.kind() != GroupEvent.Kind.OFFSETS_CHANGED)
+            .findFirst()
+            .map(last -> finding.since(last.timeMs()).because(last.reason(group.group()) + "."))
+            .orElse(finding));
+  }
+
+  /** Why members get nothing although nothing is in their way. */
+  static List<Finding> nothingToRead(GroupEvidence evidence) {
+    GroupView group = evidence.group();
+    List<Finding> findings = new ArrayList<>();
+    if (!missingTopics(group).isEmpty()) {
+      findings.add(
+          Finding.of(
+                  GroupProblem.TOPIC_MISSING,
+                  "The group subscribes to topics that do not exist: %s."
+                      .formatted(GroupWords.some(List.copyOf(missingTopics(group)))))
+              .step("Check the names, or create the topics.", ShellCommand.of("topics list")));
+    }
+    if (group.state() == GroupState.STABLE && !group.partitions().isEmpty()) {
+      idleMembers(group).ifPresent(findings::add);
+      atEnd(evidence).ifPresent(findings::add);
+    }
+    return findings;
+  }
+
+  private static Optional<Finding> idleMembers(GroupView group) {
+    List<String> idle =
+        group.members().stream().filter(it -> it.owns().isEmpty()).map(GroupWords::name).toList();
+    if (idle.isEmpty()) {
+      return Optional.empty();
+    }
+    long owned = group.partitions().stream().filter(it -> it.member().isPresent()).count();
+    Finding finding =
+        Finding.of(
+            GroupProblem.IDLE_MEMBERS,
+            "No partition is assigned to %s.".formatted(GroupWords.some(idle)));
+    return Optional.of(
+        owned < group.members().size()
+            ? finding
+                .because(
+                    "Each partition has one owner, and the group has %s for %s."
+                        .formatted(
+                            Amounts.count(owned, "partition"),
+                            Amounts.count(group.members().size(), "member")))
+                .step("Add partitions, or use another group.id if each consumer needs all records.")
+            : finding.because(
+                "The assignor %s gave all partitions to other members."
+                    .formatted(group.assignor())));
+  }
+
+  private static Optional<Finding> atEnd(GroupEvidence evidence) {
+    GroupView group = evidence.group();
+    List<GroupView.Partition> uncommitted =
+        group.partitions().stream()
+            .filter(it -> it.committed().isEmpty() && it.start().orElse(0) < it.end().orElse(0))
+            .filter(
+                it ->
+                    evidence.fetch(it).filter(at -> at.offset() >= it.end().orElse(0)).isPresent())
+            .toList();
+    String reread = "To read the earlier records, stop the members and reset the group.";
+    ShellCommand reset = ShellCommand.of("groups reset", group.group()).option("--to", "beginning");
+    if (!uncommitted.isEmpty()) {
+      return Optional.of(
+          Finding.of(
+                  GroupProblem.STARTED_AT_END,
+                  "The group has no committed offset for %s, and its members wait at the end."
+                      .formatted(
+                          GroupWords.some(
+                              uncommitted.stream().map(GroupView.Partition::id).toList())))
+              .because(
+                  "With auto.offset.reset=latest, the default, a consumer without a committed"
+                      + " offset gets only records that arrive after its start.")
+              .step(reread, reset.option("--topic", uncommitted.getFirst().id().topic())));
+    }
+    long records =
+        group.partitions().stream()
+            .mapToLong(it -> it.end().orElse(0) - it.start().orElse(0))
+            .sum();
+    boolean isIdle = group.trend().filter(trend -> trend.producedPerSecond() > 0).isEmpty();
+    boolean isKnown = group.partitions().stream().allMatch(it -> it.end().isPresent());
+    if (group.lag() + group.recordsWithoutCommit() > 0 || !isIdle || !isKnown) {
+      return Optional.empty();
+    }
+    Finding finding = Finding.of(GroupProblem.CAUGHT_UP, "The members wait for new records.");
+    return Optional.of(
+        records == 0
+            ? finding.because("The group's topics are empty.")
+            : finding
+                .because(
+                    "The committed offsets are at the end. The group has read everything, or it"
+                        + " started at the end with auto.offset.reset=latest.")
+                .step(reread, reset));
+  }
+}

@@ -1,0 +1,184 @@
+package io.barnabas.admin.explain.group;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.clients.ClientView;
+import io.barnabas.admin.clients.ClientsView;
+import io.barnabas.admin.explain.Explanation;
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.groups.GroupView;
+import io.barnabas.admin.groups.GroupWords;
+import io.barnabas.admin.units.Times;
+import io.barnabas.reports.clients.ClientsQuery;
+import io.barnabas.reports.groups.GroupEvent;
+import io.barnabas.reports.groups.GroupQuery;
+import io.barnabas.reports.groups.GroupReport;
+import io.barnabas.reports.groups.GroupsQuery;
+import io.barnabas.reports.groups.GroupsReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+
+/** Asks the cluster about a group and its clients, and explains the group. */
+public final class GroupExplainer {
+  /** Keeps the query for the members' clients within its limit. */
+  private static final int MAX_CLIENT_IDS = 200;
+
+  private static final int MAX_REBALANCING_GROUPS = 5;
+
+  private GroupExplainer() {}
+
+  public static Explanation explain(Admin admin, NodeClient client, Reports reports, String name) {
+    GroupView group;
+    try {
+      group = GroupView.read(admin, client, reports, name);
+    } catch (AdminException e) {
+      boolean isMissing = e.getCause() instanceof GroupIdNotFoundException;
+      // The members of other groups, such as those of Kafka Connect, have no partitions.
+      if (!isMissing && !(e.getCause() instanceof IllegalArgumentException)) {
+        throw e;
+      }
+      return withoutConsumers(reports, name, isMissing);
+    }
+    long nowMs = group.report().map(GroupReport::timeMs).orElseGet(Times::nowMs);
+    Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);
+    List<Finding> denials = groupDenials(reports, name, nowMs, explanation);
+    List<String> ids =
+        group.members().stream()
+            .map(GroupEvidence::clientId)
+            .distinct()
+            .limit(MAX_CLIENT_IDS)
+            .toList();
+    List<ClientView> clients =
+        ids.isEmpty()
+            ? List.of()
+            : clients(
+                reports, ClientsQuery.all().ofClients(ids).includingPartitions(), explanation);
+    GroupEvidence evidence = new GroupEvidence(group, clients, nowMs);
+    explanation.findings(denials).findings(findings(evidence));
+    addHistory(explanation, name, evidence.events(), nowMs);
+    addFacts(explanation, group);
+    return explanation.build();
+  }
+
+  /** Lag has a finding of its own only if nothing else explains it. */
+  private static List<Finding> findings(GroupEvidence evidence) {
+    List<Finding> findings = new ArrayList<>(DeliveryFindings.obstacles(evidence));
+    RebalanceFindings.waiting(evidence).ifPresent(findings::add);
+    if (findings.stream().noneMatch(Finding::isProblem)) {
+      LagFindings.stuck(evidence).or(() -> LagFindings.growing(evidence)).ifPresent(findings::add);
+    }
+    OffsetFindings.outOfRange(evidence).ifPresent(findings::add);
+    findings.addAll(DeliveryFindings.nothingToRead(evidence));
+    return findings;
+  }
+
+  private static Explanation withoutConsumers(Reports reports, String name, boolean isMissing) {
+    Answers<GroupReport> answers = reports.askAll(new GroupQuery(name));
+    long nowMs = answers.first().map(GroupReport::timeMs).orElseGet(Times::nowMs);
+    Explanation.Builder explanation = Explanation.of("Group " + name, nowMs);
+    explanation.findings(groupDenials(reports, name, nowMs, explanation));
+    if (isMissing) {
+      explanation.finding(
+          Finding.of(GroupProblem.NO_SUCH_GROUP, "There is no such group.")
+              .because(
+                  "No consumer has joined it or committed for it, or it has expired or was"
+                      + " deleted.")
+              .step("Check the consumer's group.id.", ShellCommand.of("groups list")));
+    } else {
+      explanation.fact("Its members are not consumers, so it has no lag.");
+    }
+    answers
+        .first()
+        .ifPresentOrElse(
+            report -> addHistory(explanation, name, report.events(), nowMs),
+            () ->
+                explanation.unknown(
+                    Unknown.Reason.NO_HISTORY, "No coordinator reported the group's history."));
+    return explanation.build();
+  }
+
+  private static List<Finding> groupDenials(
+      Reports reports, String name, long nowMs, Explanation.Builder explanation) {
+    return DeliveryFindings.groupDenials(
+        name, clients(reports, ClientsQuery.all().refused(), explanation), nowMs);
+  }
+
+  private static List<ClientView> clients(
+      Reports reports, ClientsQuery query, Explanation.Builder explanation) {
+    ClientsView view = ClientsView.read(reports, query);
+    explanation.unknowns(Unknown.of(view.missing()));
+    if (view.ownOnly()) {
+      explanation.unknown(
+          Unknown.Reason.NOT_AUTHORIZED,
+          "The fetches and refusals of other users' clients need Describe on the cluster.");
+    }
+    if (view.isTruncated()) {
+      explanation.unknown(Unknown.Reason.TRUNCATED, "Only the busiest clients were looked at.");
+    }
+    return view.clients();
+  }
+
+  private static void addHistory(
+      Explanation.Builder explanation, String name, List<GroupEvent> events, long nowMs) {
+    RebalanceFindings.history(name, events, nowMs).ifPresent(explanation::finding);
+    explanation
+        .findings(OffsetFindings.history(name, events))
+        .events(events.stream().map(event -> event.asEvent(name)).toList());
+  }
+
+  private static void addFacts(Explanation.Builder explanation, GroupView group) {
+    explanation.fact(GroupWords.summary(group) + ".").unknowns(Unknown.of(group.missing()));
+    if (group.lagMs().orElse(0) > 0) {
+      explanation.fact(GroupWords.oldestUnread(group.lagMs().getAsLong()));
+    }
+    if (group.lag() > 0) {
+      group
+          .trend()
+          .ifPresentOrElse(
+              trend -> explanation.fact(GroupWords.trend(trend)),
+              () ->
+                  explanation.unknown(
+                      Unknown.Reason.NO_HISTORY,
+                      "The coordinator has too few samples of the lag for a trend. Ask again in"
+                          + " half a minute."));
+    }
+    group.rebalances().stream()
+        .findFirst()
+        .ifPresent(it -> explanation.fact(GroupWords.lastRebalance(it)));
+    if (group.report().filter(report -> report.omitted() > 0).isPresent()) {
+      explanation.unknown(
+          Unknown.Reason.TRUNCATED,
+          "The coordinator's report had no room for all members and partitions.");
+    }
+  }
+
+  /** The groups that keep rebalancing, of a topic or of the whole cluster: the few worst. */
+  public static List<Finding> rebalancing(Reports reports, Optional<String> topic) {
+    record Suspect(int node, GroupsReport.Summary summary) {}
+    return reports.askAll(new GroupsQuery(Optional.empty(), topic)).byNode().entrySet().stream()
+        .flatMap(
+            node -> node.getValue().groups().stream().map(it -> new Suspect(node.getKey(), it)))
+        .filter(it -> it.summary().recentRebalances() > 1)
+        .sorted(Comparator.comparingInt(it -> -it.summary().recentRebalances()))
+        .limit(4 * MAX_REBALANCING_GROUPS)
+        .flatMap(it -> rebalancing(reports, it.node(), it.summary().group()).stream())
+        .limit(MAX_REBALANCING_GROUPS)
+        .toList();
+  }
+
+  private static Optional<Finding> rebalancing(Reports reports, int node, String name) {
+    return reports
+        .ask(node, new GroupQuery(name))
+        .first()
+        .flatMap(report -> RebalanceFindings.history(name, report.events(), report.timeMs()))
+        .filter(Finding::isProblem);
+  }
+}

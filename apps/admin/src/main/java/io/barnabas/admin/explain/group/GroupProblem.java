@@ -1,0 +1,40 @@
+package io.barnabas.admin.explain.group;
+
+import io.barnabas.admin.explain.Cause;
+import io.barnabas.admin.explain.Severity;
+
+/** The causes of the findings about a group. */
+public enum GroupProblem implements Cause {
+  NO_SUCH_GROUP(Severity.WARNING),
+  NO_MEMBERS(Severity.WARNING),
+  CONSUMER_NOT_AUTHORIZED(Severity.ERROR),
+  TOPIC_MISSING(Severity.WARNING),
+  PARTITION_UNAVAILABLE(Severity.ERROR),
+  HELD_BY_TRANSACTION(Severity.WARNING),
+  PENDING_OFFSETS(Severity.WARNING),
+  IDLE_MEMBERS(Severity.NOTE),
+  STARTED_AT_END(Severity.NOTE),
+  CAUGHT_UP(Severity.NOTE),
+  PARTITION_STUCK(Severity.WARNING),
+  CONSUMER_THROTTLED(Severity.WARNING),
+  PARTITION_SKEW(Severity.WARNING),
+  CONSUMERS_TOO_SLOW(Severity.WARNING),
+  KEEPS_REBALANCING(Severity.WARNING),
+  WAITING_FOR_MEMBER(Severity.WARNING),
+  MEMBER_REMOVED(Severity.NOTE),
+  OFFSET_OUT_OF_RANGE(Severity.WARNING),
+  OFFSETS_RESET(Severity.NOTE),
+  OFFSETS_DELETED(Severity.NOTE),
+  OFFSETS_EXPIRED(Severity.NOTE);
+
+  private final Severity severity;
+
+  GroupProblem(Severity severity) {
+    this.severity = severity;
+  }
+
+  @Override
+  public Severity severity() {
+    return severity;
+  }
+}

@@ -1,0 +1,214 @@
+package io.barnabas.admin.explain.group;
+
+import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.groups.GroupRebalance;
+import io.barnabas.admin.groups.GroupView;
+import io.barnabas.admin.groups.GroupWords;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.groups.GroupCause;
+import io.barnabas.reports.groups.GroupEvent;
+import io.barnabas.reports.groups.GroupsReport;
+import io.barnabas.reports.groups.MemberName;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Why a group keeps rebalancing, and which member it waits for. */
+final class RebalanceFindings {
+  /** Several times the default of max.poll.interval.ms, after which a slow member drops out. */
+  private static final long WINDOW_MS = 1_800_000;
+
+  /** A start of many members is no problem, and neither is one restart of each. */
+  private static final int MIN_FAILURES = 3;
+
+  private static final int MIN_REJOINS = 10;
+  private static final long LONG_REBALANCE_MS = 10_000;
+  private static final int MAX_DETAILS = 3;
+
+  private RebalanceFindings() {}
+
+  /** Repeated rebalances, or else the last removal of a member. */
+  static Optional<Finding> history(String group, List<GroupEvent> events, long nowMs) {
+    List<GroupEvent> recent =
+        events.stream().filter(it -> nowMs - it.timeMs() < WINDOW_MS).toList();
+    List<GroupEvent> timeouts = recent.stream().filter(it -> it.cause().isTimeout()).toList();
+    List<GroupEvent> failures =
+        Stream.concat(timeouts.stream(), repeatedLeaves(recent).stream())
+            .sorted(Comparator.comparingLong(GroupEvent::sequence))
+            .toList();
+    List<GroupEvent> rejoins = recent.stream().filter(RebalanceFindings::isRejoin).toList();
+    long rebalances = recent.stream().filter(GroupEvent::startsRebalance).count();
+    if (failures.size() >= MIN_FAILURES && joinsBetween(recent, failures)) {
+      return Optional.of(repeated(group, rebalances, failures, nowMs));
+    } else if (rejoins.size() >= MIN_REJOINS && rejoins.size() > 3 * rebalances / 4) {
+      return Optional.of(repeated(group, rebalances, rejoins, nowMs));
+    }
+    return timeouts.reversed().stream().findFirst().map(last -> removed(group, last));
+  }
+
+  /** The departures of clients that left more than once. */
+  private static List<GroupEvent> repeatedLeaves(List<GroupEvent> events) {
+    return events.stream()
+        .filter(event -> event.cause() == GroupCause.MEMBER_LEFT)
+        .collect(
+            Collectors.groupingBy(
+                RebalanceFindings::client, LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .filter(leaves -> leaves.size() > 1)
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** Members that all fail at once, or stop for good, do not keep a group rebalancing. */
+  private static boolean joinsBetween(List<GroupEvent> events, List<GroupEvent> failures) {
+    return events.stream()
+        .filter(event -> event.sequence() > failures.getFirst().sequence())
+        .filter(event -> event.sequence() < failures.getLast().sequence())
+        .anyMatch(event -> event.cause() == GroupCause.MEMBER_JOINED);
+  }
+
+  private static boolean isRejoin(GroupEvent event) {
+    return switch (event.cause()) {
+      case MEMBER_REJOINED, SUBSCRIPTION_CHANGED, TOPICS_CHANGED -> true;
+      default -> false;
+    };
+  }
+
+  /** A member has a new id after each failure, so its client identifies it. */
+  private static String client(GroupEvent event) {
+    return event
+        .member()
+        .map(it -> new MemberName("", it.client(), it.host()).toString())
+        .orElse("");
+  }
+
+  private static Finding repeated(
+      String group, long rebalances, List<GroupEvent> triggers, long nowMs) {
+    List<List<GroupEvent>> byCause =
+        triggers.reversed().stream()
+            .collect(
+                Collectors.groupingBy(
+                    it -> Map.entry(it.cause(), client(it)),
+                    LinkedHashMap::new,
+                    Collectors.toList()))
+            .values()
+            .stream()
+            .sorted(Comparator.comparingInt(same -> -same.size()))
+            .toList();
+    GroupEvent main = byCause.getFirst().getFirst();
+    long firstMs = triggers.getFirst().timeMs();
+    boolean goesOn = nowMs - triggers.getLast().timeMs() < GroupsReport.RECENT_MS;
+    return Finding.of(
+            GroupProblem.KEEPS_REBALANCING,
+            "The group %s has rebalanced %s in the last %s minutes."
+                .formatted(group, Amounts.count(rebalances, "time"), WINDOW_MS / 60_000))
+        .as(goesOn ? Severity.WARNING : Severity.NOTE)
+        .since(firstMs)
+        .because(habit(main))
+        .details(
+            byCause.stream()
+                .limit(MAX_DETAILS)
+                .map(
+                    same ->
+                        "%s, last at %s: %s"
+                            .formatted(
+                                Amounts.count(same.size(), "time"),
+                                Amounts.second(same.getFirst().timeMs()),
+                                same.getFirst().reason(group)))
+                .toList())
+        .step(remedy(main))
+        .step(
+            "Follow the group's events.",
+            ShellCommand.of("events").option("--group", group).flag("--follow"));
+  }
+
+  private static boolean isSlowPoll(GroupEvent event) {
+    return event.clientReason().filter(own -> own.contains("poll timeout")).isPresent();
+  }
+
+  private static String habit(GroupEvent event) {
+    String client = "The " + client(event);
+    return switch (event.cause()) {
+      case MEMBER_LEFT ->
+          isSlowPoll(event)
+              ? client + " exceeds max.poll.interval.ms between two polls, leaves, and joins again."
+              : client
+                  + " leaves and joins again. A client does so when it is restarted, or when it"
+                  + " exceeds max.poll.interval.ms between two polls.";
+      case SESSION_TIMEOUT ->
+          client + " stops sending heartbeats: it crashes, pauses or loses its connection.";
+      case REJOIN_TIMEOUT, SYNC_TIMEOUT, REVOKE_TIMEOUT ->
+          client + " sends heartbeats, but does not poll in time during a rebalance.";
+      case SUBSCRIPTION_CHANGED -> client + " keeps changing its subscription.";
+      case TOPICS_CHANGED -> "The topics that the group subscribes to keep changing.";
+      default -> client + " keeps asking for a new assignment.";
+    };
+  }
+
+  private static String remedy(GroupEvent event) {
+    String pollMore = "Lower max.poll.records or raise max.poll.interval.ms in that consumer.";
+    return switch (event.cause()) {
+      case MEMBER_LEFT ->
+          isSlowPoll(event)
+              ? pollMore
+              : pollMore + " If it is restarted often, give it a group.instance.id.";
+      case SESSION_TIMEOUT ->
+          "Look for crashes and long garbage collections on that host, or raise the session"
+              + " timeout.";
+      case REJOIN_TIMEOUT, SYNC_TIMEOUT, REVOKE_TIMEOUT -> pollMore;
+      default -> "Subscribe once, and to topics that are not created and deleted all the time.";
+    };
+  }
+
+  private static Finding removed(String group, GroupEvent last) {
+    return Finding.of(
+            GroupProblem.MEMBER_REMOVED,
+            "The coordinator removed a member. The next owner of its partitions reads the records"
+                + " after its last commit again.")
+        .since(last.timeMs())
+        .because(last.reason(group) + ".")
+        .step(remedy(last));
+  }
+
+  /** The members that a running rebalance waits for. */
+  static Optional<Finding> waiting(GroupEvidence evidence) {
+    GroupView group = evidence.group();
+    List<GroupView.Member> late =
+        group.members().stream().filter(it -> it.awaited().isPresent()).toList();
+    if (late.isEmpty()) {
+      return Optional.empty();
+    }
+    GroupView.Member first = late.getFirst();
+    long sinceMs =
+        group.rebalances().stream()
+            .filter(each -> each.durationMs().isEmpty())
+            .mapToLong(GroupRebalance::timeMs)
+            .min()
+            .orElse(evidence.nowMs());
+    long silentMs = evidence.nowMs() - first.lastHeartbeatMs().orElse(evidence.nowMs());
+    return Optional.of(
+        Finding.of(
+                GroupProblem.WAITING_FOR_MEMBER,
+                GroupWords.waitsFor(first, first.awaited().orElseThrow()))
+            .as(evidence.nowMs() - sinceMs < LONG_REBALANCE_MS ? Severity.NOTE : Severity.WARNING)
+            .since(sinceMs)
+            .because(
+                ("A consumer takes part in a rebalance only when it polls. Its last heartbeat was"
+                        + " %s ago.")
+                    .formatted(Amounts.duration(silentMs)))
+            .details(
+                late.stream()
+                    .skip(1)
+                    .limit(MAX_DETAILS)
+                    .map(it -> "It also waits for " + GroupWords.name(it) + ".")
+                    .toList())
+            .step("Check that process. The coordinator removes it when its timeout runs out."));
+  }
+}

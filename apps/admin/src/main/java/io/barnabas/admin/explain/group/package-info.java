@@ -1,0 +1,9 @@
+/**
+ * Explains a group: why its lag grows, why a partition is stuck, why it keeps rebalancing, why a
+ * member gets nothing, and why records were repeated or skipped. Start at {@link
+ * io.barnabas.admin.explain.group.GroupExplainer}.
+ */
+@NullMarked
+package io.barnabas.admin.explain.group;
+
+import org.jspecify.annotations.NullMarked;
