@@ -170,6 +170,36 @@ interface ClusterSituations {
   }
 
   @Test
+  default void aTopicPointsToRefusedWritesAndAnOpenTransaction(Situation situation)
+      throws Exception {
+    String topic = situation.topic("refunds", 1, Map.of("max.message.bytes", "1000"));
+    Map<String, ?> transactional =
+        Map.of("transactional.id", "-refunds $1", "transaction.timeout.ms", 600_000);
+    try (KafkaProducer<byte[], byte[]> open = situation.clients().producer(transactional);
+        KafkaProducer<byte[], byte[]> large =
+            situation.clients().producer(Map.of("client.id", "scanner"))) {
+      open.initTransactions();
+      open.beginTransaction();
+      open.send(new ProducerRecord<>(topic, new byte[1])).get();
+      Explanation explanation =
+          situation.explain(
+              it -> {
+                var _ = large.send(new ProducerRecord<>(topic, new byte[2_000]));
+                return it.has(TopicCause.OPEN_TRANSACTION) && !it.isHealthy();
+              },
+              "topic",
+              topic);
+      assertThat(causes(explanation)).containsExactly("WRITES_REFUSED", "OPEN_TRANSACTION");
+      assertThat(explanation.findings().getFirst().what()).contains("scanner", "MESSAGE_TOO_LARGE");
+      assertThat(problems(situation.explain(TopicCause.OPEN_TRANSACTION, "cluster"))).isEmpty();
+
+      String abort = commands(finding(explanation, TopicCause.OPEN_TRANSACTION)).getFirst();
+      assertThat(situation.runSuggested(abort).exitCode()).isZero();
+      situation.explain(it -> !it.has(TopicCause.OPEN_TRANSACTION), "topic", topic);
+    }
+  }
+
+  @Test
   default void followingMissesAndRepeatsNoEventAcrossAFailover(
       Situation situation, @TempDir Path directory) throws Exception {
     String topic = situation.topic("followed", 6, Map.of());
@@ -196,6 +226,9 @@ interface ClusterSituations {
               EventKind.GROUP_STABILIZED);
       ClusterSubject.await("all events", () -> lines(directory).containsAll(all));
       assertThat(lines(directory)).doesNotHaveDuplicates();
+      assertThat(situation.run(List.of("events", "--only", "nodes")).output())
+          .contains("is fenced")
+          .doesNotContain("followed-0", "after-0");
       situation.runProcess(List.of("events", "--topic", topic, "--partition", "0"));
       assertThat(situation.runProcess(List.of("events", "--group", "after-0")).output().lines())
           .isNotEmpty()

@@ -68,15 +68,15 @@ public final class EventFeed {
   /** Asks first and moves the cursors afterwards, so that a failure loses no event. */
   private EventList read(int limit, boolean follows) {
     Optional<ClusterHistory> cluster =
-        filter.group().isPresent()
-            ? Optional.empty()
-            : Optional.of(ClusterHistory.read(reports, clusterQuery(limit, follows)));
+        filter.includesCluster()
+            ? Optional.of(ClusterHistory.read(reports, clusterQuery(limit, follows)))
+            : Optional.empty();
     Optional<Answers<GroupEventsReport>> groups =
         filter.includesGroups()
             ? Optional.of(reports.askAll(groupQuery(limit, follows)))
             : Optional.empty();
     if (!follows) {
-      cluster.<Answers<?>>map(ClusterHistory::answers).or(() -> groups).orElseThrow().orThrow();
+      cluster.<Answers<?>>map(ClusterHistory::answers).or(() -> groups).ifPresent(Answers::orThrow);
     }
     List<EventList> parts = new ArrayList<>();
     cluster.ifPresent(history -> parts.add(take(history, follows)));
@@ -89,7 +89,7 @@ public final class EventFeed {
 
   private EventsQuery clusterQuery(int limit, boolean follows) {
     return new EventsQuery(
-        Set.of(),
+        filter.subject().map(EventSubject::kinds).orElse(Set.of()),
         filter.topic(),
         filter.partition(),
         filter.node(),

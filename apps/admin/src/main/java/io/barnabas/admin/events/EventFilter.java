@@ -1,5 +1,7 @@
 package io.barnabas.admin.events;
 
+import static io.barnabas.admin.events.EventSubject.GROUPS;
+
 import io.barnabas.admin.InvalidArgumentException;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -13,6 +15,7 @@ import java.util.OptionalLong;
  * @param untilMs the latest time, excluded
  */
 public record EventFilter(
+    Optional<EventSubject> subject,
     Optional<String> topic,
     OptionalInt partition,
     OptionalInt node,
@@ -33,6 +36,10 @@ public record EventFilter(
   }
 
   boolean includesGroups() {
-    return topic.isEmpty() && node.isEmpty();
+    return topic.isEmpty() && node.isEmpty() && subject.orElse(GROUPS) == GROUPS;
+  }
+
+  boolean includesCluster() {
+    return group.isEmpty() && !subject.equals(Optional.of(GROUPS));
   }
 }

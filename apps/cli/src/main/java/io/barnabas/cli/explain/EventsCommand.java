@@ -6,6 +6,7 @@ import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.events.EventFeed;
 import io.barnabas.admin.events.EventFilter;
 import io.barnabas.admin.events.EventList;
+import io.barnabas.admin.events.EventSubject;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.units.Times;
 import io.barnabas.cli.client.ClientCommand;
@@ -26,6 +27,9 @@ import picocli.CommandLine.Option;
     description = "Show each change of a leader, an ISR, a node or a group, with its cause.")
 public final class EventsCommand extends ClientCommand {
   private static final long PAUSE_MS = 500;
+
+  @Option(names = "--only", paramLabel = "SUBJECT", description = "nodes, partitions or groups.")
+  private @Nullable EventSubject subject;
 
   @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic's events.")
   private @Nullable String topic;
@@ -80,6 +84,7 @@ public final class EventsCommand extends ClientCommand {
     }
     EventFilter filter =
         new EventFilter(
+            Optional.ofNullable(subject),
             Optional.ofNullable(topic),
             number(partition),
             number(node),

@@ -1,11 +1,14 @@
 package io.barnabas.console.api;
 
+import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.events.EventFeed;
 import io.barnabas.admin.events.EventFilter;
 import io.barnabas.admin.events.EventList;
+import io.barnabas.admin.events.EventSubject;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.client.ClientExplainer;
 import io.barnabas.admin.explain.cluster.ClusterExplainer;
+import io.barnabas.admin.explain.group.GroupExplainer;
 import io.barnabas.admin.explain.topic.TopicExplainer;
 import io.barnabas.console.endpoint.Caller;
 import io.barnabas.console.endpoint.Endpoint;
@@ -24,10 +27,13 @@ final class ExplainEndpoints {
 
   record ExplainedPartition(String topic, int partition) {}
 
+  record ExplainedGroup(String group) {}
+
   record ExplainedClient(String client) {}
 
   /** See {@link EventFilter}. */
   record EventSelection(
+      Optional<EventSubject> subject,
       Optional<String> topic,
       OptionalInt partition,
       OptionalInt node,
@@ -62,6 +68,7 @@ final class ExplainEndpoints {
             "the clients with an id, or at an address",
             ExplainedClient.class,
             (caller, in) -> ClientExplainer.explain(caller.reports(), in.client())),
+        explain("group", "a group", ExplainedGroup.class, ExplainEndpoints::group),
         explain(
             "topic",
             "a topic",
@@ -76,10 +83,22 @@ final class ExplainEndpoints {
                     caller.admin(), caller.reports(), in.topic(), in.partition())));
   }
 
+  private static Explanation group(Caller caller, ExplainedGroup in) {
+    try (NodeClient client = new NodeClient(caller.clientProperties(), true)) {
+      return GroupExplainer.explain(caller.admin(), client, caller.reports(), in.group());
+    }
+  }
+
   private static EventList events(Caller caller, EventSelection in) {
     EventFilter filter =
         new EventFilter(
-            in.topic(), in.partition(), in.node(), in.group(), in.sinceMs(), in.untilMs());
+            in.subject(),
+            in.topic(),
+            in.partition(),
+            in.node(),
+            in.group(),
+            in.sinceMs(),
+            in.untilMs());
     return new EventFeed(caller.reports(), filter)
         .latest(in.limit().orElse(EventFeed.DEFAULT_LIMIT));
   }

@@ -10,11 +10,13 @@ import io.barnabas.admin.cluster.ClusterView;
 import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.events.ClusterHistory;
+import io.barnabas.admin.events.EventSubject;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.explain.group.GroupExplainer;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.admin.explain.topic.ClientFindings;
 import io.barnabas.admin.explain.topic.ReplicaFindings;
@@ -25,7 +27,6 @@ import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.clients.ClientsReport;
-import io.barnabas.reports.events.EventKind;
 import io.barnabas.reports.events.EventsQuery;
 import io.barnabas.reports.node.DiskReport;
 import io.barnabas.reports.node.DiskState;
@@ -37,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
@@ -50,18 +50,6 @@ import org.apache.kafka.common.errors.ApiException;
  */
 public final class ClusterExplainer {
   private static final int TRANSACTIONS_LIMIT_MS = 2_000;
-
-  /** The events of partitions would crowd these out. */
-  private static final Set<EventKind> OF_NODES =
-      Set.of(
-          EventKind.BROKER_REGISTERED,
-          EventKind.BROKER_UNFENCED,
-          EventKind.BROKER_FENCED,
-          EventKind.BROKER_SHUTTING_DOWN,
-          EventKind.BROKER_UNREGISTERED,
-          EventKind.DISK_IMPAIRED,
-          EventKind.DISK_RECOVERED,
-          EventKind.CONTROLLER_CHANGED);
 
   private final Reports reports;
   private final ClusterHealth health;
@@ -132,6 +120,7 @@ public final class ClusterExplainer {
     if (!nodes.byNode().isEmpty()) {
       notes.addAll(
           ClientFindings.refusedWrites(reports.askAll(ClientsQuery.all().refused()), _ -> true));
+      notes.addAll(GroupExplainer.rebalancing(reports, Optional.empty()));
     }
     // Kafka's admin client would wait for a silent broker.
     if (view.members().stream().noneMatch(member -> member.state() == Member.State.SILENT)) {
@@ -139,8 +128,11 @@ public final class ClusterExplainer {
     }
     notes.forEach(note -> out.finding(note.as(Severity.NOTE)));
     out.fact(
-        "The cluster has %s, %s and %s: %s offline, %s under-replicated."
+        "%s %s, %s and %s: %s offline, %s under-replicated."
             .formatted(
+                view.activeController().isPresent()
+                    ? "The cluster has"
+                    : "As last known, the cluster had",
                 Amounts.count(view.members().size(), "node"),
                 Amounts.count(health.topics().orElseThrow(), "topic"),
                 Amounts.count(health.partitions().orElseThrow(), "partition"),
@@ -255,8 +247,10 @@ public final class ClusterExplainer {
     return new HealthFindings(health, brokers, nodes.byNode(), replicas).all();
   }
 
+  /** The events of partitions would crowd out those of nodes. */
   private Explanation withEvents(EventsQuery query) {
-    ClusterHistory history = ClusterHistory.read(reports, query.ofKinds(OF_NODES));
+    ClusterHistory history =
+        ClusterHistory.read(reports, query.ofKinds(EventSubject.NODES.kinds()));
     return out.events(history.events()).unknowns(history.unknowns()).build();
   }
 }

@@ -29,6 +29,10 @@ public final class ClientFindings {
   private static final long TOO_LONG_TRANSACTION_MS = Duration.ofMinutes(1).toMillis();
 
   private static final long RECENT_MS = Duration.ofMinutes(1).toMillis();
+
+  /** Writes that have not been refused for this long may work again. */
+  private static final long ONGOING_MS = Duration.ofSeconds(15).toMillis();
+
   private static final int MAX_FINDINGS = 3;
 
   /** Every election causes these, and producers retry them at once. */
@@ -42,7 +46,7 @@ public final class ClientFindings {
           "CONCURRENT_TRANSACTIONS",
           "OUT_OF_ORDER_SEQUENCE_NUMBER");
 
-  private record Refused(String clientId, Refusal refusal) {}
+  private record Refused(String clientId, Refusal refusal, long ageMs) {}
 
   private ClientFindings() {}
 
@@ -56,7 +60,11 @@ public final class ClientFindings {
             .filter(each -> each.api().equals("Produce") && !ROUTINE.contains(each.error()))
             .filter(each -> report.timeMs() - each.lastMs() < RECENT_MS)
             .filter(concerns)
-            .forEach(each -> all.add(new Refused(client.key().clientId(), each)));
+            .forEach(
+                each ->
+                    all.add(
+                        new Refused(
+                            client.key().clientId(), each, report.timeMs() - each.lastMs())));
       }
     }
     all.sort(Comparator.comparingLong((Refused each) -> each.refusal().lastMs()).reversed());
@@ -80,6 +88,7 @@ public final class ClientFindings {
                         others == 0
                             ? ""
                             : ", as were those of " + Amounts.count(others, "other client")))
+            .as(latest.ageMs() < ONGOING_MS ? Severity.WARNING : Severity.NOTE)
             .since(alike.stream().mapToLong(each -> each.refusal().firstMs()).min())
             .step("See the client.", ShellCommand.of("explain client", latest.clientId()));
     return latest
@@ -104,7 +113,7 @@ public final class ClientFindings {
     Finding finding =
         Finding.of(
                 TopicCause.OPEN_TRANSACTION,
-                "Consumers with read_committed cannot read the last %s of %s."
+                "Consumers with read_committed cannot read %s at the end of %s."
                     .formatted(
                         Amounts.count(
                             held.stream().mapToLong(HeldUpPartition::records).sum(), "record"),

@@ -5,6 +5,7 @@ import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.explain.group.GroupExplainer;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
@@ -41,43 +42,64 @@ public final class TopicExplainer {
   }
 
   public static Explanation partition(Admin admin, Reports reports, String topic, int partition) {
-    PartitionPage page = PartitionPage.read(reports, topic, partition);
-    Explanation.Builder out =
-        Explanation.of("Partition " + new TopicPartition(topic, partition), page.timeMs());
-    facts(page.partitions().getFirst()).forEach(out::fact);
-    return new TopicExplainer(admin, reports, topic, OptionalInt.of(partition))
-        .explain(out, page, page);
+    return new TopicExplainer(admin, reports, topic, OptionalInt.of(partition)).explain();
   }
 
   public static Explanation topic(Admin admin, Reports reports, String topic) {
-    PartitionPage page = page(reports, topic, false);
+    return new TopicExplainer(admin, reports, topic, OptionalInt.empty()).explain();
+  }
+
+  /** The reports contradict each other if a broker is fenced or unfenced between them. */
+  private Explanation explain() {
+    BrokerStates brokers = BrokerStates.read(reports);
+    Explanation explanation = explain(brokers);
+    return brokers.brokers().equals(reports.brokers())
+        ? explanation
+        : explain(BrokerStates.read(reports));
+  }
+
+  private Explanation explain(BrokerStates brokers) {
+    return partition.isPresent() ? explainPartition(brokers) : explainTopic(brokers);
+  }
+
+  private Explanation explainPartition(BrokerStates brokers) {
+    PartitionPage page = PartitionPage.read(reports, topic, partition.getAsInt());
+    Explanation.Builder out =
+        Explanation.of(
+            "Partition " + new TopicPartition(topic, partition.getAsInt()), page.timeMs());
+    facts(page.partitions().getFirst()).forEach(out::fact);
+    return complete(out, page, page, brokers);
+  }
+
+  private Explanation explainTopic(BrokerStates brokers) {
+    PartitionPage page = page(false);
     Explanation.Builder out = Explanation.of("Topic " + topic, page.timeMs());
     page.topic().ifPresent(sums -> facts(sums).forEach(out::fact));
     PartitionPage problems = page;
     if (page.total() > page.partitions().size()) {
-      PartitionPage unhealthy = page(reports, topic, true);
+      PartitionPage unhealthy = page(true);
       problems = unhealthy.total() > 0 ? unhealthy : page;
       out.unknown(
           Unknown.Reason.TRUNCATED,
           "At most %s of the %s partitions were examined for each question."
               .formatted(PartitionsQuery.MAX_LIMIT, Amounts.count(page.total())));
     }
-    return new TopicExplainer(admin, reports, topic, OptionalInt.empty())
-        .explain(out, page, problems);
+    return complete(out, page, problems, brokers);
   }
 
-  private static PartitionPage page(Reports reports, String topic, boolean problemsOnly) {
+  private PartitionPage page(boolean problemsOnly) {
     return PartitionPage.read(
         reports,
         new PartitionsQuery(Optional.of(topic), problemsOnly, 0, PartitionsQuery.MAX_LIMIT));
   }
 
-  private Explanation explain(Explanation.Builder out, PartitionPage page, PartitionPage problems) {
-    BrokerStates brokers = BrokerStates.read(reports);
+  private Explanation complete(
+      Explanation.Builder out, PartitionPage page, PartitionPage problems, BrokerStates brokers) {
     ReplicaFindings.of(problems, brokers).forEach(each -> out.finding(each.finding()));
     out.unknowns(brokers.gaps(page.missing()));
     addRefusedWrites(out, brokers);
     addTransactions(out, page, brokers);
+    out.findings(GroupExplainer.rebalancing(reports, Optional.of(topic)));
     out.findings(LeaderFindings.of(page.partitions()));
     addRetention(out, brokers);
     ClusterHistory history =
