@@ -15,6 +15,7 @@ import io.barnabas.bench.node.ManyPartitionsMeasure;
 import io.barnabas.bench.node.PartitionsMeasure;
 import io.barnabas.bench.node.ProduceMeasure;
 import io.barnabas.bench.node.ScrapeMeasure;
+import io.barnabas.bench.node.SearchMeasure;
 import io.barnabas.bench.node.SecurityMeasure;
 import io.barnabas.bench.node.StartMeasure;
 import io.barnabas.bench.transactions.TransactionMeasure;
@@ -221,6 +222,7 @@ public final class Bench implements Runnable {
         new CrashStartMeasure(),
         new SecurityMeasure(),
         new ScrapeMeasure(),
+        new SearchMeasure(),
         new ClusterProduceMeasure(),
         new ClusterPacedMeasure(),
         new FailoverMeasure(),

@@ -145,11 +145,11 @@ public final class RecordScanner implements Closeable {
   }
 
   private static Stop stop(List<PartitionScan> scans, PageBuffer page, boolean hasUnavailable) {
-    if (page.hasOverflowed()) {
-      return Stop.PAGE_FULL;
-    }
     if (scans.stream().anyMatch(PartitionScan::canStep)) {
       return Stop.SCAN_LIMIT;
+    }
+    if (page.hasOverflowed()) {
+      return Stop.PAGE_FULL;
     }
     return hasUnavailable ? Stop.UNAVAILABLE : Stop.END;
   }

@@ -25,7 +25,7 @@ public record ScanPage(
     /** No offsets are left. A scan that follows the topic may find more later. */
     END,
     PAGE_FULL,
-    /** The call has used its time or its bytes. */
+    /** The call has used its time or its bytes. Partitions may be out of step in time. */
     SCAN_LIMIT,
     /** Only partitions that cannot be read now are left. */
     UNAVAILABLE

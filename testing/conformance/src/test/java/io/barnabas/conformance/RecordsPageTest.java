@@ -1,0 +1,211 @@
+package io.barnabas.conformance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.barnabas.harness.BrokerProcess;
+import io.barnabas.harness.ClassPaths;
+import io.barnabas.world.simulated.fixtures.FreePorts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The pages for records and for changes of topics and offsets, in a real browser. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Execution(ExecutionMode.SAME_THREAD)
+class RecordsPageTest {
+  private static final String MARKUP = "<img src=x onerror=alert(1)>";
+  private static final String ROWS = "[aria-label=Records] tbody tr";
+
+  /** Indents seeded values and damaged copies, and returns those on which JSON.parse disagrees. */
+  private static final String COMPARE_WITH_JSON_PARSE =
+      """
+      let seed = 7;
+      const next = (bound) => (seed = (seed * 48271) % 2147483647) % bound;
+      const some = (depth) => Array.from({ length: next(4) }, () => value(depth - 1));
+      const value = (depth) =>
+        depth === 0 ? [1.5, -7, 'a"\\\\,]\\n', null, true][next(5)]
+        : next(2) ? some(depth) : Object.fromEntries(some(depth).map((it, i) => ['k' + i, it]));
+      const parsed = (text) => { try { return JSON.parse(text); } catch { return null; } };
+      return import('./static/pages/records/bytes.js').then(({ indentJson }) =>
+        Array.from({ length: 2000 }, () => JSON.stringify(value(1 + next(3)))).filter((text) => {
+          const at = next(text.length);
+          const damaged = text.slice(0, at) + ' ,:[]{}"0'.charAt(next(10)) + text.slice(at + 1);
+          return indentJson(text) !== JSON.stringify(parsed(text), null, 2)
+            || (indentJson(damaged) === null) === (parsed(damaged) instanceof Object);
+        }));
+      """;
+
+  private final String console = "http://127.0.0.1:" + FreePorts.one();
+  private Browser browser;
+  private BrokerProcess node;
+  private Admin admin;
+  private Producer<String, String> producer;
+
+  @BeforeAll
+  void start() throws Exception {
+    browser = Browser.start();
+    ClassPaths classPaths = ClassPaths.ofBuild();
+    node =
+        BrokerProcess.barnabas(
+            classPaths,
+            Path.of("target", "subjects", "records-page-" + System.nanoTime()),
+            StartCache.options(classPaths.barnabas(), "-Xmx256m"),
+            Map.of("http.listener", console, "offsets.topic.num.partitions", "1"));
+    Map<String, Object> settings = Map.of("bootstrap.servers", node.bootstrapServers());
+    admin = Admin.create(settings);
+    producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+  }
+
+  @AfterAll
+  void stop() {
+    try (var _ = browser;
+        var _ = node;
+        var _ = admin) {
+      if (producer != null) {
+        producer.close();
+      }
+    }
+  }
+
+  @AfterEach
+  void thereWereNoErrors() {
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  private void create(String topic, int records) throws Exception {
+    admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+    for (int i = 0; i < records; i++) {
+      var _ = producer.send(new ProducerRecord<>(topic, "order-" + i, "{\"n\":" + i + "}"));
+    }
+    producer.flush();
+  }
+
+  @Test
+  void browsesSearchesAndFollows() throws Exception {
+    create("orders", 60);
+    browser.open(console + "/#/topics/orders/records");
+    browser.awaitText(ROWS + ":first-child", "order-59");
+    browser.click("Load more");
+    browser.awaitText(".progress", "60 of 60 offsets");
+    assertThat(browser.texts(ROWS)).hasSize(60);
+
+    browser.fill("JSON field", "n=7");
+    browser.click("Search");
+    browser.awaitText(".progress", "1 match. Scanned 60 records");
+    assertThat(browser.url()).endsWith("field=n%3D7");
+    browser.open(console + "/#/topics/orders/records?order=oldest&from=58");
+    browser.awaitText(ROWS + ":first-child", "order-58");
+
+    browser.click("Clear");
+    browser.click("Live");
+    browser.awaitText("Waiting for new records.");
+    producer.send(new ProducerRecord<>("orders", "first", "")).get();
+    browser.awaitText(ROWS, "first empty");
+    browser.click("Pause");
+    producer.send(new ProducerRecord<>("orders", "meanwhile", null)).get();
+    browser.click("Continue");
+    browser.awaitText(ROWS + ":first-child", "meanwhile tombstone");
+    assertThat(browser.texts(ROWS)).hasSize(2);
+  }
+
+  @Test
+  void showsMarkupAsTextAndNumbersExactly() throws Exception {
+    create("marked", 0);
+    String padding = "x".repeat(5_000);
+    ProducerRecord<String, String> record =
+        new ProducerRecord<>(
+            "marked",
+            MARKUP,
+            "{\"id\":9007199254740993,\"html\":\"%s\",\"end\":\"%s\"}".formatted(MARKUP, padding));
+    record.headers().add(MARKUP, MARKUP.getBytes(UTF_8)).add("raw", new byte[] {-1, 0, 65});
+    producer.send(record).get();
+    browser.open(console + "/#/topics/marked/records");
+    browser.click("Details");
+    browser.awaitText(".record pre", "\"id\": 9007199254740993, \"html\": \"" + MARKUP);
+    browser.awaitText(".record pre", padding);
+    assertThat(browser.texts(".record .content"))
+        .anyMatch(text -> text.startsWith("Header " + MARKUP) && text.endsWith(MARKUP))
+        .anyMatch(text -> text.endsWith("00000000 ff 00 41 ..A"));
+    assertThat(browser.texts("main img")).isEmpty();
+    assertThat((List<?>) browser.script(COMPARE_WITH_JSON_PARSE)).isEmpty();
+  }
+
+  @Test
+  void createsFillsConfiguresAndDeletesATopic() throws Exception {
+    browser.open(console + "/#/topics");
+    browser.click("Create topic");
+    browser.fill("Name", "notes");
+    browser.fill("Settings", "retention.ms=30d");
+    browser.click("Create");
+    browser.click("Add partitions");
+    browser.fill("New total of partitions", "2");
+    browser.click("Add partitions");
+    browser.awaitText("notes has 2 partitions now.");
+
+    browser.click("Records");
+    browser.click("Produce");
+    browser.fill("Key", "greeting");
+    browser.fill("Value", "hello");
+    browser.click("Add header");
+    browser.fill("Header name", "lang");
+    browser.click("Produce");
+    browser.awaitText(ROWS, "greeting hello");
+    browser.click("Details");
+    browser.awaitText(".record", "Header lang empty");
+    browser.script(
+        "URL.createObjectURL = (blob) => (blob.text().then((it) => (document.title = it)), '');"
+            + " HTMLAnchorElement.prototype.click = () => {}; return 1");
+    browser.click("Export");
+    browser.awaitText("title", "\"key\":\"greeting\",\"value\":\"hello\"");
+
+    browser.click("Settings");
+    browser.click("Edit retention.ms");
+    browser.fill("Value", "1d");
+    browser.click("Show the effect");
+    browser.awaitText("dialog", "now up to 0 of 1 record.");
+    browser.click("Apply");
+    browser.awaitText("tbody tr", "retention.ms 86400000 1 d topic");
+
+    browser.click("Delete topic");
+    browser.awaitText("dialog", "Records up to 1");
+    browser.fill("Type notes to confirm", "notes");
+    browser.click("Delete permanently");
+    browser.awaitText("Deleted notes.");
+    assertThat(admin.listTopics().names().get()).doesNotContain("notes");
+  }
+
+  @Test
+  void resetsOffsetsAfterShowingTheEffect() throws Exception {
+    create("billed", 10);
+    TopicPartition partition = new TopicPartition("billed", 0);
+    var committed = Map.of(partition, new OffsetAndMetadata(4));
+    admin.alterConsumerGroupOffsets("billing", committed).all().get();
+    browser.open(console + "/#/groups/billing");
+    browser.click("Reset offsets");
+    browser.choose("Move to", "The end");
+    browser.click("Show the effect");
+    browser.awaitText("dialog", "The group skips up to 6 records.");
+    browser.click("Reset offsets");
+    browser.awaitText("Reset the offsets of 1 partition.");
+    assertThat(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata().get())
+        .hasEntrySatisfying(partition, it -> assertThat(it.offset()).isEqualTo(10));
+  }
+}
