@@ -148,7 +148,8 @@ class ChangesApiTest {
         .singleElement()
         .asString()
         .startsWith("Records older than 2 d 12 h are deleted");
-    api.expect(400, "POST", "topics/kept/settings/preview", Map.of("set", Map.of("retention.ms", "x")));
+    api.expect(
+        400, "POST", "topics/kept/settings/preview", Map.of("set", Map.of("retention.ms", "x")));
 
     recreate("kept");
     assertThat(confirm(422, compact)).contains("created again");
@@ -171,7 +172,8 @@ class ChangesApiTest {
     api.expect(200, "DELETE", "topics/doomed?id=" + again.id(), "");
 
     String internal = "__consumer_offsets";
-    var id = admin.describeTopics(List.of(internal)).allTopicNames().get().values().iterator().next();
+    var id =
+        admin.describeTopics(List.of(internal)).allTopicNames().get().values().iterator().next();
     assertThat(api.expect(422, "DELETE", "topics/" + internal + "?id=" + id.topicId(), ""))
         .contains("internal topic");
     assertThat(admin.listTopics().names().get()).doesNotContain("doomed");
@@ -194,7 +196,12 @@ class ChangesApiTest {
     Map<String, Object> later = Map.of("record", Map.of("partition", 0, "value", "later"));
     api.expect(200, "POST", "topics/billed/records", later);
     api.expect(200, "POST", "offset-resets", toEnd);
-    assertThat(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata().get().values())
+    assertThat(
+            admin
+                .listConsumerGroupOffsets("billing")
+                .partitionsToOffsetAndMetadata()
+                .get()
+                .values())
         .extracting(OffsetAndMetadata::offset)
         .containsExactly(10L);
     assertThat(api.expect(422, "POST", "offset-resets", toEnd)).contains("has changed meanwhile");

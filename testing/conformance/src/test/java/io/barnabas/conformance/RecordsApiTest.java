@@ -16,6 +16,7 @@ import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -121,7 +122,9 @@ class RecordsApiTest {
   }
 
   private static List<String> values(List<ScanPage> pages) {
-    return records(pages).stream().map(it -> it.value().orElseThrow().text().orElseThrow()).toList();
+    return records(pages).stream()
+        .map(it -> it.value().orElseThrow().text().orElseThrow())
+        .toList();
   }
 
   private static List<Long> offsets(List<ScanPage> pages) {
@@ -147,7 +150,14 @@ class RecordsApiTest {
             api.pages(
                 topic,
                 Map.of(
-                    "order", order, "contains", List.of(text), "max", max, "maxScanBytes", scanBytes));
+                    "order",
+                    order,
+                    "contains",
+                    List.of(text),
+                    "max",
+                    max,
+                    "maxScanBytes",
+                    scanBytes));
         List<Long> times =
             all.stream().filter(it -> it.value().contains(text)).map(it -> it.timestamp()).toList();
         assertThat(records(pages))
@@ -172,6 +182,18 @@ class RecordsApiTest {
         }
       }
     }
+  }
+
+  @Test
+  void shortCallsGiveEachPartitionItsTurn() throws Exception {
+    create("wide", 3, Map.of());
+    for (int partition = 0; partition < 3; partition++) {
+      produceNumbers("wide", partition, 0, 1);
+      produce(Map.of(), Collections.nCopies(2, new ProducerRecord<>("wide", partition, null, "")));
+    }
+    List<ScanPage> pages = api.pages("wide", Map.of("max", 1, "maxScanBytes", 1));
+    assertThat(records(pages)).extracting(ShownRecord::partition).startsWith(0, 1, 2).hasSize(9);
+    assertThat(pages.getFirst().warnings()).singleElement().asString().contains("2 partitions");
   }
 
   @Test
@@ -238,7 +260,8 @@ class RecordsApiTest {
       assertThat(values(api.pages("paid", Map.of())))
           .containsExactly("committed", "aborted", "again", "open");
       for (String order : List.of("OLDEST_FIRST", "NEWEST_FIRST")) {
-        List<ScanPage> pages = api.pages("paid", Map.of("committed", true, "max", 1, "order", order));
+        List<ScanPage> pages =
+            api.pages("paid", Map.of("committed", true, "max", 1, "order", order));
         assertThat(values(pages)).containsExactlyInAnyOrder("committed", "again");
         assertThat(pages.getLast().notes())
             .containsExactly(
@@ -273,7 +296,8 @@ class RecordsApiTest {
             return api.search("compacted", request).records().size() == 2;
           });
     }
-    List<ScanPage> pages = api.pages("compacted", Map.of("until", "20000", "order", "NEWEST_FIRST"));
+    List<ScanPage> pages =
+        api.pages("compacted", Map.of("until", "20000", "order", "NEWEST_FIRST"));
     assertThat(offsets(pages)).containsExactly(19_999L, 0L);
     assertThat(pages.getLast().notes())
         .containsExactly("Compaction has removed the records at 19,998 offsets.");
@@ -295,11 +319,13 @@ class RecordsApiTest {
     ScanPage found = api.pages("huge", Map.of("header", List.of("after"))).getFirst();
     assertThat(found.records().getFirst().value())
         .contains(
-            new ShownBytes(Optional.of("€" + "ü".repeat(1_022)), Optional.empty(), 70 * MIB + 9, true));
+            new ShownBytes(
+                Optional.of("€" + "ü".repeat(1_022)), Optional.empty(), 70 * MIB + 9, true));
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Callable<List<ScanPage>>> searches = new ArrayList<>();
       for (String order : List.of("OLDEST_FIRST", "NEWEST_FIRST", "OLDEST_FIRST")) {
-        searches.add(() -> api.pages("huge", Map.of("contains", List.of("needle"), "order", order)));
+        searches.add(
+            () -> api.pages("huge", Map.of("contains", List.of("needle"), "order", order)));
       }
       for (Future<List<ScanPage>> search : threads.invokeAll(searches)) {
         assertThat(offsets(search.get())).containsExactly(2L);

@@ -59,7 +59,7 @@ class ArchitectureTest {
           entry("settings", CORE),
           entry("api", union(CORE, Set.of("settings"))),
           entry("server", union(BELOW_FEATURES, FEATURES)),
-          entry("admin", Set.of("world", "metadata", "reports")),
+          entry("admin", Set.of("world", "log", "metadata", "reports")),
           entry("console", union(BELOW_FEATURES, Set.of("server", "admin", "cluster", "security"))),
           entry(
               "cli",

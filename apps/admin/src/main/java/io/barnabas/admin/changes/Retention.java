@@ -58,6 +58,9 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts) {
                   + " records without a key, and producers can no longer write them.")
               .formatted(all));
     }
+    if (topic.isInternal()) {
+      losses.add("This topic is internal: its records are groups, offsets or transactions.");
+    }
     if (content.unknownPartitions() > 0) {
       losses.add(
           "The counts leave out %s without a leader."
@@ -67,7 +70,9 @@ record Retention(long maxAgeMs, long maxBytes, boolean compacts) {
   }
 
   private String age() {
-    return maxAgeMs < 1_000 ? maxAgeMs + " ms" : Amounts.duration(maxAgeMs);
+    return maxAgeMs < 1_000
+        ? maxAgeMs + " ms"
+        : Amounts.duration(maxAgeMs).replaceFirst(" 0 .$", "");
   }
 
   private String surplus(Admin admin, TopicContent content) {

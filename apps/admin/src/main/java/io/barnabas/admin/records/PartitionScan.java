@@ -66,6 +66,11 @@ final class PartitionScan {
     return !isPaused && unavailable.isEmpty() && position.from() < position.to();
   }
 
+  /** Whether offsets are left, and this call has not fetched any. */
+  boolean isUnvisited() {
+    return canStep() && fetchBytes == FIRST_FETCH_BYTES;
+  }
+
   /** Goes back to a record that the page had no space for, and waits for the next call. */
   private void pauseAt(Position before) {
     position = before;

@@ -86,7 +86,8 @@ public final class RecordScanner implements Closeable {
         (number, range) ->
             scans.add(
                 new PartitionScan(context, new TopicPartition(topic.name(), number), range, page)));
-    takeTurns(scans, request.order(), budget);
+    int first = last.map(ScanCursor::nextPartition).orElse(0);
+    int next = takeTurns(scans, first, request.order(), budget);
 
     Scanned scanned = last.map(ScanCursor::scanned).orElse(Scanned.NOTHING);
     for (PartitionScan scan : scans) {
@@ -97,6 +98,12 @@ public final class RecordScanner implements Closeable {
     Stop stop = stop(scans, page, !unavailable.isEmpty());
     List<String> warnings = new ArrayList<>(unavailable);
     warnings.addAll(scanned.warnings());
+    long unvisited = scans.stream().filter(PartitionScan::isUnvisited).count();
+    if (unvisited > 0 && page.hasOverflowed()) {
+      warnings.add(
+          "This page was full before %s had a turn: their records follow on later pages."
+              .formatted(Amounts.count(unvisited, "partition")));
+    }
     if (request.isolation() == IsolationLevel.READ_COMMITTED
         && (last.isEmpty() || stop == Stop.END)) {
       warnings.addAll(BlockingTransactions.describe(admin, chosen));
@@ -106,7 +113,7 @@ public final class RecordScanner implements Closeable {
         stop,
         stop == Stop.END && request.order() != Order.FOLLOW
             ? Optional.empty()
-            : Optional.of(new ScanCursor(topic.topicId(), scanned, ranges).encode()),
+            : Optional.of(new ScanCursor(topic.topicId(), scanned, next, ranges).encode()),
         scanned,
         ranges.values().stream().mapToLong(Range::offsets).sum(),
         scanned.notes(),
@@ -129,8 +136,12 @@ public final class RecordScanner implements Closeable {
     return new RangeReader.Context(fetcher, request.filter(), budget, bufferBytes);
   }
 
-  private static void takeTurns(List<PartitionScan> scans, Order order, ScanBudget budget) {
-    Deque<PartitionScan> turns = new ArrayDeque<>(scans);
+  /** Returns the partition whose turn is next. */
+  private static int takeTurns(
+      List<PartitionScan> scans, int first, Order order, ScanBudget budget) {
+    Deque<PartitionScan> turns = new ArrayDeque<>();
+    scans.stream().filter(scan -> scan.partition() >= first).forEach(turns::add);
+    scans.stream().filter(scan -> scan.partition() < first).forEach(turns::add);
     while (!turns.isEmpty() && !budget.isSpent()) {
       PartitionScan scan = turns.removeFirst();
       if (scan.canStep()) {
@@ -142,6 +153,7 @@ public final class RecordScanner implements Closeable {
         turns.addLast(scan);
       }
     }
+    return turns.isEmpty() ? 0 : turns.getFirst().partition();
   }
 
   private static Stop stop(List<PartitionScan> scans, PageBuffer page, boolean hasUnavailable) {

@@ -14,14 +14,16 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  * Where a scan goes on. The client keeps it, so a node keeps nothing between calls, and any node
  * can take the next one.
  *
+ * @param nextPartition takes the first turn, so that short calls reach all partitions
  * @param ranges by partition; one that is missing has had no leader to tell its range yet
  */
-record ScanCursor(Uuid topicId, Scanned scanned, SortedMap<Integer, Range> ranges) {
+record ScanCursor(
+    Uuid topicId, Scanned scanned, int nextPartition, SortedMap<Integer, Range> ranges) {
   /** Bounds the memory of a scan, and keeps a cursor within a request's body. */
   static final int MAX_PARTITIONS = 20_000;
 
   private static final int MAX_NUMBER_BYTES = 10;
-  private static final int HEAD_NUMBERS = 10;
+  private static final int HEAD_NUMBERS = 11;
   private static final int RANGE_NUMBERS = 4;
 
   /**
@@ -41,6 +43,7 @@ record ScanCursor(Uuid topicId, Scanned scanned, SortedMap<Integer, Range> range
     out.putLong(topicId.getMostSignificantBits()).putLong(topicId.getLeastSignificantBits());
     put(out, scanned.offsets(), scanned.records(), scanned.bytes(), scanned.markers());
     put(out, scanned.aborted(), scanned.deleted(), scanned.tooLarge(), scanned.partlySearched());
+    put(out, nextPartition);
     ranges.forEach((number, it) -> put(out, number, it.from(), it.offsets(), it.window()));
     return Base64.getUrlEncoder()
         .withoutPadding()
@@ -62,13 +65,14 @@ record ScanCursor(Uuid topicId, Scanned scanned, SortedMap<Integer, Range> range
       Uuid topicId = new Uuid(in.getLong(), in.getLong());
       Scanned scanned =
           new Scanned(get(in), get(in), get(in), get(in), get(in), get(in), get(in), get(in));
+      int nextPartition = Math.toIntExact(get(in));
       SortedMap<Integer, Range> ranges = new TreeMap<>();
       while (in.hasRemaining() && ranges.size() < MAX_PARTITIONS) {
         int partition = Math.toIntExact(get(in));
         long from = get(in);
         ranges.put(partition, new Range(from, Math.addExact(from, get(in)), get(in)));
       }
-      return new ScanCursor(topicId, scanned, ranges);
+      return new ScanCursor(topicId, scanned, nextPartition, ranges);
     } catch (IllegalArgumentException | BufferUnderflowException | ArithmeticException e) {
       throw new InvalidArgumentException(
           "The cursor is malformed: pass the one of the last page, or none to start again.");

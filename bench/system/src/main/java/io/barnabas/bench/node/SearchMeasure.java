@@ -30,8 +30,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * How long the console's search through a whole topic takes, how much heap the node needs meanwhile,
- * and whether a producer waits longer.
+ * How long the console's search through a whole topic takes, how much heap the node needs
+ * meanwhile, and whether a producer waits longer.
  */
 public final class SearchMeasure implements Measure {
   private static final String TOPIC = "searched";
@@ -45,7 +45,8 @@ public final class SearchMeasure implements Measure {
 
   private static final String TEXT = "\"contains\":[\"" + WANTED + "\"]";
   private static final String FIELD = "\"field\":[\"customer.id=" + WANTED + "\"]";
-  private static final String ITEM = "{\"sku\":\"A-20481\",\"count\":3,\"note\":\"leave at door\"},";
+  private static final String ITEM =
+      "{\"sku\":\"A-20481\",\"count\":3,\"note\":\"leave at door\"},";
   private static final int ITEMS = 19;
 
   /** A load that runs beside searches. */
@@ -147,7 +148,8 @@ public final class SearchMeasure implements Measure {
       int matches = 0;
       Map<String, String> page = Map.of();
       do {
-        String cursor = page.containsKey("cursor") ? ",\"cursor\":\"" + page.get("cursor") + "\"" : "";
+        String cursor =
+            page.containsKey("cursor") ? ",\"cursor\":\"" + page.get("cursor") + "\"" : "";
         page = call("{" + filter + cursor + "}");
         matches += page.containsKey("offset") ? 1 : 0;
       } while (page.containsKey("cursor"));
@@ -160,7 +162,8 @@ public final class SearchMeasure implements Measure {
     /** The strings of the response, at any depth, by their keys. */
     private Map<String, String> call(String body) throws IOException, InterruptedException {
       HttpRequest request =
-          HttpRequest.newBuilder(URI.create(console + "/api/v1/topics/" + TOPIC + "/records/search"))
+          HttpRequest.newBuilder(
+                  URI.create(console + "/api/v1/topics/" + TOPIC + "/records/search"))
               .header("X-Barnabas-Request", "1")
               .header("Content-Type", "application/json")
               .POST(HttpRequest.BodyPublishers.ofString(body))

@@ -6,6 +6,7 @@ import {
 import { ChangeButton } from './change-button.js';
 
 const POLL_MS = 10_000;
+const RETENTION_SETTINGS = ['retention.ms', 'retention.bytes', 'cleanup.policy'];
 const NO_LIMIT = '9223372036854775807';
 
 const pathOf = (topic) => `topics/${encodeURIComponent(topic)}/settings`;
@@ -60,7 +61,7 @@ function EditDialog({ topic, row, onClose, onDone }) {
   const effect = ({ changes: [change], losses, warnings }) => html`
     <${Facts} items=${[['Now', html`<${Value} setting=${setting} value=${change.before} />`], ['Then', html`<${Value} setting=${setting} value=${change.after} />`]]} />
     ${[...losses, ...warnings].map((text) => html`<${Notice} key=${text} tone="warn">${text}<//>`)}
-    ${losses.length === 0 && html`<p class="muted">This does not shorten retention or start compaction.</p>`}`;
+    ${losses.length === 0 && RETENTION_SETTINGS.includes(setting) && html`<p class="muted">The topic keeps at least the records that it keeps now.</p>`}`;
   return html`<${ActionDialog} title="Change ${setting}" confirm="Apply" danger=${losesRecords} preview=${preview} effect=${effect} run=${apply} onClose=${onClose} onDone=${onDone}>
     <p class="muted">${row.description}</p>
     <${TextField} label="Value" hint=${hint} value=${isUnset ? row.inherited : value} onChange=${setValue} disabled=${isUnset} />

@@ -26,12 +26,12 @@ export function ProduceDialog({ topic, onClose, onDone }) {
   return html`<${ActionDialog} title="Produce to ${topic}" confirm="Produce" danger=${form.tombstone} run=${produce} onClose=${onClose} onDone=${onDone}>
     <${FormRow}>
       <${TextField} label="Key" placeholder="null" ...${field('key')} />
-      <${SelectField} label="Key is" options=${ENCODINGS} ...${field('keyAs')} />
+      <${SelectField} label="Key encoding" options=${ENCODINGS} ...${field('keyAs')} />
       <${TextField} label="Partition" type="number" min="0" placeholder="Automatic" ...${field('partition')} />
     <//>
     <${TextArea} label="Value" rows="7" disabled=${form.tombstone} ...${field('value')} />
     <${FormRow}>
-      <${SelectField} label="Value is" options=${ENCODINGS} disabled=${form.tombstone} ...${field('valueAs')} />
+      <${SelectField} label="Value encoding" options=${ENCODINGS} disabled=${form.tombstone} ...${field('valueAs')} />
       <${CheckField} label="Tombstone" hint="A null value. In a compacted topic it deletes the key." ...${field('tombstone')} />
     <//>
     ${form.headers.map(

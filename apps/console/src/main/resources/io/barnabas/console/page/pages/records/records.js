@@ -103,7 +103,7 @@ function SearchForm({ query, isLive, onSubmit }) {
     <${FormRow}>
       <${CheckField} label="Committed only" title="read_committed" value=${draft.committed === 'true'} onChange=${(on) => field('committed').onChange(on ? 'true' : '')} />
       <div class="actions">
-        ${FIELDS.some((name) => given[name]) && html`<${Button} kind="quiet" onClick=${clear}>Clear<//>`}
+        ${FIELDS.some((name) => given[name]) && html`<${Button} kind="quiet" icon="close" label="Clear" onClick=${clear} />`}
         <${Button} type="submit" kind="primary" icon="search">Search<//>
       </div>
     <//>
