@@ -20,9 +20,11 @@ import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.JavaProcess;
 import io.barnabas.harness.Until;
+import io.barnabas.reports.Query;
 import io.barnabas.reports.events.CausesQuery;
 import io.barnabas.reports.events.EventKind;
 import io.barnabas.reports.json.Json;
+import io.barnabas.reports.node.NodeReport;
 import io.barnabas.reports.replicas.PartitionsQuery;
 import io.barnabas.reports.replicas.RetentionQuery;
 import io.barnabas.reports.replicas.TopicReport;
@@ -54,6 +56,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ReportsTest {
   private static final int RECORDS = 5;
+
+  private record NewerQuery() implements Query<NodeReport> {
+    @Override
+    public Class<NodeReport> reportType() {
+      return NodeReport.class;
+    }
+  }
 
   @TempDir private Path directory;
 
@@ -130,6 +139,10 @@ class ReportsTest {
     assertThat(replicas(reports))
         .extracting(ReplicaPosition::source, ReplicaPosition::lag)
         .containsOnly(tuple(Source.OWN, Optional.of(0L)));
+    assertThat(reports.askAny(new NewerQuery()).missing())
+        .extracting(MissingNode::reason)
+        .containsExactly(
+            MissingNode.Reason.TOO_OLD, MissingNode.Reason.TOO_OLD, MissingNode.Reason.TOO_OLD);
     TopicList bySize = topics(reports, TopicList.Order.BYTES);
     assertThat(bySize.topics())
         .extracting(TopicReport::topic, TopicReport::offsets, TopicReport::bytes)

@@ -66,7 +66,7 @@ public record ClusterOverview(
    *
    * @param metadataLag how many entries of the metadata log it lacks
    * @param lastHeardMs when a broker without a report last responded to this client
-   * @param lastEvent the last change of the state of a broker that is fenced or silent
+   * @param lastEvent when and why a fenced broker was fenced
    */
   public record NodeView(
       int node,
@@ -121,7 +121,7 @@ public record ClusterOverview(
           report.map(NodeReport::startedMs),
           absence.map(MissingNode::lastHeardMs).orElse(OptionalLong.empty()),
           events.stream()
-              .filter(each -> (isFenced || isSilent) && each.node().equals(OptionalInt.of(id)))
+              .filter(each -> isFenced && each.node().equals(OptionalInt.of(id)))
               .max(Comparator.comparingLong(Event::sequence)),
           report.map(NodeReport::rates),
           report.map(NodeReport::busiest).orElse(List.of()),
@@ -147,7 +147,7 @@ public record ClusterOverview(
     Map<Integer, Node> brokers =
         reports.brokers().stream().collect(Collectors.toMap(Node::id, each -> each));
     List<Event> events =
-        answers.missing().isEmpty() && cluster.fencedBrokers().isEmpty()
+        cluster.fencedBrokers().isEmpty()
             ? List.of()
             : reports
                 .ask(
