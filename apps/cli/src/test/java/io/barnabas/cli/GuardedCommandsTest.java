@@ -74,7 +74,7 @@ class GuardedCommandsTest {
 
   @Test
   void theAuthenticatedUserStays() throws Exception {
-    assertThat(as("bob").errors(1, "users delete bob")).contains("is authenticated as bob");
+    assertThat(as("bob").errors(1, "users delete bob")).contains("You are authenticated as bob");
   }
 
   @Test

@@ -27,7 +27,10 @@ public interface ClientActivity {
    */
   default void throttled(String quota, double limit, long pauseNanos) {}
 
-  /** Whether the caller should measure its write for {@link #waited}. True a few times a second. */
+  /**
+   * Whether the caller must measure its write and call {@link #waited}. One write of a client is
+   * measured at a time, so no long wait is missed.
+   */
   default boolean claimSample() {
     return false;
   }

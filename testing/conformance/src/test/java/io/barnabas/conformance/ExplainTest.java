@@ -8,6 +8,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * answers. The tests are in one interface per subject, and run as one class to share its cluster.
  */
 @Tag("slow")
-class ExplainTest implements ClusterSituations, GroupSituations {
+class ExplainTest implements ClientSituations, ClusterSituations, GroupSituations {
   @RegisterExtension static final Situation.Provider SITUATIONS = new Situation.Provider();
 }

@@ -4,8 +4,10 @@ import io.barnabas.reports.clients.ClientKey;
 import io.barnabas.reports.clients.ClientReport;
 import io.barnabas.reports.clients.Rates;
 import io.barnabas.reports.clients.Refusal;
+import io.barnabas.reports.clients.RequestTimes;
 import io.barnabas.reports.clients.Throttling;
 import io.barnabas.reports.clients.TopicTraffic;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -36,10 +38,24 @@ public record ClientView(
     List<TopicTraffic> fetched,
     List<Refusal> refusals,
     List<Throttling> throttling,
+    List<NodeTimes> times,
     boolean isIncomplete) {
+
+  /**
+   * The times of the client's requests to one node.
+   *
+   * @param api Produce or Fetch
+   */
+  public record NodeTimes(int node, String api, RequestTimes times) {}
 
   static ClientView of(ClientKey key, SortedMap<Integer, ClientReport> byNode) {
     Collection<ClientReport> all = byNode.values();
+    List<NodeTimes> times = new ArrayList<>();
+    byNode.forEach(
+        (node, report) -> {
+          report.produceTimes().ifPresent(each -> times.add(new NodeTimes(node, "Produce", each)));
+          report.fetchTimes().ifPresent(each -> times.add(new NodeTimes(node, "Fetch", each)));
+        });
     return new ClientView(
         key,
         all.stream().flatMap(each -> each.software().stream()).findFirst(),
@@ -55,6 +71,7 @@ public record ClientView(
             .sorted(Comparator.comparingLong(Refusal::lastMs).reversed())
             .toList(),
         all.stream().flatMap(each -> each.throttling().stream()).toList(),
+        times,
         all.stream().anyMatch(ClientReport::isIncomplete));
   }
 

@@ -43,20 +43,27 @@ public record Quotas(Map<String, @Nullable String> entity, Map<String, Number> q
 
   /** Sets quotas, all or nothing. A byte rate may have a unit. */
   public static Change set(Admin admin, ClientQuotaEntity entity, Map<String, String> values) {
-    List<Op> changes = new ArrayList<>();
-    values.forEach((name, value) -> changes.add(new Op(name, parse(name, value))));
-    return alter(admin, entity, changes);
+    return alter(admin, alteration(entity, values, List.of()));
   }
 
   /** Removes quotas, all or nothing. */
   public static Change unset(Admin admin, ClientQuotaEntity entity, List<String> names) {
-    return alter(admin, entity, names.stream().map(name -> new Op(name, null)).toList());
+    return alter(admin, alteration(entity, Map.of(), names));
   }
 
-  private static Change alter(Admin admin, ClientQuotaEntity entity, List<Op> changes) {
-    Blocking.await(
-        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes))).all());
-    return new Change(ordered(entity), changes.stream().map(Op::key).toList());
+  /** A change that sets some quotas and removes others. A byte rate may have a unit. */
+  public static ClientQuotaAlteration alteration(
+      ClientQuotaEntity entity, Map<String, String> values, List<String> removed) {
+    List<Op> changes = new ArrayList<>();
+    values.forEach((name, value) -> changes.add(new Op(name, parse(name, value))));
+    removed.forEach(name -> changes.add(new Op(name, null)));
+    return new ClientQuotaAlteration(entity, changes);
+  }
+
+  /** Makes a change, all or nothing. */
+  public static Change alter(Admin admin, ClientQuotaAlteration change) {
+    Blocking.await(admin.alterClientQuotas(List.of(change)).all());
+    return new Change(ordered(change.entity()), change.ops().stream().map(Op::key).toList());
   }
 
   /** An entity for people, such as "user alice, default client-id". */

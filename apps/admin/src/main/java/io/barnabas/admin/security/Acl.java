@@ -5,6 +5,7 @@ import java.util.Locale;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -29,6 +30,29 @@ public record Acl(
         pattern.name(),
         pattern.patternType(),
         entry.host());
+  }
+
+  /**
+   * This ACL for Kafka's admin client. The principal may lack its type, as in the commands.
+   *
+   * @throws InvalidArgumentException if a part names no single thing
+   */
+  AclBinding binding() {
+    AclPermissionType type = AclPermissionType.fromString(permission);
+    if (type != AclPermissionType.ALLOW && type != AclPermissionType.DENY) {
+      throw new InvalidArgumentException("The permission of an ACL is allow or deny.");
+    }
+    if (!patternType.isSpecific() || resourceType == ResourceType.ANY || resourceType.isUnknown()) {
+      throw new InvalidArgumentException(
+          "An ACL is for one type of resource, and its pattern is LITERAL or PREFIXED.");
+    }
+    if (principal.isEmpty() || resourceName.isEmpty() || host.isEmpty()) {
+      throw new InvalidArgumentException(
+          "An ACL needs a user, a resource name and a host; * means all.");
+    }
+    return new AclBinding(
+        new ResourcePattern(resourceType, resourceName, patternType),
+        new AccessControlEntry(principalOf(principal), host, parseOperation(operation), type));
   }
 
   /** The resource, such as {@code topic orders}. */

@@ -2,30 +2,20 @@ package io.barnabas.admin.security;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.security.Authorizer;
 import io.barnabas.metadata.security.Authorizer.Subject;
 import io.barnabas.metadata.security.Authorizer.Verdict;
 import io.barnabas.reports.json.Json;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
@@ -83,31 +73,19 @@ public final class Acls {
   /** Decides as the nodes do, from the cluster's ACLs and the settings of one broker. */
   public static Decision test(
       Admin admin, Subject subject, AclOperation operation, ResourcePattern resource) {
-    List<MetadataRecord> acls = new ArrayList<>();
-    for (AclBinding acl : Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values())) {
-      acls.add(new MetadataRecord.AclAdded(new Uuid(0, acls.size()), acl));
-    }
-    Node node = Blocking.await(admin.describeCluster().nodes()).iterator().next();
-    ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
-    Config settings = Blocking.await(admin.describeConfigs(List.of(broker)).values(), broker);
-    Authorizer authorizer =
-        new Authorizer(
-            Arrays.stream(value(settings, "super.users").split(";", -1))
-                .map(String::trim)
-                .collect(Collectors.toSet()),
-            Boolean.parseBoolean(value(settings, "allow.everyone.if.no.acl.found")));
+    Collection<AclBinding> acls = Blocking.await(admin.describeAcls(AclBindingFilter.ANY).values());
+    AclRules rules = AclRules.read(admin);
     Verdict verdict =
-        authorizer.decide(
-            ClusterImage.empty("").apply(acls).security(),
-            subject,
-            operation,
-            resource.resourceType(),
-            resource.name());
+        rules
+            .authorizer()
+            .decide(
+                AclRules.imageOf(acls),
+                subject,
+                operation,
+                resource.resourceType(),
+                resource.name());
     return new Decision(
-        verdict.isAllowed(),
-        !value(settings, "authorizer.class.name").isEmpty(),
-        verdict.reason(),
-        verdict.rule().map(Acl::of));
+        verdict.isAllowed(), rules.isEnforced(), verdict.reason(), verdict.rule().map(Acl::of));
   }
 
   /**
@@ -121,14 +99,9 @@ public final class Acls {
     if (pattern.resourceType() == ResourceType.TOPIC && name.contains("*") && !isAll) {
       throw new InvalidArgumentException(
           ("No topic's name contains a star, so an ACL for '%s' would cover none. For all topics"
-               + " that begin with a text, use --topic TEXT --prefix; for all, --topic '*' alone.")
+                  + " that begin with a text, use a prefix (--prefix); for all, '*' alone.")
               .formatted(name));
     }
-  }
-
-  private static String value(Config settings, String name) {
-    ConfigEntry entry = settings.get(name);
-    return entry == null || entry.value() == null ? "" : entry.value();
   }
 
   private static AclBindingFilter filter(
@@ -139,7 +112,7 @@ public final class Acls {
             principal.orElse(null), null, operation, AclPermissionType.ANY));
   }
 
-  private static List<Acl> sorted(Collection<AclBinding> acls) {
+  public static List<Acl> sorted(Collection<AclBinding> acls) {
     return acls.stream()
         .sorted(
             Comparator.comparing((AclBinding acl) -> acl.entry().principal())

@@ -65,9 +65,7 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
    * @throws AdminException with a line for each user that is needed
    */
   public void checkDeletion(List<String> users) {
-    boolean leavesSuperUser =
-        roles.keySet().stream()
-            .anyMatch(other -> !users.contains(other) && has(other, UserRole.SUPER_USER));
+    boolean leavesSuperUser = leavesSuperUser(users);
     String reasons =
         users.stream()
             .flatMap(user -> reason(user, leavesSuperUser).stream())
@@ -75,6 +73,26 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
     if (!reasons.isEmpty()) {
       throw new AdminException(reasons + "\nNo user was deleted. To delete anyway, add --force.");
     }
+  }
+
+  /** Why one user must not be deleted; empty if it may. */
+  public Optional<String> deletionRisk(String user) {
+    return reason(user, leavesSuperUser(List.of(user)));
+  }
+
+  /** Why a user must not get a new password alone; empty if it may. */
+  public Optional<String> passwordRisk(String user) {
+    return has(user, UserRole.NODE)
+        ? Optional.of(
+            ("Nodes authenticate as %s, and cannot connect to each other until their"
+                    + " settings have the new password.")
+                .formatted(user))
+        : Optional.empty();
+  }
+
+  private boolean leavesSuperUser(List<String> deleted) {
+    return roles.keySet().stream()
+        .anyMatch(other -> !deleted.contains(other) && has(other, UserRole.SUPER_USER));
   }
 
   private Optional<String> reason(String user, boolean leavesSuperUser) {
@@ -86,7 +104,7 @@ public record ProtectedUsers(Map<String, Set<UserRole>> roles) {
       return Optional.of("Without %s, no super user has a SCRAM password.".formatted(user));
     }
     return has(user, UserRole.CALLER)
-        ? Optional.of("This command is authenticated as %s.".formatted(user))
+        ? Optional.of("You are authenticated as %s.".formatted(user))
         : Optional.empty();
   }
 

@@ -49,6 +49,9 @@ public final class Users {
 
   /** Creates a user, or replaces its password. */
   public static void setPassword(Admin admin, String user, String password) {
+    if (password.isEmpty()) {
+      throw new AdminException("The password must not be empty.");
+    }
     // One request may change only one credential of a user.
     for (ScramMechanism mechanism :
         List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {

@@ -78,14 +78,9 @@ public final class UsersCommand extends CommandGroup {
 
     private String password() {
       Console console = passwordFile == null ? System.console() : null;
-      String password =
-          console != null && console.isTerminal()
-              ? new String(console.readPassword("Password of %s: ", user))
-              : firstLine();
-      if (password.isEmpty()) {
-        throw new AdminException("The password must not be empty.");
-      }
-      return password;
+      return console != null && console.isTerminal()
+          ? new String(console.readPassword("Password of %s: ", user))
+          : firstLine();
     }
 
     private String firstLine() {

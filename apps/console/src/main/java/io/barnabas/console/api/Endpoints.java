@@ -15,6 +15,10 @@ public final class Endpoints {
     all.addAll(GroupEndpoints.all());
     all.addAll(RecordEndpoints.all());
     all.addAll(ChangeEndpoints.all());
+    all.addAll(ClientEndpoints.all());
+    all.addAll(UserEndpoints.all());
+    all.addAll(AclEndpoints.all());
+    all.addAll(QuotaEndpoints.all());
     all.addAll(ExplainEndpoints.all());
     return List.copyOf(all);
   }

@@ -2,12 +2,17 @@
 import { ResetOffsets } from './pages/changes/offsets.js';
 import { TopicSettings } from './pages/changes/settings.js';
 import { AddPartitions, CreateTopic, DeleteTopic } from './pages/changes/topics.js';
+import { ClientPage } from './pages/clients/client.js';
+import { ClientsPage, TopicClients } from './pages/clients/clients.js';
 import { ClusterPage } from './pages/cluster/cluster.js';
 import { NodePage } from './pages/cluster/node.js';
 import { EventsPage } from './pages/events/events.js';
 import { GroupPage } from './pages/groups/group.js';
 import { GroupsPage, TopicGroups } from './pages/groups/groups.js';
 import { TopicRecords } from './pages/records/records.js';
+import { AclsPage } from './pages/security/acls.js';
+import { QuotasPage } from './pages/security/quotas.js';
+import { UsersPage } from './pages/security/users.js';
 import { PartitionPage } from './pages/topics/partition.js';
 import { ProblemPartitionsPage, TopicPage } from './pages/topics/topic.js';
 import { TopicsPage } from './pages/topics/topics.js';
@@ -17,6 +22,7 @@ import { html } from './kit.js';
 const topicTabs = [
   { path: 'records', label: 'Records', component: TopicRecords },
   { path: 'groups', label: 'Groups', component: TopicGroups },
+  { path: 'clients', label: 'Clients', component: TopicClients },
   { path: 'settings', label: 'Settings', component: TopicSettings },
 ];
 
@@ -38,7 +44,12 @@ export const routes = {
   partitions: ProblemPartitionsPage,
   groups: GroupsPage,
   'groups/:group': (params) => html`<${GroupPage} ...${params} actions=${groupActions} />`,
+  clients: ClientsPage,
+  'clients/:client': ClientPage,
   events: EventsPage,
+  users: UsersPage,
+  acls: AclsPage,
+  quotas: QuotasPage,
 };
 
 /** `icon` names one of components/icon.js. An entry is also current at the paths in `also`. */
@@ -46,5 +57,9 @@ export const navigation = [
   { path: '', label: 'Cluster', icon: 'cluster', also: ['nodes', 'partitions'] },
   { path: 'topics', label: 'Topics', icon: 'topics' },
   { path: 'groups', label: 'Groups', icon: 'groups' },
+  { path: 'clients', label: 'Clients', icon: 'clients' },
   { path: 'events', label: 'Events', icon: 'events' },
+  { path: 'users', label: 'Users', icon: 'user' },
+  { path: 'acls', label: 'ACLs', icon: 'lock' },
+  { path: 'quotas', label: 'Quotas', icon: 'gauge' },
 ];

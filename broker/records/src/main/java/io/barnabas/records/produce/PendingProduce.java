@@ -8,6 +8,7 @@ import io.barnabas.net.Call;
 import io.barnabas.replica.Acks;
 import io.barnabas.replica.AppendListener;
 import io.barnabas.replica.AppendTicket;
+import io.barnabas.replica.Replica;
 import io.barnabas.world.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +39,9 @@ final class PendingProduce {
   private final ProduceResponseData response;
   private final List<Awaited> awaited = new ArrayList<>(1);
   private final Countdown countdown = new Countdown(this::send);
+  private boolean waitsForFollowers;
 
-  /** Null for most requests. Set before the countdown starts. */
+  /** Null unless this request is measured. Set before the countdown starts. */
   private @Nullable WaitSample sample;
 
   PendingProduce(Call call, CurrentLeaders leaders, @Nullable Acks acks, int topics) {
@@ -73,8 +75,9 @@ final class PendingProduce {
   }
 
   /** The answer has to wait until an append is acknowledged. */
-  void await(String topic, PartitionProduceResponse partition, AppendTicket ticket) {
-    Awaited wait = new Awaited(topic, partition, ticket);
+  void await(Replica replica, PartitionProduceResponse partition, AppendTicket ticket) {
+    waitsForFollowers |= acks == Acks.ALL && replica.inSyncReplicas().size() > 1;
+    Awaited wait = new Awaited(replica.id().topic(), partition, ticket);
     awaited.add(wait);
     countdown.add();
     ticket.whenAcknowledged(wait);
@@ -91,7 +94,7 @@ final class PendingProduce {
    * Sends the answer as soon as all appends are acknowledged. The handler must have filled it in.
    */
   void start(Clock clock, int timeoutMs) {
-    if (acks == Acks.ALL && !awaited.isEmpty() && call.activity().claimSample()) {
+    if (waitsForFollowers && call.activity().claimSample()) {
       sample = new WaitSample(clock);
       awaited.getLast().ticket.whenFlushed(sample);
     }

@@ -252,7 +252,7 @@ public final class ProduceHandler extends Handler<ProduceRequestData> {
           .setBaseOffset(ticket.appended().firstOffset())
           .setLogAppendTimeMs(ticket.appended().logAppendTimeMs())
           .setLogStartOffset(ticket.appended().logStartOffset());
-      answer.await(replica.id().topic(), response, ticket);
+      answer.await(replica, response, ticket);
     } catch (RefusedRecordsException e) {
       refuse(response, e.error(), e, replica);
       note(answer.call(), topic, response, e);

@@ -2,7 +2,6 @@ package io.barnabas.security.handlers;
 
 import io.barnabas.api.Handler;
 import io.barnabas.metadata.ClusterImage;
-import io.barnabas.metadata.security.ExpireDelegationToken;
 import io.barnabas.metadata.security.UserRole;
 import io.barnabas.net.Call;
 import io.barnabas.security.settings.SecuritySettings;
@@ -70,7 +69,7 @@ final class DescribeUserScramCredentialsHandler
             .setErrorMessage("Attempt to describe a user credential that does not exist: " + user);
       } else {
         result.setCredentialInfos(credentials);
-        if (ExpireDelegationToken.OPERATOR_CLIENT_ID.equals(call.clientId())) {
+        if (ExpireDelegationTokenHandler.isOperatorTool(call)) {
           addRoles(result, user, call);
         }
       }

@@ -42,12 +42,16 @@ final class ExpireDelegationTokenHandler
     return request.hmac().length != DelegationTokens.HMAC_BYTES;
   }
 
+  /** Whether the client says that it is the command line or the console. That gives no rights. */
+  static boolean isOperatorTool(Call call) {
+    return call.clientId().equals(ExpireDelegationToken.OPERATOR_CLIENT_ID)
+        || call.clientId().startsWith(Client.CONSOLE_ID_PREFIX);
+  }
+
   @Override
   void carryOut(ExpireDelegationTokenRequestData request, Call call) {
     String user = call.client().principal().getName();
-    boolean isOperator =
-        call.clientId().equals(ExpireDelegationToken.OPERATOR_CLIENT_ID)
-            && call.access().allowsOnCluster(AclOperation.ALTER);
+    boolean isOperator = isOperatorTool(call) && call.access().allowsOnCluster(AclOperation.ALTER);
     long periodMs = request.expiryTimePeriodMs();
     Futures.answer(
         call,

@@ -36,7 +36,10 @@ final class RecentTimes {
     sums.add(nowNanos, SAMPLED_REPLICAS, replicasNanos);
   }
 
-  /** Divides the wait of all writes as that of the sampled ones. Only acks=all is sampled. */
+  /**
+   * Divides the wait of all writes as that of the sampled ones. A write that waits for no follower
+   * is not sampled.
+   */
   RequestTimes ofWrites(Now now) {
     long sampled = sums.sum(SAMPLED_DISK) + sums.sum(SAMPLED_REPLICAS);
     double replicasMs =

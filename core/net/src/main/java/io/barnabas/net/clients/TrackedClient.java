@@ -12,7 +12,6 @@ import io.barnabas.world.HeapShare;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -26,8 +25,6 @@ public final class TrackedClient implements ClientActivity {
   /** The row without its texts, topics and refusals. */
   private static final int FIXED_BYTES = 1_600;
 
-  private static final long SAMPLE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
   private static final int REQUESTS = 0;
   private static final int BYTES_IN = 1;
   private static final int BYTES_OUT = 2;
@@ -40,7 +37,7 @@ public final class TrackedClient implements ClientActivity {
   private final LongConsumer resized;
 
   private volatile long lastRequestNanos;
-  private volatile long sampleDueNanos;
+  private volatile boolean isSampling;
   private volatile boolean hasAskedForMetadata;
   private volatile boolean hasArrived;
   private volatile boolean isEvicted;
@@ -79,7 +76,6 @@ public final class TrackedClient implements ClientActivity {
     localAddress = client.localAddress();
     firstSeenNanos = nowNanos;
     lastRequestNanos = nowNanos;
-    sampleDueNanos = nowNanos;
     keyBytes = HeapShare.bytesOf(key.clientId()) + HeapShare.bytesOf(key.principal());
     traffic = new RecentSums(BYTES_OUT + 1, nowNanos);
     produced = new UsedTopics(topicBytes, nowNanos);
@@ -233,16 +229,16 @@ public final class TrackedClient implements ClientActivity {
   /** Two connections may both find that a sample is due, and take two. */
   @Override
   public boolean claimSample() {
-    long nowNanos = lastRequestNanos;
-    boolean isDue = nowNanos - sampleDueNanos >= 0;
-    if (isDue) {
-      sampleDueNanos = nowNanos + SAMPLE_PAUSE_NANOS;
+    if (isSampling) {
+      return false;
     }
-    return isDue;
+    isSampling = true;
+    return true;
   }
 
   @Override
   public void waited(long diskNanos, long replicasNanos) {
+    isSampling = false;
     lock.lock();
     try {
       timesOf(ApiKeys.PRODUCE).addSample(lastRequestNanos, diskNanos, replicasNanos);

@@ -6,6 +6,7 @@ import io.barnabas.admin.clients.ClientView;
 import io.barnabas.admin.clients.ClientsView;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Finding;
+import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.Unknown;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.clients.ClientsQuery;
@@ -48,10 +49,11 @@ public final class ClientExplainer {
     List<Finding> refusals = RefusalFindings.of(seen);
     Explanation.Builder explanation =
         Explanation.of((isAddress ? "Clients at " : "Client ") + name, nowMs);
-    if (seen.isEmpty() && !isNamedIn(answers) && (!isAddress || failures.isEmpty())) {
-      explanation.finding(notSeen(view.ownOnly(), isAddress));
-    }
     explanation.findings(failures).findings(refusals).findings(SpeedFindings.of(seen));
+    if (!isNamedIn(answers) && (!isAddress || failures.isEmpty())) {
+      Finding notSeen = notSeen(view.ownOnly(), isAddress);
+      explanation.finding(failures.isEmpty() ? notSeen : notSeen.as(Severity.NOTE));
+    }
     if (refusals.stream().noneMatch(Finding::isProblem)) {
       AddressFinding.of(seen, ask).ifPresent(explanation::finding);
     }

@@ -38,6 +38,11 @@ record ClientOnNode(int node, long nowMs, ClientReport report) {
     return nowMs - timeMs <= RECENT_MS;
   }
 
+  /** Such as {@code once} or {@code 3 times}. */
+  static String times(long count) {
+    return count == 1 ? "once" : Amounts.count(count, "time");
+  }
+
   /** Such as {@code 3 m 20 s ago}. */
   String ago(long timeMs) {
     return Amounts.duration(nowMs - timeMs) + " ago";

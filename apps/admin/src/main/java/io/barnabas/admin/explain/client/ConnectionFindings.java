@@ -26,13 +26,13 @@ final class ConnectionFindings {
     }
 
     String detail() {
-      return "Node %s, from %s: %s, last %s ago: %s."
+      return "Node %s, from %s: %s, last %s ago: %s"
           .formatted(
               node,
               failure.host(),
-              Amounts.count(failure.count(), "time"),
+              ClientOnNode.times(failure.count()),
               Amounts.duration(ageMs()),
-              failure.message());
+              failure.message().replaceFirst("(?<![.?])$", "."));
     }
   }
 

@@ -2,7 +2,6 @@ package io.barnabas.admin.explain.client;
 
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
-import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.clients.Refusal;
 import io.barnabas.reports.clients.TopicTraffic;
 import java.util.Arrays;
@@ -53,7 +52,7 @@ final class RefusalFindings {
               client.place(),
               refusal.api(),
               refusal.error(),
-              Amounts.count(refusal.count(), "time"),
+              ClientOnNode.times(refusal.count()),
               client.ago(refusal.lastMs()));
     }
   }

@@ -1,0 +1,69 @@
+package io.barnabas.admin.security;
+
+import io.barnabas.admin.Blocking;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.SecurityImage;
+import io.barnabas.metadata.security.Authorizer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+
+/**
+ * The settings by which one broker applies ACLs.
+ *
+ * @param isEnforced whether it refuses anything
+ */
+public record AclRules(Authorizer authorizer, boolean isEnforced) {
+  /** Assumed if the settings cannot be read: only an authorizer refuses to show them. */
+  public static final AclRules STRICT = new AclRules(new Authorizer(Set.of(), false), true);
+
+  static AclRules read(Admin admin) {
+    Node node = Blocking.await(admin.describeCluster().nodes()).iterator().next();
+    ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
+    Config settings = Blocking.await(admin.describeConfigs(List.of(broker)).values(), broker);
+    Authorizer authorizer =
+        new Authorizer(
+            Arrays.stream(value(settings, "super.users").split(";", -1))
+                .map(String::trim)
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toSet()),
+            Boolean.parseBoolean(value(settings, "allow.everyone.if.no.acl.found")));
+    return new AclRules(authorizer, !value(settings, "authorizer.class.name").isEmpty());
+  }
+
+  /** Empty without DescribeConfigs on the cluster. */
+  public static Optional<AclRules> readIfAllowed(Admin admin) {
+    try {
+      return Optional.of(read(admin));
+    } catch (ClusterAuthorizationException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static String value(Config settings, String name) {
+    ConfigEntry entry = settings.get(name);
+    return entry == null || entry.value() == null ? "" : entry.value();
+  }
+
+  /** These ACLs in the form that the authorizer reads. */
+  static SecurityImage imageOf(Collection<AclBinding> acls) {
+    List<MetadataRecord> records = new ArrayList<>();
+    for (AclBinding acl : acls) {
+      records.add(new MetadataRecord.AclAdded(new Uuid(0, records.size()), acl));
+    }
+    return ClusterImage.empty("").apply(records).security();
+  }
+}

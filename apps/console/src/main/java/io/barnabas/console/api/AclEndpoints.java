@@ -1,0 +1,113 @@
+package io.barnabas.console.api;
+
+import io.barnabas.admin.security.Acl;
+import io.barnabas.admin.security.AclChange;
+import io.barnabas.admin.security.AclEffect;
+import io.barnabas.admin.security.AclPreset;
+import io.barnabas.admin.security.AclRules;
+import io.barnabas.admin.security.Acls;
+import io.barnabas.console.endpoint.Caller;
+import io.barnabas.console.endpoint.Endpoint;
+import io.barnabas.metadata.security.Authorizer.Subject;
+import io.barnabas.reports.Query;
+import io.barnabas.reports.clients.ClientsQuery;
+import io.barnabas.reports.json.Json;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+
+/** The ACLs, and what a change of them would take away. */
+final class AclEndpoints {
+  private AclEndpoints() {}
+
+  record AclSearch(Optional<String> user, Optional<String> search) {}
+
+  /** The settings are empty without DescribeConfigs on the cluster. */
+  record AclList(
+      List<Acl> acls,
+      int total,
+      boolean isEnforced,
+      List<String> superUsers,
+      boolean allowsWithoutAcl) {}
+
+  record PresetChoice(String program, String user, Optional<String> host, Optional<String> name) {}
+
+  record PresetAcls(List<Acl> acls) {}
+
+  record AclChanges(List<Acl> create, List<Acl> delete, boolean force) {
+    AclChange change() {
+      return AclChange.of(create, delete);
+    }
+  }
+
+  static List<Endpoint<?, ?>> all() {
+    return List.of(
+        Endpoint.state(
+            "/acls",
+            "The ACLs of one user or of all, whose principal or resource contains a text.",
+            AclSearch.class,
+            AclList.class,
+            AclEndpoints::list),
+        Endpoint.state(
+            "/acls/preset",
+            "The ACLs that a program needs: connect, streams, mirror-source, mirror-target,"
+                + " schema-registry or console. Creates none.",
+            PresetChoice.class,
+            PresetAcls.class,
+            (_, input) -> preset(input)),
+        Endpoint.post(
+            "/acls/effect",
+            "What creating and deleting these ACLs would take away. Changes nothing.",
+            AclChanges.class,
+            AclEffect.class,
+            (caller, input) ->
+                input
+                    .change()
+                    .effect(caller.admin(), subject(caller), ClientEndpoints.known(caller))),
+        Endpoint.post(
+            "/acls",
+            "Creates ACLs, then deletes exactly the given ones. A change after which the caller"
+                + " could not manage ACLs needs force.",
+            AclChanges.class,
+            AclEffect.class,
+            (caller, input) ->
+                input.change().apply(caller.admin(), subject(caller), input.force())));
+  }
+
+  private static AclList list(Caller caller, AclSearch input) {
+    String text = input.search().orElse("");
+    List<Acl> acls =
+        Acls.list(caller.admin(), ResourcePatternFilter.ANY, input.user().map(Acl::principalOf))
+            .stream()
+            .filter(each -> each.principal().contains(text) || each.resource().contains(text))
+            .toList();
+    AclRules rules = AclRules.readIfAllowed(caller.admin()).orElse(AclRules.STRICT);
+    return new AclList(
+        Json.fitting(acls, Query.MAX_REPORT_BYTES),
+        acls.size(),
+        rules.isEnforced(),
+        rules.authorizer().superUsers().stream().sorted().toList(),
+        rules.authorizer().allowsWithoutRules());
+  }
+
+  private static PresetAcls preset(PresetChoice input) {
+    return new PresetAcls(
+        Acls.sorted(
+            AclPreset.of(input.program())
+                .rules(Acl.principalOf(input.user()), input.host().orElse("*"), input.name())));
+  }
+
+  /** The caller as the ACLs see it: the console's clients connect from the node's address. */
+  private static Subject subject(Caller caller) {
+    String principal = "User:" + caller.user().orElse("ANONYMOUS");
+    String clientId = caller.clientProperties().getProperty("client.id");
+    String host =
+        caller.reports().askAny(ClientsQuery.all().ofClients(List.of(clientId))).first().stream()
+            .flatMap(report -> report.clients().stream())
+            .filter(each -> each.key().principal().equals(principal) && each.connections() > 0)
+            .map(each -> each.key().host())
+            .findFirst()
+            .orElse(caller.anyBroker().host());
+    return new Subject(principal, host);
+  }
+}

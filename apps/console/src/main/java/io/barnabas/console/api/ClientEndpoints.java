@@ -1,0 +1,61 @@
+package io.barnabas.console.api;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.clients.ClientView;
+import io.barnabas.admin.clients.ClientsView;
+import io.barnabas.console.endpoint.Caller;
+import io.barnabas.console.endpoint.Endpoint;
+import io.barnabas.reports.clients.ClientsQuery;
+import io.barnabas.reports.clients.ClientsReport;
+import java.util.List;
+import java.util.OptionalInt;
+
+/** The clients of the last hour. */
+final class ClientEndpoints {
+  private ClientEndpoints() {}
+
+  /** Each filter may be repeated. */
+  record ClientFilter(
+      List<String> client,
+      List<String> host,
+      List<String> topic,
+      OptionalInt node,
+      boolean partitions,
+      OptionalInt limit) {}
+
+  static List<Endpoint<?, ?>> all() {
+    return List.of(
+        Endpoint.state(
+            "/clients",
+            "The clients of the last hour, the busiest first, and the connections that failed."
+                + " With a topic: its producers and consumers.",
+            ClientFilter.class,
+            ClientsView.class,
+            ClientEndpoints::list));
+  }
+
+  /** The busiest clients of the nodes that respond, for the effect of a change. */
+  static List<ClientView> known(Caller caller) {
+    return ClientsView.read(caller.reports(), ClientsQuery.all()).clients();
+  }
+
+  private static ClientsView list(Caller caller, ClientFilter filter) {
+    int most = ClientsQuery.all().limit();
+    int limit = filter.limit().orElse(most);
+    if (limit < 1 || limit > most) {
+      throw new InvalidArgumentException("The limit must be between 1 and %s.".formatted(most));
+    }
+    ClientsQuery selected =
+        ClientsQuery.top(limit)
+            .ofClients(filter.client())
+            .ofHosts(filter.host())
+            .ofTopics(filter.topic());
+    ClientsQuery query = filter.partitions() ? selected.includingPartitions() : selected;
+    Answers<ClientsReport> answers =
+        filter.node().isPresent()
+            ? caller.reports().ask(filter.node().getAsInt(), query)
+            : caller.reports().askAll(query);
+    return ClientsView.of(answers, limit);
+  }
+}

@@ -1,0 +1,99 @@
+package io.barnabas.console.api;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.client.NodeClient;
+import io.barnabas.admin.security.ProtectedUsers;
+import io.barnabas.admin.security.UserEffect;
+import io.barnabas.admin.security.Users;
+import io.barnabas.console.endpoint.Caller;
+import io.barnabas.console.endpoint.Endpoint;
+import io.barnabas.reports.Query;
+import io.barnabas.reports.json.Json;
+import java.util.List;
+import java.util.Optional;
+
+/** The users that authenticate with SCRAM. */
+final class UserEndpoints {
+  private UserEndpoints() {}
+
+  record UserSearch(Optional<String> search) {}
+
+  record UserList(List<Users.User> users, int total) {}
+
+  record UserName(String user) {}
+
+  record NewPassword(String user, String password, boolean force) {
+    @Override
+    public String toString() {
+      return "a new password for " + user;
+    }
+  }
+
+  record UserDeletion(String user, boolean force) {}
+
+  static List<Endpoint<?, ?>> all() {
+    return List.of(
+        Endpoint.state(
+            "/users",
+            "The SCRAM users whose names contain a text.",
+            UserSearch.class,
+            UserList.class,
+            UserEndpoints::list),
+        Endpoint.state(
+            "/users/effect",
+            "What deleting a user or replacing its password would affect.",
+            UserName.class,
+            UserEffect.class,
+            (caller, input) ->
+                UserEffect.of(
+                    caller.admin(), needed(caller), ClientEndpoints.known(caller), input.user())),
+        Endpoint.put(
+            "/users",
+            "Creates a user, or replaces its password. That of the nodes' own user needs force.",
+            NewPassword.class,
+            UserName.class,
+            UserEndpoints::setPassword),
+        Endpoint.delete(
+            "/users",
+            "Deletes a user and expires its delegation tokens. The nodes' own user, the last super"
+                + " user and the caller need force.",
+            UserDeletion.class,
+            Users.Deleted.class,
+            UserEndpoints::delete));
+  }
+
+  private static UserList list(Caller caller, UserSearch input) {
+    List<Users.User> users =
+        Users.list(caller.admin()).stream()
+            .filter(each -> each.user().contains(input.search().orElse("")))
+            .toList();
+    return new UserList(Json.fitting(users, Query.MAX_REPORT_BYTES), users.size());
+  }
+
+  private static UserName setPassword(Caller caller, NewPassword input) {
+    if (!input.force()) {
+      refuse(needed(caller).passwordRisk(input.user()));
+    }
+    Users.setPassword(caller.admin(), input.user(), input.password());
+    return new UserName(input.user());
+  }
+
+  private static Users.Deleted delete(Caller caller, UserDeletion input) {
+    if (!input.force()) {
+      refuse(needed(caller).deletionRisk(input.user()));
+    }
+    return Users.delete(caller.admin(), input.user());
+  }
+
+  private static void refuse(Optional<String> risk) {
+    if (risk.isPresent()) {
+      throw new AdminException(risk.get() + " Nothing was changed. To go on anyway, set force.");
+    }
+  }
+
+  private static ProtectedUsers needed(Caller caller) {
+    try (NodeClient client = new NodeClient(caller.clientProperties(), true)) {
+      return ProtectedUsers.read(caller.admin(), client);
+    }
+  }
+}
