@@ -17,7 +17,7 @@ public enum ClusterCause implements Cause {
   NODE_SILENT(WARNING),
   /** No report names the cause. */
   PARTITIONS_OFFLINE(ERROR),
-  /** No report names the cause, or it is a reassignment. */
+  /** No report names the cause. */
   PARTITIONS_UNDER_REPLICATED(WARNING),
   SINGLE_REPLICA(NOTE),
   /** For the cluster this is a note, because it is a forecast. */

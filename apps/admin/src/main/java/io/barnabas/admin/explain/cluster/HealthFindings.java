@@ -51,9 +51,14 @@ record HealthFindings(
       rest.removeAll(effects);
       all.add(new AtNode(cause.node(), withEffects(cause.finding(), effects)));
     }
-    all.addAll(rest);
+    rest.forEach(each -> all.add(new AtNode(each.node(), asStatusRatesIt(each.finding()))));
     unexplained(all).ifPresent(finding -> all.add(new AtNode(OptionalInt.empty(), finding)));
     return all;
+  }
+
+  /** {@code cluster status} counts a partition with a new replica as under-replicated. */
+  private static Finding asStatusRatesIt(Finding finding) {
+    return finding.is(TopicCause.REASSIGNING) ? finding.as(Severity.WARNING) : finding;
   }
 
   private static boolean isEffect(AtNode effect, AtNode cause) {

@@ -158,7 +158,13 @@ public final class TopicExplainer {
             partition,
             all.stream().flatMap(each -> each.partitions().stream()).toList(),
             all.stream().mapToLong(RetentionReport::timeMs).max().orElse(0));
-    out.findings(retention.findings()).unknowns(brokers.gaps(answers.missing()));
+    out.findings(retention.findings());
+    for (Unknown gap : brokers.gaps(answers.missing())) {
+      boolean isRefused = gap.reason() == Unknown.Reason.NOT_AUTHORIZED;
+      out.unknown(
+          gap.reason(),
+          isRefused ? "Retention is left out: it needs DescribeConfigs on the topic." : gap.text());
+    }
     retention.facts().forEach(out::fact);
   }
 
