@@ -2,6 +2,7 @@ package io.barnabas.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.admin.client.Reports;
 import io.barnabas.harness.BrokerProcess;
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClusterProcess;
@@ -10,6 +11,10 @@ import io.barnabas.harness.released.NamedCluster;
 import io.barnabas.harness.released.ReleasedData;
 import io.barnabas.harness.released.SampleData;
 import io.barnabas.harness.released.SampleTransactions;
+import io.barnabas.reports.events.Event;
+import io.barnabas.reports.events.EventKind;
+import io.barnabas.reports.events.EventsQuery;
+import io.barnabas.reports.events.EventsReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -136,6 +142,38 @@ class ReleasedDataTest {
     }
     try (ClusterProcess cluster = ClusterProcess.barnabas(launcher(), directory, 3, Map.of())) {
       assertHasEverything(name, cluster.ids().stream().map(cluster::node).toList());
+    }
+  }
+
+  @Test
+  void theHistoryBeginsAtLevelTwoAndSurvivesAKill() throws Exception {
+    unpack("29b5937/alone-stopped.zip", directory);
+    try (BrokerProcess node = BrokerProcess.barnabas(classPaths, directory, List.of(), Map.of())) {
+      assertThat(history(node).unavailable()).get().asString().contains(LEVEL + "=2");
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
+        FeatureUpdate raised = new FeatureUpdate((short) 2, FeatureUpdate.UpgradeType.UPGRADE);
+        admin.updateFeatures(Map.of(LEVEL, raised), new UpdateFeaturesOptions()).all().get();
+        admin.createTopics(List.of(new NewTopic("upgraded", 1, (short) 1))).all().get();
+      }
+      assertThat(node.output()).as("logged at level 1").contains("Broker 1 is registered, because");
+      Event created = history(node).events().getFirst();
+      assertThat(created.topic()).hasValue("upgraded");
+      node.kill();
+      node.restart();
+      assertThat(history(node).events())
+          .startsWith(created)
+          .extracting(Event::kind)
+          .contains(EventKind.CONTROLLER_CHANGED, EventKind.BROKER_REGISTERED);
+      assertThat(SampleData.describe(node.bootstrapServers()))
+          .containsAll(lines("29b5937/alone-stopped.txt"));
+    }
+  }
+
+  private static EventsReport history(BrokerProcess node) {
+    Properties config = new Properties();
+    config.put("bootstrap.servers", node.bootstrapServers());
+    try (Reports reports = new Reports(config)) {
+      return reports.askAny(EventsQuery.latest(100)).orThrow();
     }
   }
 

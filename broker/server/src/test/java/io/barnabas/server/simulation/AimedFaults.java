@@ -1,5 +1,6 @@
 package io.barnabas.server.simulation;
 
+import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.WorldEvent;
@@ -165,7 +166,9 @@ final class AimedFaults {
         journalHits++;
       }
     } else if (node(sent.to().getHostString()) != node && !hitJoining(node, sent)) {
-      hitPerhaps(node, node, late -> sent.reply().accept(late * ClusterRun.MILLISECOND_NANOS));
+      hitPerhaps(node, node, late -> {
+ nodes.injected(Fault.NETWORK, node);
+ sent.reply().accept(late * ClusterRun.MILLISECOND_NANOS);});
     }
   }
 
@@ -251,6 +254,7 @@ final class AimedFaults {
 
   /** No entry of the cluster metadata takes effect on a node for a while. */
   private void hideMetadata(int node, int forMs) {
+    nodes.injected(Fault.LATE_METADATA, node);
     nodes.quorum().hang(node);
     nodes.later(forMs, () -> nodes.quorum().heal(node));
   }
@@ -258,7 +262,11 @@ final class AimedFaults {
   private void separate(int node, int other, int forMs) {
     String a = Nodes.machine(node);
     String b = Nodes.machine(other);
-    switch (run.below(6)) {
+    int way = run.below(6);
+    if (way > 1) {
+      nodes.injected(Fault.NETWORK, node, other);
+    }
+    switch (way) {
       case 0 -> pause(node, forMs);
       case 1 -> pause(other, forMs);
       case 2 -> world.cut(a, b);
@@ -271,6 +279,7 @@ final class AimedFaults {
 
   private void pause(int node, int forMs) {
     var machine = nodes.on(node);
+    nodes.injected(Fault.PAUSE, node);
     machine.pause();
     nodes.later(forMs, machine::resume);
   }

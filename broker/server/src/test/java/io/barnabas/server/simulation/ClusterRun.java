@@ -123,6 +123,7 @@ abstract class ClusterRun {
       if (end != RunEnd.FINISHED) {
         throw new AssertionError("the first machine crashed");
       }
+      nodes.events().assertSound();
     } catch (SimulationException | AssertionError e) {
       throw new AssertionError(
           "seed %s: %s%s%n(again: %s)"

@@ -1,6 +1,7 @@
 package io.barnabas.server.simulation;
 
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.DiskOperation;
 import io.barnabas.world.simulated.SimulatedWorld;
@@ -135,22 +136,28 @@ final class Faults {
   private void pause() {
     int id = anyNode();
     var machine = nodes.on(id);
+    nodes.injected(Fault.PAUSE, id);
     machine.pause();
     nodes.later(run.below(1_500), machine::resume);
   }
 
   private void jumpClock() {
-    nodes.on(anyNode()).jumpWallClock(run.below(7_200_000) - 3_600_000);
+    int id = anyNode();
+    nodes.injected(Fault.CLOCK_JUMP, id);
+    nodes.on(id).jumpWallClock(run.below(7_200_000) - 3_600_000);
   }
 
   // --- the network
 
   private void breakNetwork() {
-    String a = Nodes.machine(anyNode());
-    String b = Nodes.machine(anyNode());
-    if (a.equals(b)) {
+    int one = anyNode();
+    int other = anyNode();
+    if (one == other) {
       return;
     }
+    nodes.injected(Fault.NETWORK, one, other);
+    String a = Nodes.machine(one);
+    String b = Nodes.machine(other);
     trouble(a, b);
     nodes.later(run.below(1_200), () -> world.heal(a, b));
   }
@@ -168,6 +175,7 @@ final class Faults {
   /** A node that no other reaches, while clients perhaps do. */
   private void isolate() {
     int id = anyNode();
+    nodes.injected(Fault.NETWORK, id);
     boolean silently = run.below(2) == 0;
     List<String> others = new ArrayList<>();
     nodes.ids().stream().filter(each -> each != id).map(Nodes::machine).forEach(others::add);
@@ -205,6 +213,7 @@ final class Faults {
 
   private void fullDisk() {
     int id = anyNode();
+    nodes.injected(Fault.FULL_DISK, id);
     nodes.on(id).disk().resize(run.below(50_000));
     nodes.later(run.below(800), () -> nodes.on(id).disk().resize(nodes.diskBytes()));
   }
@@ -219,7 +228,9 @@ final class Faults {
             DiskOperation.CREATE,
             DiskOperation.TRUNCATE,
             DiskOperation.FORCE_DIRECTORY);
-    nodes.on(anyNode()).disk().failNext(operations.get(run.below(operations.size())));
+    int id = anyNode();
+    nodes.injected(Fault.DISK_ERROR, id);
+    nodes.on(id).disk().failNext(operations.get(run.below(operations.size())));
   }
 
   // --- the cluster

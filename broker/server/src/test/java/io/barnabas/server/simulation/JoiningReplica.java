@@ -2,6 +2,7 @@ package io.barnabas.server.simulation;
 
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.server.simulation.History.Part;
+import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.world.simulated.WorldEvent.Sent;
 import io.barnabas.world.simulated.filesystem.CrashMode;
 import java.nio.ByteBuffer;
@@ -67,6 +68,8 @@ record JoiningReplica(Part part, int leader, int replica) {
     if (nodes.isHealed()) {
       return;
     }
+    nodes.injected(Fault.LATE_METADATA, leader);
+    nodes.injected(Fault.NETWORK, leader, replica);
     nodes.quorum().hang(leader);
     // The replica may be on the controller's node. The proposal must arrive there first.
     for (int waited = 0; waited < MOST_DECISION_MS && !isInSync(nodes.newest()); waited += 5) {

@@ -9,6 +9,9 @@ import io.barnabas.server.Node;
 import io.barnabas.server.NodeCatalog;
 import io.barnabas.server.NodeView;
 import io.barnabas.server.QuorumFactory;
+import io.barnabas.server.simulation.causes.EventChecker;
+import io.barnabas.server.simulation.causes.InjectedFaults;
+import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.settings.SettingsException;
 import io.barnabas.world.simulated.DelayRange;
@@ -67,6 +70,9 @@ final class Nodes {
 
   private final Map<Integer, FileChange> beforeStart = new HashMap<>();
 
+  private final InjectedFaults faults = new InjectedFaults();
+  private final EventChecker events;
+
   private IntConsumer onEntry = id -> {};
   private boolean powerLost;
   private boolean healed;
@@ -75,6 +81,7 @@ final class Nodes {
     this.world = world;
     this.diskBytes = diskBytes;
     special = settings;
+    events = new EventChecker(world.clock(), faults);
     ids = IntStream.rangeClosed(1, count).boxed().toList();
     SimulatedQuorumOptions options =
         SimulatedQuorumOptions.defaults()
@@ -106,6 +113,15 @@ final class Nodes {
 
   SimulatedQuorum quorum() {
     return quorum;
+  }
+
+  /** Notes a fault, so that the cluster may name it as a cause. */
+  void injected(Fault fault, int... nodes) {
+    faults.add(fault, nodes);
+  }
+
+  EventChecker events() {
+    return events;
   }
 
   SimulatedMachine on(int id) {
@@ -158,7 +174,7 @@ final class Nodes {
     QuorumFactory quorums =
         (w, given, identity) ->
             new QuorumFactory.Opened(
-                ToldQuorum.of(quorum.open(machine, member(id)), () -> onEntry.accept(id)), CLUSTER);
+                ToldQuorum.of(quorum.open(machine, member(id)), () -> onEntry.accept(id), (index, state) -> events.see(id, index, state)), CLUSTER);
     changeFilesIfDue(id, machine);
     try {
       Node node = Node.start(machine, settings(id), quorums);
@@ -182,7 +198,9 @@ final class Nodes {
         world.randomness().nextInt(300),
         () -> {
           if (lives.get(id) == life) {
-            crash(id, CrashMode.KEEP_ALL);
+            int absenceMs = world.randomness().nextInt(LONGEST_ABSENCE_MS);
+            end(id, CrashMode.KEEP_ALL);
+            later(absenceMs, () -> start(id));
           }
         });
   }
@@ -212,8 +230,7 @@ final class Nodes {
   /** Ends all nodes at once, and starts each one when its files are changed. Waits for nothing. */
   void changeFiles(FileChange change) {
     for (int id : ids) {
-      lives.remove(id);
-      on(id).crash(CrashMode.KEEP_ALL);
+      kill(id, CrashMode.KEEP_ALL);
       SimulatedMachine machine = world.restart(machine(id));
       machine
           .threads()
@@ -242,14 +259,26 @@ final class Nodes {
 
   /** Ends a node without warning, until it is started. */
   void kill(int id, CrashMode mode) {
-    powerLost |= mode != CrashMode.KEEP_ALL;
+    crashInjected(id, mode);
+    end(id, mode);
+  }
+
+  private void crashInjected(int id, CrashMode mode) {
+    injected(Fault.CRASH, id);
+    if (mode != CrashMode.KEEP_ALL) {
+      powerLost = true;
+      injected(Fault.POWER_LOSS, id);
+    }
+  }
+
+  private void end(int id, CrashMode mode) {
     lives.remove(id);
     on(id).crash(mode);
   }
 
   /** Ends a node in the middle of what it does to its disk, if that is soon; it comes back. */
   void crashAtOperation(int id, long operation, CrashMode mode) {
-    powerLost |= mode != CrashMode.KEEP_ALL;
+    crashInjected(id, mode);
     on(id).disk().crashAtOperation(operation, mode);
     SimulatedMachine machine = on(id);
     later(
@@ -270,6 +299,7 @@ final class Nodes {
     if (life == null || life.node == null || life.ending || on(id).isCrashed()) {
       return;
     }
+    injected(Fault.STOP, id);
     Node node = life.node;
     life.ending = true;
     on(id)
@@ -327,6 +357,7 @@ final class Nodes {
       on(id).resume();
       if (special.equals(TWO_DIRECTORIES)) {
         // A directory that has failed is used again only after the next start.
+        injected(Fault.CRASH, id);
         on(id).crash(CrashMode.KEEP_ALL);
       }
       if (on(id).isCrashed()) {
@@ -340,6 +371,7 @@ final class Nodes {
 
   /** Makes all operations of a disk slow for a while. */
   void slowDisk(int id, long fromMicros, long toMicros, long forMs) {
+    injected(Fault.SLOW_DISK, id);
     on(id).disk().slowDown(DelayRange.ofMicros(fromMicros, toMicros));
     later(forMs, () -> on(id).disk().heal());
   }

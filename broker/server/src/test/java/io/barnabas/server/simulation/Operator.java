@@ -8,6 +8,8 @@ import io.barnabas.server.simulation.History.InSyncChange;
 import io.barnabas.server.simulation.History.Part;
 import io.barnabas.server.simulation.History.Trim;
 import io.barnabas.server.simulation.History.Trimmed;
+import io.barnabas.server.simulation.causes.InjectedFaults;
+import io.barnabas.server.simulation.causes.InjectedFaults.Fault;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -162,6 +164,7 @@ final class Operator {
   }
 
   void changeMinInSync() {
+    run.nodes().injected(Fault.CONFIG_CHANGE, InjectedFaults.OPERATOR);
     String topic = client.below(2) == 0 ? WholeClusterRun.MAIN : WholeClusterRun.SPARSE;
     IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
     AlterConfigsResource resource =
@@ -243,6 +246,7 @@ final class Operator {
   }
 
   private void reassign(TopicPartition partition, @Nullable List<Integer> replicas) {
+    run.nodes().injected(replicas == null ? Fault.CANCELLATION : Fault.REASSIGNMENT, InjectedFaults.OPERATOR);
     AlterPartitionReassignmentsRequestData request =
         new AlterPartitionReassignmentsRequestData()
             .setTimeoutMs(Client.TIMEOUT_MS)
@@ -259,6 +263,7 @@ final class Operator {
   }
 
   void electPreferred() {
+    run.nodes().injected(Fault.PREFERRED_ELECTION, InjectedFaults.OPERATOR);
     ElectLeadersRequestData request =
         new ElectLeadersRequestData()
             .setElectionType(ElectionType.PREFERRED.value)

@@ -2,6 +2,7 @@ package io.barnabas.server.simulation;
 
 import io.barnabas.server.RestoredClusterTest;
 import io.barnabas.server.simulation.AimedFaults.Moment;
+import io.barnabas.server.simulation.causes.CauseMutations;
 import io.barnabas.world.simulated.mutation.Mutation;
 import io.barnabas.world.simulated.mutation.SafetyRule;
 import java.lang.classfile.CodeBuilder;
@@ -93,6 +94,7 @@ final class SafetyRules {
             inSync(),
             epochs(),
             restore(),
+            CauseMutations.all(WholeClusterRun.class),
             groups(),
             transactions(),
             CompactionRules.all())

@@ -6,26 +6,36 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A node's quorum that also tells a run of each committed entry, once the node knows the entry. */
 final class ToldQuorum {
   private ToldQuorum() {}
 
-  static Quorum of(Quorum quorum, Runnable onEntry) {
+  /**
+   * Wraps a quorum.
+   *
+   * @param onState gets the node's snapshot after each entry, and after each snapshot that it loads
+   */
+  static Quorum of(Quorum quorum, Runnable onEntry, BiConsumer<Long, byte[]> onState) {
     return proxy(
         Quorum.class,
         (proxy, method, arguments) ->
             method.getName().equals("start")
-                ? call(method, quorum, listener((CommitListener) arguments[0], onEntry))
+                ? call(method, quorum, listener((CommitListener) arguments[0], onEntry, onState))
                 : call(method, quorum, arguments));
   }
 
-  private static CommitListener listener(CommitListener listener, Runnable onEntry) {
+  private static CommitListener listener(CommitListener listener, Runnable onEntry, BiConsumer<Long, byte[]> onState) {
     return proxy(
         CommitListener.class,
         (proxy, method, arguments) -> {
           Object result = call(method, listener, arguments);
+          if (Set.of("committed", "loadSnapshot").contains(method.getName())) {
+            onState.accept((Long) arguments[0], listener.snapshot());
+          }
           if (method.getName().equals("committed")) {
             onEntry.run();
           }

@@ -2,6 +2,7 @@ package io.barnabas.replica.isr;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.replica.link.IsrProposals.IsrAnswer;
 import io.barnabas.replica.link.IsrProposals.IsrProposal;
 import java.util.List;
@@ -33,6 +34,18 @@ public class LeaderStateTest {
   private IsrProposal shrinking() {
     leading.fetched(2, new LogBounds(0, 3), 1, 10, 1);
     return leading.shrinking(10, LATE_NANOS, LAG_NANOS, broker -> 1).orElseThrow();
+  }
+
+  @Test
+  void aSilentFollowerIsToldFromASlowOne() {
+    leading.fetched(2, new LogBounds(0, 3), 1, 10, SECOND_NANOS);
+    long now = 5 * SECOND_NANOS;
+    assertThat(leading.shrinking(10, now, SECOND_NANOS, broker -> 1).orElseThrow().removals())
+        .containsExactly(Cause.of(Cause.Type.FOLLOWER_SILENT, 2, 4_000, 7));
+    leading.changed(leader(8, List.of(1, 2)), now);
+    leading.fetched(2, new LogBounds(0, 4), 1, 20, now);
+    assertThat(leading.shrinking(20, now, SECOND_NANOS, broker -> 1).orElseThrow().removals())
+        .containsExactly(Cause.of(Cause.Type.FOLLOWER_SLOW, 2, 5_000, 16));
   }
 
   @Test
@@ -86,7 +99,7 @@ public class LeaderStateTest {
     IsrProposal proposal = shrinking();
     leading.answered(proposal, IsrAnswer.refused(Errors.THROTTLING_QUOTA_EXCEEDED), LATE_NANOS);
     long later = LATE_NANOS + 1_000_000_000;
-    assertThat(leading.shrinking(10, later, LAG_NANOS, broker -> 1)).contains(proposal);
+    assertThat(leading.shrinking(10, later, LAG_NANOS, broker -> 1)).get().usingRecursiveComparison().ignoringFields("removals.durationMs").isEqualTo(proposal);
   }
 
   @Test
