@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -23,7 +24,8 @@ final class StateChangeLog implements CommittedState.EventListener {
   /** An entry with more events than this gets one line for all partitions that changed alike. */
   static final int MAX_SINGLE_LINES = 200;
 
-  static final int NAMES_PER_LINE = 100;
+  /** Nodes truncate lines at twice this length. */
+  static final int NAMES_CHARACTERS = 4_000;
 
   /** An event with its transition and its partition's name, as an upper estimate. */
   private static final int EVENT_BYTES = 256;
@@ -130,14 +132,15 @@ final class StateChangeLog implements CommittedState.EventListener {
   }
 
   private void write(String text, List<String> partitions) {
-    for (int from = 0; from < partitions.size(); from += NAMES_PER_LINE) {
-      List<String> some =
-          partitions.subList(from, Math.min(partitions.size(), from + NAMES_PER_LINE));
-      output.accept(
-          some.size() == 1
-              ? "Partition %s: %s".formatted(some.getFirst(), text)
-              : "%s partitions: %s: %s".formatted(some.size(), text, String.join(" ", some)));
-    }
+    int longest = partitions.stream().mapToInt(String::length).max().orElseThrow();
+    partitions.stream()
+        .gather(Gatherers.windowFixed(NAMES_CHARACTERS / (longest + 1)))
+        .map(
+            some ->
+                some.size() == 1
+                    ? "Partition %s: %s".formatted(some.getFirst(), text)
+                    : "%s partitions: %s: %s".formatted(some.size(), text, String.join(" ", some)))
+        .forEach(output);
   }
 
   /** Waits until all events are written. */

@@ -42,7 +42,9 @@ class StateChangeLogTest {
     return IntStream.range(0, partitions)
         .mapToObj(number -> new TopicIdPartition(new Uuid(1, 2), number, "orders"))
         .<ClusterEvent>map(
-            id -> new ClusterEvent.OfPartition(0, ClusterEvent.Kind.ISR_SHRANK, 2, CAUSE, id, 0, transition))
+            id ->
+                new ClusterEvent.OfPartition(
+                    0, ClusterEvent.Kind.ISR_SHRANK, 2, CAUSE, id, 0, transition))
         .toList();
   }
 
@@ -77,8 +79,9 @@ class StateChangeLogTest {
   void aMassChangeNamesEveryPartitionInFewLines() {
     run(() -> log.happened(shrinks(10_000), true));
     assertThat(lines)
-        .hasSize(10_000 / StateChangeLog.NAMES_PER_LINE)
-        .allMatch(line -> line.startsWith("100 partitions: Shrinking ISR from 1,2 to 1, because"))
+        .hasSizeLessThan(50)
+        .allMatch(line -> line.length() < 2 * StateChangeLog.NAMES_CHARACTERS)
+        .allMatch(line -> line.contains(" partitions: Shrinking ISR from 1,2 to 1, because"))
         .filteredOn(line -> line.contains(" orders-4711 "))
         .hasSize(1);
   }

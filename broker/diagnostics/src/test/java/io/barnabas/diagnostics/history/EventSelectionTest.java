@@ -38,10 +38,12 @@ import org.junit.jupiter.api.Test;
 class EventSelectionTest {
   private static final EventsQuery ALL = EventsQuery.latest(EventsQuery.MAX_LIMIT);
 
-  private MetadataSnapshot state = new MetadataSnapshot(ClusterImage.empty("c"), ClusterHistory.EMPTY);
+  private MetadataSnapshot state =
+      new MetadataSnapshot(ClusterImage.empty("c"), ClusterHistory.EMPTY);
 
   EventSelectionTest() {
-    state = state.apply(Features.founding(state.image()), 5).apply(List.of(broker(1), broker(2)), 10);
+    state =
+        state.apply(Features.founding(state.image()), 5).apply(List.of(broker(1), broker(2)), 10);
     create("a", 2, List.of(1, 2));
     create("b", 1, List.of(2));
     FenceBrokers fence =
@@ -58,7 +60,8 @@ class EventSelectionTest {
 
   private void create(String name, int partitions, List<Integer> replicas) {
     Uuid id = new Uuid(5, name.hashCode());
-    List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicCreated(name, id)));
+    List<MetadataRecord> records =
+        new ArrayList<>(List.of(new MetadataRecord.TopicCreated(name, id)));
     for (int number = 0; number < partitions; number++) {
       records.add(
           new MetadataRecord.PartitionAdded(
@@ -130,7 +133,8 @@ class EventSelectionTest {
 
   @Test
   void withoutAHistoryTheReportSaysWhatToDo() {
-    assertThat(new EventSelection(ClusterHistory.EMPTY, ALL, Access.UNLIMITED).report().unavailable())
+    assertThat(
+            new EventSelection(ClusterHistory.EMPTY, ALL, Access.UNLIMITED).report().unavailable())
         .get()
         .asString()
         .endsWith("barnabas cluster features upgrade barnabas.version=2");

@@ -166,9 +166,13 @@ final class AimedFaults {
         journalHits++;
       }
     } else if (node(sent.to().getHostString()) != node && !hitJoining(node, sent)) {
-      hitPerhaps(node, node, late -> {
- nodes.injected(Fault.NETWORK, node);
- sent.reply().accept(late * ClusterRun.MILLISECOND_NANOS);});
+      hitPerhaps(
+          node,
+          node,
+          late -> {
+            nodes.injected(Fault.NETWORK, node);
+            sent.reply().accept(late * ClusterRun.MILLISECOND_NANOS);
+          });
     }
   }
 

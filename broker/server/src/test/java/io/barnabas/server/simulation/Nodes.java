@@ -174,7 +174,11 @@ final class Nodes {
     QuorumFactory quorums =
         (w, given, identity) ->
             new QuorumFactory.Opened(
-                ToldQuorum.of(quorum.open(machine, member(id)), () -> onEntry.accept(id), (index, state) -> events.see(id, index, state)), CLUSTER);
+                ToldQuorum.of(
+                    quorum.open(machine, member(id)),
+                    () -> onEntry.accept(id),
+                    (index, state) -> events.see(id, index, state)),
+                CLUSTER);
     changeFilesIfDue(id, machine);
     try {
       Node node = Node.start(machine, settings(id), quorums);

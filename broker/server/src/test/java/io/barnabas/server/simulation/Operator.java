@@ -246,7 +246,9 @@ final class Operator {
   }
 
   private void reassign(TopicPartition partition, @Nullable List<Integer> replicas) {
-    run.nodes().injected(replicas == null ? Fault.CANCELLATION : Fault.REASSIGNMENT, InjectedFaults.OPERATOR);
+    run.nodes()
+        .injected(
+            replicas == null ? Fault.CANCELLATION : Fault.REASSIGNMENT, InjectedFaults.OPERATOR);
     AlterPartitionReassignmentsRequestData request =
         new AlterPartitionReassignmentsRequestData()
             .setTimeoutMs(Client.TIMEOUT_MS)

@@ -28,7 +28,8 @@ final class ToldQuorum {
                 : call(method, quorum, arguments));
   }
 
-  private static CommitListener listener(CommitListener listener, Runnable onEntry, BiConsumer<Long, byte[]> onState) {
+  private static CommitListener listener(
+      CommitListener listener, Runnable onEntry, BiConsumer<Long, byte[]> onState) {
     return proxy(
         CommitListener.class,
         (proxy, method, arguments) -> {

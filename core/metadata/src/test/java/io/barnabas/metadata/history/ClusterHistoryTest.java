@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 class ClusterHistoryTest {
   private static final List<Integer> ALL = List.of(1, 2, 3);
 
-  private MetadataSnapshot state = new MetadataSnapshot(Clusters.ofBrokers(3), ClusterHistory.EMPTY);
+  private MetadataSnapshot state =
+      new MetadataSnapshot(Clusters.ofBrokers(3), ClusterHistory.EMPTY);
   private long nowMs;
 
   ClusterHistoryTest() {
@@ -42,7 +43,8 @@ class ClusterHistoryTest {
 
   private void create(String name, int partitions, List<Integer> replicas) {
     Uuid id = new Uuid(5, name.hashCode());
-    List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicCreated(name, id)));
+    List<MetadataRecord> records =
+        new ArrayList<>(List.of(new MetadataRecord.TopicCreated(name, id)));
     for (int number = 0; number < partitions; number++) {
       records.add(
           new MetadataRecord.PartitionAdded(
@@ -57,7 +59,10 @@ class ClusterHistoryTest {
     int epoch = (int) nowMs;
     List<MetadataRecord.LeaderAndIsr> led =
         topic.partitions().keySet().stream()
-            .map(n -> new MetadataRecord.LeaderAndIsr(n, isr.getFirst(), isr, List.of(), epoch, epoch, false))
+            .map(
+                n ->
+                    new MetadataRecord.LeaderAndIsr(
+                        n, isr.getFirst(), isr, List.of(), epoch, epoch, false))
             .toList();
     apply(List.of(new MetadataRecord.LeadersChanged(topic.id(), led, Causes.of(cause))));
   }
@@ -116,10 +121,15 @@ class ClusterHistoryTest {
       lead("large", List.of(2, 3), Cause.of(Cause.Type.SESSION_TIMEOUT, 1));
     }
     assertThat(of("calm")).hasSize(5);
-    assertThat(state.history().ofNodes().map(StoredEvent::kind)).containsExactly(Kind.BROKER_FENCED);
+    assertThat(state.history().ofNodes().map(StoredEvent::kind))
+        .containsExactly(Kind.BROKER_FENCED);
     assertThat(droppableBytes(of("large")))
         .isBetween(ClusterHistory.PARTITIONS_BYTES / 2, ClusterHistory.PARTITIONS_BYTES);
-    assertThat(of("large").filter(StoredEvent::isCurrent).map(each -> each.event().cause().type()).toList())
+    assertThat(
+            of("large")
+                .filter(StoredEvent::isCurrent)
+                .map(each -> each.event().cause().type())
+                .toList())
         .hasSize(20_000)
         .containsOnly(Cause.Type.SESSION_TIMEOUT);
   }
@@ -151,7 +161,9 @@ class ClusterHistoryTest {
   @Test
   void belowItsLevelThereIsNoHistoryAndSnapshotsAreAsBefore() {
     ClusterImage old =
-        state.image().apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1)));
+        state
+            .image()
+            .apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 1)));
     state = new MetadataSnapshot(old, ClusterHistory.EMPTY);
     create("t", 1, ALL);
     assertThat(state.history().beganMs()).isEmpty();
@@ -159,7 +171,8 @@ class ClusterHistoryTest {
     apply(List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.HISTORY)));
     assertThat(state.history().beganMs()).hasValue(nowMs);
     apply(fence(1));
-    assertThat(of("t").map(StoredEvent::kind)).containsExactly(Kind.LEADER_CHANGED, Kind.ISR_SHRANK);
+    assertThat(of("t").map(StoredEvent::kind))
+        .containsExactly(Kind.LEADER_CHANGED, Kind.ISR_SHRANK);
   }
 
   @Test

@@ -62,7 +62,9 @@ class DecisionEventsTest {
     List<AlterPartition.Member> members =
         Partitions.digits(isr).stream().map(id -> new AlterPartition.Member(id, 1)).toList();
     return new AlterPartition(
-        1, 1, List.of(new AlterPartition.Change(TOPIC, 0, 5, 7, members, false, List.of(removals))));
+        1,
+        1,
+        List.of(new AlterPartition.Change(TOPIC, 0, 5, 7, members, false, List.of(removals))));
   }
 
   private static AlterPartitionReassignments reassign(Optional<List<Integer>> replicas) {
@@ -133,7 +135,9 @@ class DecisionEventsTest {
     ClusterImage allowed =
         cluster("aaaa", "12 isr 1 led by 1", Map.of("unclean.leader.election.enable", "true"));
     assertThat(lines(allowed, fence(Cause.of(Cause.Type.CONNECTION_LOST, 1))))
-        .anyMatch(line -> line.startsWith("Unclean election of new leader 2 (was 1), because broker 1 lost"));
+        .anyMatch(
+            line ->
+                line.startsWith("Unclean election of new leader 2 (was 1), because broker 1 lost"));
     assertThat(lines(image("faaa", "12 isr 1 led by -"), elect(ElectionType.UNCLEAN)))
         .contains(
             "Unclean election of new leader 2 (was none), because a client requested an unclean"
@@ -206,7 +210,8 @@ class DecisionEventsTest {
     AssignReplicasToDirs.Assignment lost =
         new AssignReplicasToDirs.Assignment(TOPIC, 0, PartitionImage.LOST);
     assertThat(
-            lines(image("aaaa", "12 isr 12 led by 1"), new AssignReplicasToDirs(2, 1, List.of(lost))))
+            lines(
+                image("aaaa", "12 isr 12 led by 1"), new AssignReplicasToDirs(2, 1, List.of(lost))))
         .containsExactly(
             "Shrinking ISR from 1,2 to 1, because the replica on broker 2 was corrupt or had a"
                 + " torn write");

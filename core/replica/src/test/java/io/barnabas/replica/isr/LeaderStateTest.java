@@ -99,7 +99,11 @@ public class LeaderStateTest {
     IsrProposal proposal = shrinking();
     leading.answered(proposal, IsrAnswer.refused(Errors.THROTTLING_QUOTA_EXCEEDED), LATE_NANOS);
     long later = LATE_NANOS + 1_000_000_000;
-    assertThat(leading.shrinking(10, later, LAG_NANOS, broker -> 1)).get().usingRecursiveComparison().ignoringFields("removals.durationMs").isEqualTo(proposal);
+    assertThat(leading.shrinking(10, later, LAG_NANOS, broker -> 1))
+        .get()
+        .usingRecursiveComparison()
+        .ignoringFields("removals.durationMs")
+        .isEqualTo(proposal);
   }
 
   @Test

@@ -37,7 +37,14 @@ public final class CauseMutations {
             seed -> true,
             "wrong cause: Partition",
             Mutation.body(
-                METADATA + "partition.ChangeCauses", "ofLoss", code -> code.getstatic(TYPE, "DISK_FULL", TYPE).iload(1).invokestatic(CAUSE, "of", MethodTypeDesc.of(CAUSE, TYPE, ConstantDescs.CD_int)).areturn())),
+                METADATA + "partition.ChangeCauses",
+                "ofLoss",
+                code ->
+                    code.getstatic(TYPE, "DISK_FULL", TYPE)
+                        .iload(1)
+                        .invokestatic(
+                            CAUSE, "of", MethodTypeDesc.of(CAUSE, TYPE, ConstantDescs.CD_int))
+                        .areturn())),
         new SafetyRule(
             "Each change of a leader or an ISR has an event",
             simulation,

@@ -20,13 +20,15 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.history.ClusterEvent;
 import io.barnabas.metadata.history.ClusterEvent.Kind;
 import io.barnabas.metadata.history.Transition;
+import java.util.List;
 
 /**
  * Which causes an event may have, given the faults until then.
  *
  * @param before the image that the event was decided on
+ * @param entry all events of the same entry
  */
-record CauseRules(InjectedFaults faults, ClusterImage before) {
+record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent> entry) {
   /** Whether the cause could bring about such an event, and a fault could bring about the cause. */
   boolean fits(ClusterEvent event) {
     return (!(event instanceof ClusterEvent.OfPartition each) || explains(each))
@@ -45,7 +47,8 @@ record CauseRules(InjectedFaults faults, ClusterImage before) {
               : was.elr().contains(event.node());
       case LEADER_CHANGED ->
           switch (cause.type()) {
-            case PREFERRED_AUTOMATIC, PREFERRED_REQUESTED -> now.leader() == now.replicas().getFirst();
+            case PREFERRED_AUTOMATIC, PREFERRED_REQUESTED ->
+                now.leader() == now.replicas().getFirst();
             case REPLICA_RETURNED -> was.leader() < 0 && now.leader() == cause.node();
             default -> isLossOf(cause, was.leader()) || isRemoval(cause, was.leader(), now);
           };
@@ -86,7 +89,10 @@ record CauseRules(InjectedFaults faults, ClusterImage before) {
       case DISK_FAILED -> faults.hit(node, DISK_ERROR, FULL_DISK);
       case REPLICA_CORRUPT -> faults.hit(node, POWER_LOSS, DISK_ERROR);
       // The event that fenced it was checked.
-      case FENCED -> before.broker(node).orElseThrow().fenced();
+      case FENCED ->
+          before.broker(node).orElseThrow().fenced()
+              || entry.stream()
+                  .anyMatch(each -> each.kind() == Kind.BROKER_FENCED && each.node() == node);
       case REASSIGNMENT_STARTED, REASSIGNMENT_COMPLETED -> faults.hit(OPERATOR, REASSIGNMENT);
       case REASSIGNMENT_CANCELLED -> faults.hit(OPERATOR, CANCELLATION);
       case PREFERRED_REQUESTED -> faults.hit(OPERATOR, PREFERRED_ELECTION);

@@ -39,7 +39,8 @@ public final class EventChecker {
   private final InjectedFaults faults;
   private final Map<Long, Integer> hashes = new HashMap<>();
   private final List<String> violations = new ArrayList<>();
-  private MetadataSnapshot last = new MetadataSnapshot(ClusterImage.empty(""), ClusterHistory.EMPTY);
+  private MetadataSnapshot last =
+      new MetadataSnapshot(ClusterImage.empty(""), ClusterHistory.EMPTY);
   private long lastMs;
 
   public EventChecker(Clock clock, InjectedFaults faults) {
@@ -76,7 +77,7 @@ public final class EventChecker {
             .sorted(Comparator.comparingLong(StoredEvent::sequence))
             .map(StoredEvent::event)
             .toList();
-    CauseRules rules = new CauseRules(faults, last.image());
+    CauseRules rules = new CauseRules(faults, last.image(), events);
     for (ClusterEvent event : events) {
       if (!rules.fits(event)) {
         violations.add("wrong cause: %s, after %s".formatted(EventText.of(event), faults));
@@ -120,7 +121,8 @@ public final class EventChecker {
     if (leader != after.leader()
         || !replicas.equals(after.replicas())
         || !isr.equals(Set.copyOf(after.isr()))) {
-      violations.add("no event: %s-%s from %s to %s".formatted(topic.name(), number, before, after));
+      violations.add(
+          "no event: %s-%s from %s to %s".formatted(topic.name(), number, before, after));
     }
   }
 
