@@ -24,6 +24,7 @@ import io.barnabas.reports.replicas.TopicsQuery;
 import io.barnabas.settings.NodeSettings;
 import io.barnabas.world.simulated.DelayRange;
 import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedDisk;
 import io.barnabas.world.simulated.SimulatedWorld;
 import io.barnabas.world.simulated.SimulationOptions;
 import java.io.IOException;
@@ -275,8 +276,7 @@ class DiagnosticsTest {
             cluster.silence(silent);
             assertThat(Requests.produce(client, topic, 0, 1, 10)).isEqualTo(Errors.NONE);
             cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
-            ReplicaReport report =
-                ask(client, PartitionsQuery.of("t", 0)).partitions().getFirst().log().orElseThrow();
+            ReplicaReport report = replica(client);
             assertThat(report.highWatermark()).isOne();
             assertThat(report.logEndOffset()).isEqualTo(2);
             assertThat(report.followers()).hasSize(2);
@@ -288,6 +288,79 @@ class DiagnosticsTest {
             }
           }
         });
+  }
+
+  @Test
+  void aFollowerWithAFullDiskAndItsLeaderBothSaySo() {
+    SimulatedCluster.run(
+        1,
+        3,
+        cluster -> {
+          Uuid topic = cluster.createTopic(Requests.topicOn("t", List.of(1, 2, 3), Map.of()));
+          SimulatedDisk disk = cluster.world().machine(SimulatedCluster.machine(3)).disk();
+          try (TestClient leader = cluster.client(1);
+              TestClient follower = cluster.client(3)) {
+            cluster.await(
+                "it leads",
+                5_000,
+                () -> cluster.parts(1).replicas().all().stream().anyMatch(Replica::isLeader));
+            assertThat(Requests.produce(leader, topic, 0, -1, 10)).isEqualTo(Errors.NONE);
+            disk.resize(0);
+            cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(2));
+            assertThat(Requests.produce(leader, topic, 0, 1, 10_000)).isEqualTo(Errors.NONE);
+            cluster.world().threads().sleep(TimeUnit.SECONDS.toNanos(5));
+            assertThat(replica(follower).disk()).isEqualTo(DiskState.FULL);
+            assertThat(replica(follower).fetchError()).isPresent();
+            assertThat(replica(leader).followers())
+                .filteredOn(ReplicaReport.Follower::isRefusing)
+                .extracting(ReplicaReport.Follower::node)
+                .containsExactly(3);
+
+            disk.resize(1L << 30);
+            cluster.await(
+                "it is in sync",
+                60_000,
+                () -> cluster.newest().partition(topic, 0).orElseThrow().isr().size() == 3);
+            assertThat(replica(follower).fetchError()).isEmpty();
+          }
+        });
+  }
+
+  @Test
+  void anOpenTransactionBlocksCompaction() {
+    SimulatedCluster.run(
+        1,
+        3,
+        cluster -> {
+          Uuid topic =
+              cluster.createTopic(
+                  Requests.topicOn("t", List.of(1), Map.of("cleanup.policy", "compact")));
+          TransactionalClient producer = new TransactionalClient(cluster, "open");
+          producer.initialise();
+          producer.write("t", 0, "value");
+          try (TestClient client = cluster.client(1)) {
+            // So much newer than the transaction's record that it begins a segment.
+            SimpleRecord record =
+                new SimpleRecord(
+                    cluster.world().clock().wallTimeMillis(), new byte[1], new byte[1]);
+            assertThat(
+                    Requests.produce(
+                            client,
+                            topic,
+                            0,
+                            -1,
+                            MemoryRecords.withRecords(Compression.NONE, record))
+                        .errorCode())
+                .isZero();
+            assertThat(new Lone(cluster.world(), client).compaction("t"))
+                .isEqualTo(Compaction.State.OPEN_TRANSACTION);
+            assertThat(replica(client).lastStableOffset()).isZero();
+          }
+        });
+  }
+
+  private static ReplicaReport replica(TestClient client) throws IOException {
+    return ask(client, PartitionsQuery.of("t", 0)).partitions().getFirst().log().orElseThrow();
   }
 
   @Test
@@ -327,14 +400,7 @@ class DiagnosticsTest {
 
             assertThat(ask(client, new NodeQuery()).disks().getFirst().state())
                 .isEqualTo(DiskState.HUNG);
-            assertThat(
-                    ask(client, PartitionsQuery.of("t", 0))
-                        .partitions()
-                        .getFirst()
-                        .log()
-                        .orElseThrow()
-                        .disk())
-                .isEqualTo(DiskState.HUNG);
+            assertThat(replica(client).disk()).isEqualTo(DiskState.HUNG);
             assertThat(ask(client, new TopicsQuery("", "")).topics()).hasSize(1);
             assertThat(ask(client, new RetentionQuery("t", OptionalInt.empty())).omitted())
                 .isZero();
