@@ -31,6 +31,7 @@
     <module>broker/cluster</module>
     <module>broker/security</module>
     <module>broker/diagnostics</module>
+    <module>broker/balancer</module>
     <module>broker/server</module>
     <module>apps/admin</module>
     <module>apps/console</module>
@@ -182,6 +183,11 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>barnabas-security</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>barnabas-balancer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -11,6 +11,7 @@ import io.barnabas.api.pipeline.InternalClient;
 import io.barnabas.api.pipeline.RequestPipeline;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.verification.TransactionVerifier;
+import io.barnabas.balancer.BalancerFeature;
 import io.barnabas.cluster.configs.ConfigsFeature;
 import io.barnabas.cluster.discovery.DiscoveryFeature;
 import io.barnabas.cluster.partitions.LogDirsFeature;
@@ -217,6 +218,7 @@ public final class Node implements AutoCloseable {
             diagnostics,
             new HistoryFeature(controller::history),
             new ClientsFeature(world.clock(), nodeId(), images, server.table()),
+            new BalancerFeature(world, live, controller, client, pipeline::topic),
             new AuditFeature(world, settings, images, client, trail));
     pipeline.install(features);
     features.forEach(feature -> feature.start(lifecycle));

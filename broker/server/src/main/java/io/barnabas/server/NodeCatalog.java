@@ -1,5 +1,6 @@
 package io.barnabas.server;
 
+import io.barnabas.balancer.BalancerSettings;
 import io.barnabas.cluster.discovery.DiscoveryFeature;
 import io.barnabas.cluster.partitions.PartitionsFeature;
 import io.barnabas.cluster.quorum.QuorumFeature;
@@ -26,6 +27,7 @@ public final class NodeCatalog {
           DiscoveryFeature.SETTINGS,
           TopicsFeature.SETTINGS,
           PartitionsFeature.SETTINGS,
+          BalancerSettings.ALL,
           QuorumFeature.SETTINGS,
           TelemetryFeature.SETTINGS,
           SecuritySettings.ALL,

@@ -71,7 +71,43 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     /** The quorum was bootstrapped again from one node's metadata. */
     REBOOTSTRAP,
     /** The voters elected an active controller, because they had lost the previous one. */
-    QUORUM_ELECTION
+    QUORUM_ELECTION,
+    /** An operator has put a broker into maintenance. */
+    MAINTENANCE,
+    MAINTENANCE_ENDED,
+    /** A move replaces the replica of a broker that has been away for too long. */
+    BROKER_LOST,
+    /** A move replaces a replica whose log directory has been gone for too long. */
+    DISK_LOST,
+    /** The cluster has brokers enough for more replicas of an internal topic. */
+    TOO_FEW_REPLICAS,
+    RACK_SPREAD,
+    DISK_USAGE,
+    /** A move gives a new broker its share. */
+    BROKER_FILL,
+    BALANCE_REQUESTED,
+    REMOVAL_REQUESTED,
+    REPLICAS_REQUESTED,
+    /** A move was given up, because its target is lost or full. */
+    TARGET_LOST,
+    MOVES_CANCELLED,
+    BALANCER_PAUSED,
+    BALANCER_RESUMED,
+    /** There is work for the balancer, but {@code balancer.mode} lets it only propose. */
+    ONLY_PROPOSED,
+    /** A third of the brokers or more are away. */
+    BROKERS_AWAY,
+    UPGRADE_UNDER_WAY,
+    /** Moves wait for a broker that is away, or in maintenance. */
+    BROKER_AWAITED,
+    /** Moves wait for partitions that have no leader. */
+    LEADER_AWAITED,
+    /** A lost replica cannot be replaced, because no other broker can take it. */
+    NO_TARGET,
+    /** A disk cannot be drained, because no other has space. */
+    NO_DISK_SPACE,
+    /** A voter has been away for too long, and another controller takes its place. */
+    VOTER_LOST
   }
 
   public Cause {
@@ -117,6 +153,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
           FOLLOWER_SILENT,
           FOLLOWER_SLOW,
           FOLLOWER_STUCK,
+          MAINTENANCE,
           REBOOTSTRAP ->
           true;
       default -> false;
@@ -163,6 +200,37 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case REBOOTSTRAP -> "the controller quorum was bootstrapped again";
       case QUORUM_ELECTION ->
           "the voters lost node " + node + " as their leader, and held an election";
+      default -> ofBalancer(broker);
+    };
+  }
+
+  private String ofBalancer(String broker) {
+    return switch (type) {
+      case MAINTENANCE -> broker + " is in maintenance";
+      case MAINTENANCE_ENDED -> "the maintenance of " + broker + " ended";
+      case BROKER_LOST -> broker + " was away for longer than balancer.heal.after.ms";
+      case DISK_LOST ->
+          "a log directory of " + broker + " was gone for longer than balancer.heal.after.ms";
+      case TOO_FEW_REPLICAS -> "the cluster had grown enough for more replicas of this topic";
+      case RACK_SPREAD -> "the replicas could be spread over more racks";
+      case DISK_USAGE -> "a disk of " + broker + " was more than 80 % full";
+      case BROKER_FILL -> broker + " had less than its share of replicas or leaders";
+      case BALANCE_REQUESTED -> "an operator asked to balance the cluster";
+      case REMOVAL_REQUESTED -> "an operator asked to remove " + broker;
+      case REPLICAS_REQUESTED -> "an operator asked for another replication factor";
+      case TARGET_LOST -> broker + ", which was to get a replica, was lost or full";
+      case MOVES_CANCELLED -> "an operator cancelled the balancer's moves";
+      case BALANCER_PAUSED -> "an operator paused the balancer";
+      case BALANCER_RESUMED -> "an operator resumed the balancer";
+      case ONLY_PROPOSED -> "balancer.mode lets the balancer only propose its moves";
+      case BROKERS_AWAY -> "a third of the brokers or more are away";
+      case UPGRADE_UNDER_WAY -> "the nodes run different releases";
+      case BROKER_AWAITED -> broker + " is away, full or in maintenance";
+      case LEADER_AWAITED -> "partitions that are to move have no leader";
+      case NO_TARGET -> "no other broker can take the replicas of " + broker;
+      case NO_DISK_SPACE -> "no other broker has the disk space to relieve " + broker;
+      case VOTER_LOST -> "voter " + node + " was away for longer than balancer.heal.after.ms";
+      default -> throw new IllegalStateException("No words for " + type);
     };
   }
 

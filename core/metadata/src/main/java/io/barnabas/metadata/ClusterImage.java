@@ -32,6 +32,7 @@ public record ClusterImage(
     PMap<ConfigResource, PMap<String, String>> configs,
     PMap<String, Short> features,
     SecurityImage security,
+    BalancerImage balancer,
     long nextProducerId,
     long digest) {
 
@@ -64,6 +65,7 @@ public record ClusterImage(
             HashTreePMap.empty(),
             HashTreePMap.empty(),
             SecurityImage.EMPTY,
+            BalancerImage.EMPTY,
             0,
             0);
     return new ImageChange(nothing, ImageDigest.of(nothing)).result(0);

@@ -19,6 +19,7 @@ final class ImageChange {
   private PMap<ConfigResource, PMap<String, String>> configs;
   private PMap<String, Short> features;
   private SecurityImage security;
+  private BalancerImage balancer;
   private long nextProducerId;
   private final ImageDigest digest;
 
@@ -39,6 +40,7 @@ final class ImageChange {
     configs = before.configs();
     features = before.features();
     security = before.security();
+    balancer = before.balancer();
     nextProducerId = before.nextProducerId();
   }
 
@@ -55,6 +57,7 @@ final class ImageChange {
         configs,
         features,
         security,
+        balancer,
         nextProducerId,
         digest.value());
   }
@@ -86,6 +89,7 @@ final class ImageChange {
         digest.replace(new MetadataRecord.ProducerIdsAllocated(nextProducerId), allocated);
         nextProducerId = allocated.nextProducerId();
       }
+      case MetadataRecord.BalancerChanged(BalancerChange change) -> balance(change);
       case MetadataRecord.AclAdded _,
           MetadataRecord.AclRemoved _,
           MetadataRecord.QuotaChanged _,
@@ -94,6 +98,12 @@ final class ImageChange {
           MetadataRecord.DelegationTokensUsed _ ->
           secure(record);
     }
+  }
+
+  private void balance(BalancerChange change) {
+    digest.replace(balancer.present(change).map(BalancerChange::record).orElse(null), null);
+    balancer = balancer.with(change);
+    digest.replace(null, balancer.present(change).map(BalancerChange::record).orElse(null));
   }
 
   private void secure(MetadataRecord record) {
@@ -256,6 +266,7 @@ final class ImageChange {
     if (settings != null) {
       settings.forEach((name, value) -> digest.replace(configured(resource, name, value), null));
     }
+    balancer.forgetting(topic.id()).forEach(this::balance);
     topicIds = topicIds.minus(topic.name());
     topics = topics.minus(topic.id());
     configs = configs.minus(resource);

@@ -108,6 +108,9 @@ public sealed interface MetadataRecord {
   /** The cluster has had delegation tokens. Its metadata log may still have their records. */
   record DelegationTokensUsed() implements MetadataRecord {}
 
+  /** The balancer's state has changed. */
+  record BalancerChanged(BalancerChange change) implements MetadataRecord {}
+
   /**
    * A broker as the cluster knows it.
    *

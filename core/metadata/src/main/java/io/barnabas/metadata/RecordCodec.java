@@ -57,6 +57,7 @@ public final class RecordCodec {
   private static final int BROKER_EPOCHS_USED = 19;
   static final int DELEGATION_TOKEN_CHANGED = 20;
   static final int DELEGATION_TOKENS_USED = 21;
+  static final int BALANCER_CHANGED = 22;
 
   private RecordCodec() {}
 
@@ -166,6 +167,10 @@ public final class RecordCodec {
       case MetadataRecord.ProducerIdsAllocated(long next) -> {
         body.int64(next);
         yield PRODUCER_IDS_ALLOCATED;
+      }
+      case MetadataRecord.BalancerChanged(BalancerChange change) -> {
+        change.write(body);
+        yield BALANCER_CHANGED;
       }
       case MetadataRecord.BrokerRegistered _,
           MetadataRecord.BrokerChanged _,
@@ -333,6 +338,7 @@ public final class RecordCodec {
           new MetadataRecord.DelegationTokenChanged(
               in.string(), in.optional(RecordCodec::readDelegationToken));
       case DELEGATION_TOKENS_USED -> new MetadataRecord.DelegationTokensUsed();
+      case BALANCER_CHANGED -> BalancerChange.read(in).record();
       default -> throw new IllegalStateException("Kind " + kind);
     };
   }

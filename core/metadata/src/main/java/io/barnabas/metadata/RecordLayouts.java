@@ -24,6 +24,7 @@ record RecordLayouts(List<Since> newer) {
           List.of(
               new Since(RecordCodec.DELEGATION_TOKEN_CHANGED, 0, ReleaseLevels.DELEGATION_TOKENS),
               new Since(RecordCodec.DELEGATION_TOKENS_USED, 0, ReleaseLevels.DELEGATION_TOKENS),
+              new Since(RecordCodec.BALANCER_CHANGED, 0, ReleaseLevels.BALANCER),
               // These layouts end with the causes of the change.
               new Since(RecordCodec.PARTITION_CHANGED, 1, ReleaseLevels.HISTORY),
               new Since(RecordCodec.LEADERS_CHANGED, 1, ReleaseLevels.HISTORY),

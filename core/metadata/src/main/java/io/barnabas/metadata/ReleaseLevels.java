@@ -18,6 +18,9 @@ public final class ReleaseLevels {
   /** The level from which on times and causes are stored, and the cluster keeps a history. */
   public static final short HISTORY = 2;
 
+  /** The level from which on the cluster has a {@link BalancerImage}. */
+  public static final short BALANCER = 2;
+
   /**
    * Settings of topics since level 1. Each has one value, its default, so nothing is lost if it is
    * not stored. Controllers of the first release refuse every change of a topic that has one.
@@ -37,6 +40,11 @@ public final class ReleaseLevels {
           "remote.storage.enable");
 
   private ReleaseLevels() {}
+
+  /** Whether the active controller can carry moves out, and keep brokers in maintenance. */
+  public static boolean hasBalancer(ClusterImage image) {
+    return Features.release(image) >= BALANCER;
+  }
 
   /** Leaves out the settings of a topic that the cluster does not store yet. */
   public static void removeNewer(ClusterImage image, Map<String, String> topicSettings) {

@@ -12,6 +12,7 @@ import io.barnabas.log.segment.EpochEnd;
 import io.barnabas.replica.isr.LogBounds;
 import io.barnabas.replica.isr.Role;
 import io.barnabas.replica.manager.Replicas;
+import io.barnabas.replica.throttle.MoveThrottle;
 import io.barnabas.replica.throttle.ReplicaThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -324,7 +325,7 @@ public final class Replica {
     }
     try {
       ReplicaRead read = reads.read(leader, spec);
-      boolean held = isHeldBack(leader, follower);
+      boolean held = isHeldBack(leader, follower, read);
       if (follower.isNew()
           && spec.currentLeaderEpoch().isPresent()
           && read.divergingEpoch().isEmpty()) {
@@ -343,8 +344,14 @@ public final class Replica {
   }
 
   /** In-sync followers are never held back, because producers with acks=all wait for them. */
-  private boolean isHeldBack(Role.Leader leader, FollowerFetch follower) {
-    return sending.isExceeded() && !leader.isr().contains(follower.broker());
+  private boolean isHeldBack(Role.Leader leader, FollowerFetch follower, ReplicaRead read) {
+    if (sending.isExceeded() && !leader.isr().contains(follower.broker())) {
+      return true;
+    }
+    Optional<MoveThrottle> move = context.throttles().balancing().of(id(), follower.broker());
+    return move.isPresent()
+        && !leader.isr().contains(follower.broker())
+        && !move.get().admits(read.records().sizeBytes(), log.sizeBytes());
   }
 
   /** Counts the bytes of records in a response to a follower. */

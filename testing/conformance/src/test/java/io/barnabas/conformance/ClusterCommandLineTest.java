@@ -51,7 +51,7 @@ class ClusterCommandLineTest {
     String before = run("consume", topic, "--json").output();
 
     assertThat(run("cluster", "balance").output())
-        .contains(topic, " replicas, broker 3 has ", "Do it with --execute.");
+        .contains(topic, " replicas of " + topic + ", broker 3 has ", "Do it with --execute.");
     assertThat(onNode(topic, 3)).as("it was only asked").isZero();
 
     CommandLine.Result result =

@@ -3,6 +3,7 @@ package io.barnabas.admin.balance;
 import io.barnabas.metadata.balance.BalancePlan;
 import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +43,9 @@ public record Rebalance(
   /** Plans the moves of at most this many partitions. Changes nothing. */
   public static Rebalance plan(Admin admin, int most) {
     BalanceInput input = BalanceInput.read(admin);
-    BalancePlan plan = BalancePlan.of(input.brokers(), input.partitions(), most);
+    BalancePlan plan =
+        BalancePlan.of(
+            input.brokers(), input.partitions(), EnumSet.allOf(BalancePlan.Goal.class), most);
     List<Load> nodes = new ArrayList<>();
     for (int i = 0; i < plan.before().size(); i++) {
       BalancePlan.Load before = plan.before().get(i);
@@ -56,11 +59,9 @@ public record Rebalance(
               before.leaders(),
               after.leaders()));
     }
-    Map<TopicPartition, Long> sizes = input.sizes(admin);
     List<Move> moves = new ArrayList<>();
     for (BalancePlan.Move move : plan.moves()) {
-      long bytes = sizes.getOrDefault(move.id(), 0L) * move.added().size();
-      moves.add(new Move(move.id(), move.from(), move.to(), bytes, move.reasons()));
+      moves.add(new Move(move.id(), move.from(), move.to(), move.bytes(), move.reasons()));
     }
     return new Rebalance(false, plan.isWhole(), nodes, moves, input.moving());
   }
@@ -69,7 +70,16 @@ public record Rebalance(
   public Rebalance execute(BalanceExecution execution, int atOnce) {
     execution.run(
         moves.stream()
-            .map(it -> new BalancePlan.Move(it.id(), it.from(), it.to(), it.reasons()))
+            .map(
+                it ->
+                    new BalancePlan.Move(
+                        it.id(),
+                        it.from(),
+                        it.to(),
+                        BalancePlan.Goal.REPLICAS,
+                        -1,
+                        it.reasons(),
+                        it.bytes()))
             .toList(),
         underWay,
         atOnce);

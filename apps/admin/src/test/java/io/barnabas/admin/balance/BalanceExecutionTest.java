@@ -2,6 +2,7 @@ package io.barnabas.admin.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.balance.BalancePlan;
 import io.barnabas.metadata.balance.BalancePlan.Move;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -103,7 +104,7 @@ class BalanceExecutionTest {
   }
 
   private static Move move(TopicPartition id, List<Integer> from, List<Integer> to) {
-    return new Move(id, from, to, List.of("because"));
+    return new Move(id, from, to, BalancePlan.Goal.REPLICAS, -1, List.of("because"), 0);
   }
 
   @Test

@@ -7,8 +7,10 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.metadata.balance.BalancePlan.Broker;
 import io.barnabas.metadata.balance.BalancePlan.Move;
 import io.barnabas.metadata.balance.BalancePlan.Partition;
+import io.barnabas.metadata.balance.BalancePlan.Status;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -16,14 +18,14 @@ class ReplicaPlanTest {
   /** Two racks; broker 5 is away. */
   private static final List<Broker> BROKERS =
       List.of(
-          new Broker(1, Optional.of("a"), true),
-          new Broker(2, Optional.of("a"), true),
-          new Broker(3, Optional.of("b"), true),
-          new Broker(4, Optional.of("b"), true),
-          new Broker(5, Optional.of("c"), false));
+          new Broker(1, Optional.of("a"), Status.ACTIVE, Optional.empty(), Set.of()),
+          new Broker(2, Optional.of("a"), Status.ACTIVE, Optional.empty(), Set.of()),
+          new Broker(3, Optional.of("b"), Status.ACTIVE, Optional.empty(), Set.of()),
+          new Broker(4, Optional.of("b"), Status.ACTIVE, Optional.empty(), Set.of()),
+          new Broker(5, Optional.of("c"), Status.AWAY, Optional.empty(), Set.of()));
 
   private static Partition partition(int number, Integer... replicas) {
-    return new Partition(new TopicPartition("t", number), List.of(replicas), false);
+    return Partition.settled(new TopicPartition("t", number), List.of(replicas), 0);
   }
 
   private static List<List<Integer>> targets(List<Move> moves) {

@@ -195,7 +195,8 @@ public final class RequestPipeline {
     return Objects.requireNonNull(routesByApi.get(api), () -> "No feature serves " + api);
   }
 
-  Optional<InternalTopic> topic(String name) {
+  /** The topic of a feature, if one has declared this name. */
+  public Optional<InternalTopic> topic(String name) {
     return Optional.ofNullable(topics.get(name));
   }
 

@@ -3,6 +3,9 @@ package io.barnabas.cluster.partitions;
 import io.barnabas.api.Futures;
 import io.barnabas.api.Handler;
 import io.barnabas.control.Controller;
+import io.barnabas.metadata.Command;
+import io.barnabas.metadata.moves.BalancerRequest;
+import io.barnabas.metadata.moves.DirectBalancer;
 import io.barnabas.metadata.topic.AlterPartitionReassignments;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Result;
 import io.barnabas.metadata.topic.AlterPartitionReassignments.Target;
@@ -21,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Moves partitions to other brokers, or cancels such moves. Answers when the controller has
- * decided. The brokers copy the data afterwards.
+ * decided. The brokers copy the data afterwards. A tagged field makes it a {@link BalancerRequest}.
  *
  * <p>Versions 0 and 1. Version 1 can forbid to change how many replicas a partition has.
  *
@@ -42,13 +45,19 @@ final class AlterPartitionReassignmentsHandler
 
   @Override
   public void handle(AlterPartitionReassignmentsRequestData request, Call call) {
-    AlterPartitionReassignments command =
-        new AlterPartitionReassignments(targets(request), request.allowReplicationFactorChange());
-    Futures.answer(
+    Command<List<Result>> command = (image, nowMs) -> command(request).decide(image, nowMs);
+    Futures.answerWithReason(
         call,
         Futures.within(world, request.timeoutMs(), controller.submit(command, request.timeoutMs())),
         results -> answer(request, results),
-        error -> refusal(request, error));
+        (error, reason) -> refusal(request, error, reason));
+  }
+
+  private static Command<List<Result>> command(AlterPartitionReassignmentsRequestData request) {
+    Optional<BalancerRequest> toBalancer = BalancerRequest.in(request);
+    return toBalancer.isPresent()
+        ? new DirectBalancer(toBalancer.get(), targets(request))
+        : new AlterPartitionReassignments(targets(request), request.allowReplicationFactorChange());
   }
 
   /**
@@ -56,12 +65,12 @@ final class AlterPartitionReassignmentsHandler
    * them.
    */
   private static AlterPartitionReassignmentsResponseData refusal(
-      AlterPartitionReassignmentsRequestData request, Errors error) {
+      AlterPartitionReassignmentsRequestData request, Errors error, String reason) {
     List<Result> results =
         targets(request).stream()
-            .map(target -> new Result(target.partition(), error, Optional.of(error.message())))
+            .map(target -> new Result(target.partition(), error, Optional.of(reason)))
             .toList();
-    return answer(request, results).setErrorCode(error.code()).setErrorMessage(error.message());
+    return answer(request, results).setErrorCode(error.code()).setErrorMessage(reason);
   }
 
   private static List<Target> targets(AlterPartitionReassignmentsRequestData request) {

@@ -4,9 +4,12 @@ import io.barnabas.api.audit.Auditor;
 import io.barnabas.api.audit.Change;
 import io.barnabas.api.audit.Change.Deed;
 import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.moves.BalancerRequest;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
@@ -29,11 +32,44 @@ final class PartitionChanges implements Auditor {
   public Stream<Change> changes(ApiMessage request, ApiMessage answer, ClusterImage before) {
     return switch (answer) {
       case AlterPartitionReassignmentsResponseData it ->
-          moved((AlterPartitionReassignmentsRequestData) request, it);
+          Stream.concat(
+              directed((AlterPartitionReassignmentsRequestData) request, it),
+              moved((AlterPartitionReassignmentsRequestData) request, it));
       case ElectLeadersResponseData it -> elected((ElectLeadersRequestData) request, it);
       case AlterReplicaLogDirsResponseData it ->
           moves((AlterReplicaLogDirsRequestData) request, it);
       default -> Stream.empty();
+    };
+  }
+
+  /** The moves that a request queues are listed like any others. */
+  private static Stream<Change> directed(
+      AlterPartitionReassignmentsRequestData request,
+      AlterPartitionReassignmentsResponseData answer) {
+    Errors error = Errors.forCode(answer.errorCode());
+    try {
+      return BalancerRequest.in(request).flatMap(asked -> directed(asked, error)).stream();
+    } catch (InvalidRequestException e) {
+      return Stream.of(new Change(Deed.CONFIGURE, "balancer", ": an unreadable request", error));
+    }
+  }
+
+  private static Optional<Change> directed(BalancerRequest asked, Errors error) {
+    return switch (asked) {
+      case BalancerRequest.Queue _ -> Optional.empty();
+      case BalancerRequest.Pause() ->
+          Optional.of(new Change(Deed.CONFIGURE, "balancer", ": pause", error));
+      case BalancerRequest.Resume() ->
+          Optional.of(new Change(Deed.CONFIGURE, "balancer", ": resume", error));
+      case BalancerRequest.Cancel() ->
+          Optional.of(new Change(Deed.CANCEL_MOVE, "partitions of the balancer", "", error));
+      case BalancerRequest.Maintenance(int broker, boolean isOn) ->
+          Optional.of(
+              new Change(
+                  Deed.CONFIGURE,
+                  "broker " + broker,
+                  isOn ? ": maintenance on" : ": maintenance off",
+                  error));
     };
   }
 

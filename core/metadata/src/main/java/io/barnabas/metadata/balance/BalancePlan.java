@@ -3,63 +3,179 @@ package io.barnabas.metadata.balance;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Which partitions should be on other brokers, and why: so that each broker has about as many
- * replicas as any other and leads about as many partitions, and no partition has more replicas in a
- * rack than it must. The same input gives the same plan, whatever its order.
+ * Which partitions should be on other brokers, and why. The same input gives the same plan,
+ * whatever its order.
  *
- * @param moves the changes, in the order in which they were found
+ * @param moves the changes, the most urgent first
  * @param before each broker's load now, by id
  * @param after each broker's load when all moves are made, by id
- * @param isWhole whether nothing remains to be evened out after these moves; otherwise the limit
- *     was reached
+ * @param unplaced the partitions that need another replica, for which there is no broker
+ * @param isWhole false if the plan ends at its limit of moves
  */
-public record BalancePlan(List<Move> moves, List<Load> before, List<Load> after, boolean isWhole) {
+public record BalancePlan(
+    List<Move> moves,
+    List<Load> before,
+    List<Load> after,
+    List<TopicPartition> unplaced,
+    boolean isWhole) {
   public BalancePlan {
     moves = List.copyOf(moves);
     before = List.copyOf(before);
     after = List.copyOf(after);
+    unplaced = List.copyOf(unplaced);
   }
 
   /**
    * Plans.
    *
-   * @param partitions all partitions of the cluster. A moving partition counts at its destination,
-   *     and is left alone
+   * @param partitions all partitions of the cluster
    * @param maxMoves at most so many partitions change
    */
   public static BalancePlan of(
-      Collection<Broker> brokers, Collection<Partition> partitions, int maxMoves) {
-    return new BalancePlanner(brokers, partitions, maxMoves).plan();
+      Collection<Broker> brokers, Collection<Partition> partitions, Set<Goal> goals, int maxMoves) {
+    return new BalancePlanner(new Placement(brokers, partitions, maxMoves)).plan(goals);
+  }
+
+  /** What a plan can aim at, in order of priority. No move makes an earlier goal worse. */
+  public enum Goal {
+    /** No replica is on a broker that is leaving or is no member, or on a lost disk. */
+    REPLACE,
+    /** Each partition has as many replicas as it should. */
+    REPLICATION_FACTOR,
+    /** No partition has more replicas in one rack than it must. */
+    RACKS,
+    /** Brokers whose disks are more than 80 % full come down to 70 %. */
+    DISKS,
+    /** Like the next two, but only new brokers get replicas and leaders. */
+    FILL,
+    /** Brokers have equal numbers of each topic's replicas, and then of all replicas. */
+    REPLICAS,
+    /** The same for preferred leaders. */
+    LEADERS,
+    /** Brokers that lead busy partitions swap them for idle ones of the same topic. */
+    TRAFFIC
+  }
+
+  /** What a plan may do with a broker. */
+  public enum Status {
+    ACTIVE,
+    /** Active, and to be filled. */
+    NEW,
+    /** Keeps its replicas, and gets none. */
+    AWAY,
+    /** Loses its replicas. */
+    LEAVING
   }
 
   /**
    * A broker that is a member.
    *
-   * @param isActive whether it can be given replicas. If it cannot, it keeps its present replicas
+   * @param disk its fullest; empty if that is not known, and then taken to have space enough
+   * @param lost the partitions whose replicas here are on a lost disk
    */
-  public record Broker(int id, Optional<String> rack, boolean isActive) {}
+  public record Broker(
+      int id, Optional<String> rack, Status status, Optional<Disk> disk, Set<TopicPartition> lost) {
+    public Broker {
+      lost = Set.copyOf(lost);
+    }
+
+    public Broker with(Status other) {
+      return new Broker(id, rack, other, disk, lost);
+    }
+  }
 
   /**
-   * A partition as it is.
+   * A broker's fullest disk. New replicas are taken to go there.
    *
-   * @param replicas the preferred leader first
+   * @param elsewhere the partitions on the broker's other disks
    */
-  public record Partition(TopicPartition id, List<Integer> replicas, boolean isMoving) {
+  public record Disk(long usedBytes, long totalBytes, Set<TopicPartition> elsewhere) {
+    /** A disk that is fuller than this is drained. */
+    private static final double DRAINED_ABOVE = 0.8;
+
+    public Disk {
+      elsewhere = Set.copyOf(elsewhere);
+    }
+
+    /** The used part, from 0 to 1. */
+    public double fullness() {
+      return totalBytes <= 0 ? 0 : (double) usedBytes / totalBytes;
+    }
+
+    /** Whether a disk with this used part is to be drained. */
+    public static boolean isOverfull(double fullness) {
+      return fullness > DRAINED_ABOVE;
+    }
+  }
+
+  /**
+   * A partition as it is, or will be after its reassignment.
+   *
+   * @param replicas the preferred leader first; without those that are being removed
+   * @param replicationFactor how many replicas it should have
+   * @param sizeBytes of one replica
+   * @param bytesPerSecond what its leader receives from clients and sends to them
+   * @param adding the replicas that are being copied, whose disks are about to fill
+   * @param removing the replicas whose disk space is about to be freed
+   * @param isFixed whether the plan must leave it alone
+   */
+  public record Partition(
+      TopicPartition id,
+      List<Integer> replicas,
+      int replicationFactor,
+      long sizeBytes,
+      long bytesPerSecond,
+      List<Integer> adding,
+      List<Integer> removing,
+      boolean isFixed) {
     public Partition {
       replicas = List.copyOf(replicas);
+      adding = List.copyOf(adding);
+      removing = List.copyOf(removing);
+    }
+
+    /** One that is not being reassigned, has the right number of replicas, and may move. */
+    public static Partition settled(TopicPartition id, List<Integer> replicas, long sizeBytes) {
+      return new Partition(
+          id, replicas, replicas.size(), sizeBytes, 0, List.of(), List.of(), false);
+    }
+
+    public Partition fixed(boolean fixed) {
+      return new Partition(
+          id, replicas, replicationFactor, sizeBytes, bytesPerSecond, adding, removing, fixed);
+    }
+
+    public Partition withReplicationFactor(int factor) {
+      return new Partition(
+          id, replicas, factor, sizeBytes, bytesPerSecond, adding, removing, isFixed);
+    }
+
+    public Partition withTraffic(long rate) {
+      return new Partition(
+          id, replicas, replicationFactor, sizeBytes, rate, adding, removing, isFixed);
     }
   }
 
   /**
    * A partition's change.
    *
+   * @param goal the most urgent one that it serves
+   * @param broker that this goal relieves or fills; -1 if it is about none
    * @param reasons a clause for each thing that it mends
+   * @param bytes what it copies
    */
   public record Move(
-      TopicPartition id, List<Integer> from, List<Integer> to, List<String> reasons) {
+      TopicPartition id,
+      List<Integer> from,
+      List<Integer> to,
+      Goal goal,
+      int broker,
+      List<String> reasons,
+      long bytes) {
     public Move {
       from = List.copyOf(from);
       to = List.copyOf(to);

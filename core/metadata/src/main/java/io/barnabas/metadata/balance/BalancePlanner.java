@@ -1,222 +1,223 @@
 package io.barnabas.metadata.balance;
 
-import io.barnabas.metadata.balance.BalancePlan.Broker;
+import io.barnabas.metadata.balance.BalancePlan.Disk;
+import io.barnabas.metadata.balance.BalancePlan.Goal;
 import io.barnabas.metadata.balance.BalancePlan.Load;
-import io.barnabas.metadata.balance.BalancePlan.Move;
-import io.barnabas.metadata.balance.BalancePlan.Partition;
+import io.barnabas.metadata.balance.BalancePlan.Status;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Makes one {@link BalancePlan}: first replicas off brokers that are gone, then into the racks that
- * lack them, then from the fullest brokers to the emptiest, and at last the preferred leaders. Each
- * step makes something more even and nothing less so, so that it ends. For one use.
+ * Makes one {@link BalancePlan}, goal by goal. Each step serves its goal and harms no earlier one,
+ * so the planning ends. For one use.
  */
 final class BalancePlanner {
-  private static final Comparator<TopicPartition> BY_NAME =
-      Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+  /** Well below overfull, so that a disk is not drained of what it has just been given. */
+  private static final double FILLED_UP_TO = 0.7;
 
-  /** Beyond this difference one more step makes two brokers more even. */
-  private static final int EVEN = 1;
+  /** If all disks are fuller than that, one may still grow this far beyond the emptiest. */
+  private static final double TOLERANCE = 0.05;
 
-  private final Map<Integer, Broker> brokers = new TreeMap<>();
-  private final Map<TopicPartition, List<Integer>> before = new TreeMap<>(BY_NAME);
-  private final Map<TopicPartition, List<Integer>> now = new TreeMap<>(BY_NAME);
-  private final Map<TopicPartition, List<String>> reasons = new LinkedHashMap<>();
-  private final BalanceCounts counts;
-  private final int maxMoves;
-  private boolean isWhole = true;
+  private static final double NEVER_FILLED_ABOVE = 0.95;
 
-  BalancePlanner(Collection<Broker> brokers, Collection<Partition> partitions, int maxMoves) {
-    brokers.forEach(broker -> this.brokers.put(broker.id(), broker));
-    this.maxMoves = maxMoves;
-    counts = new BalanceCounts(this.brokers.values());
-    for (Partition partition : partitions) {
-      counts.add(partition.id(), partition.replicas());
-      if (!partition.isMoving()) {
-        before.put(partition.id(), partition.replicas());
-        now.put(partition.id(), partition.replicas());
+  private final Placement placement;
+  private final List<TopicPartition> unplaced = new ArrayList<>();
+  private final double fillLimit;
+
+  BalancePlanner(Placement placement) {
+    this.placement = placement;
+    double emptiest =
+        placement.active().stream().mapToDouble(each -> each.fullnessWith(0)).min().orElse(0);
+    fillLimit =
+        emptiest < FILLED_UP_TO ? FILLED_UP_TO : Math.min(emptiest + TOLERANCE, NEVER_FILLED_ABOVE);
+  }
+
+  BalancePlan plan(Set<Goal> goals) {
+    List<Load> before = placement.loads();
+    for (Goal goal : goals.stream().sorted().toList()) {
+      switch (goal) {
+        case REPLACE -> mostEndangeredFirst().forEach(this::replaceLeaving);
+        case REPLICATION_FACTOR -> placement.movable().forEach(this::resize);
+        case RACKS -> placement.movable().forEach(this::spreadOverRacks);
+        case DISKS -> placement.active().forEach(this::drain);
+        case FILL -> fill();
+        case REPLICAS -> new ReplicaSpread(placement, goal, placement.active(), fillLimit).run();
+        case LEADERS -> new LeaderSpread(placement, goal, placement.active()).run();
+        case TRAFFIC -> new TrafficSpread(placement).run();
       }
+    }
+    return new BalancePlan(
+        placement.moves(),
+        before,
+        placement.loads(),
+        unplaced.stream().distinct().toList(),
+        placement.isWhole());
+  }
+
+  private void fill() {
+    List<PlannedBroker> empty =
+        placement.active().stream().filter(each -> each.status() == Status.NEW).toList();
+    if (!empty.isEmpty()) {
+      new ReplicaSpread(placement, Goal.FILL, empty, fillLimit).run();
+      new LeaderSpread(placement, Goal.FILL, empty).run();
     }
   }
 
-  BalancePlan plan() {
-    List<Load> loadsBefore = counts.loads();
-    leaveTheGone();
-    spreadOverRacks();
-    evenReplicas();
-    evenLeaders();
-    List<Move> moves = new ArrayList<>();
-    reasons.forEach(
-        (id, why) -> {
-          List<Integer> from = before.getOrDefault(id, List.of());
-          List<Integer> to = now.getOrDefault(id, List.of());
-          if (!from.equals(to)) {
-            moves.add(new Move(id, from, to, why));
-          }
-        });
-    return new BalancePlan(moves, loadsBefore, counts.loads(), isWhole);
+  private List<PlannedPartition> mostEndangeredFirst() {
+    return placement.movable().stream()
+        .filter(each -> each.replicas().stream().anyMatch(on -> on.hasLost(each.given().id())))
+        .sorted(
+            Comparator.comparingLong(
+                each -> each.replicas().stream().filter(PlannedBroker::isActive).count()))
+        .toList();
   }
 
-  /** Whether a partition may still be changed; notes if that is only for the limit. */
-  private boolean mayChange(TopicPartition id) {
-    return mayChange(List.of(id));
-  }
-
-  private boolean mayChange(List<TopicPartition> ids) {
-    long more = ids.stream().filter(id -> !reasons.containsKey(id)).count();
-    boolean may = reasons.size() + more <= maxMoves;
-    isWhole &= may;
-    return may;
-  }
-
-  private void change(TopicPartition id, List<Integer> to, String reason) {
-    counts.remove(id, now.getOrDefault(id, List.of()));
-    counts.add(id, to);
-    now.put(id, to);
-    reasons.computeIfAbsent(id, key -> new ArrayList<>()).add(reason);
-  }
-
-  private void leaveTheGone() {
-    for (TopicPartition id : List.copyOf(now.keySet())) {
-      for (int broker : now.getOrDefault(id, List.of())) {
-        if (!brokers.containsKey(broker)) {
-          List<Integer> replicas = now.getOrDefault(id, List.of());
-          Optional<Integer> instead = counts.emptiestFor(replicas, broker);
-          if (instead.isPresent() && mayChange(id)) {
-            change(
-                id,
-                with(replicas, broker, instead.get()),
-                "broker %s is no member of the cluster".formatted(broker));
-          }
+  private void replaceLeaving(PlannedPartition partition) {
+    for (PlannedBroker from : partition.replicas()) {
+      if (from.hasLost(partition.given().id())) {
+        Optional<PlannedBroker> to = bestFor(partition, on -> partition.inRackOf(on, from));
+        if (to.isEmpty()) {
+          unplaced.add(partition.given().id());
+        } else if (placement.mayChange(List.of(partition))) {
+          placement.change(
+              partition,
+              partition.replacing(from, to.get()),
+              Goal.REPLACE,
+              from.id(),
+              whyLost(from));
         }
       }
     }
   }
 
-  private void spreadOverRacks() {
-    for (TopicPartition id : List.copyOf(now.keySet())) {
-      Optional<RackStep> step = rackStep(id);
-      while (step.isPresent() && mayChange(id)) {
-        RackStep better = step.get();
-        change(id, better.to(), better.reason());
-        step = rackStep(id);
+  private String whyLost(PlannedBroker broker) {
+    if (!placement.isMember(broker)) {
+      return "broker %s is no member of the cluster".formatted(broker.id());
+    }
+    return broker.status() == Status.LEAVING
+        ? "broker %s is to go".formatted(broker.id())
+        : "broker %s has lost a disk".formatted(broker.id());
+  }
+
+  /** Replicas on absent brokers are dropped first, because the move would wait for them. */
+  private void resize(PlannedPartition partition) {
+    int wanted = partition.given().replicationFactor();
+    if (partition.replicas().size() == wanted) {
+      return;
+    }
+    List<PlannedBroker> to = new ArrayList<>(partition.replicas());
+    to.retainAll(
+        to.stream().sorted(Comparator.comparing(on -> !on.isActive())).limit(wanted).toList());
+    while (to.size() < wanted) {
+      Optional<PlannedBroker> next =
+          best(partition, to, on -> (int) to.stream().filter(on::sharesRackWith).count());
+      if (next.isEmpty()) {
+        unplaced.add(partition.given().id());
+        return;
+      }
+      to.add(next.get());
+    }
+    if (placement.mayChange(List.of(partition))) {
+      String reason = "the topic is to have %s replicas".formatted(wanted);
+      placement.change(partition, to, Goal.REPLICATION_FACTOR, -1, reason);
+    }
+  }
+
+  /** Takes the last replicas first, so that the preferred leader stays. */
+  private void spreadOverRacks(PlannedPartition partition) {
+    for (PlannedBroker from : partition.replicas().reversed()) {
+      int others = partition.inRackOf(from, from);
+      if (others == 0 || !hasEmptierRack(partition, from, others)) {
+        continue;
+      }
+      Optional<PlannedBroker> to =
+          bestFor(partition, on -> partition.inRackOf(on, from))
+              .filter(on -> partition.inRackOf(on, from) < others);
+      if (to.isPresent() && placement.mayChange(List.of(partition))) {
+        String reason =
+            "rack %s has %s of its replicas, rack %s only %s"
+                .formatted(
+                    from.rackName(),
+                    others + 1,
+                    to.get().rackName(),
+                    partition.inRackOf(to.get(), from));
+        placement.change(partition, partition.replacing(from, to.get()), Goal.RACKS, -1, reason);
       }
     }
   }
 
-  private record RackStep(List<Integer> to, String reason) {}
-
-  /** The last replica of a rack that has more than it must goes; the preferred leader stays. */
-  private Optional<RackStep> rackStep(TopicPartition id) {
-    List<Integer> replicas = now.getOrDefault(id, List.of());
-    for (int broker : replicas.reversed()) {
-      Optional<Integer> instead = counts.emptiestFor(replicas, broker);
-      if (brokers.containsKey(broker) && instead.isPresent()) {
-        List<Integer> to = with(replicas, broker, instead.get());
-        if (counts.crowding(to) < counts.crowding(replicas)) {
-          String reason =
-              "rack %s has %s of its replicas, rack %s only %s"
-                  .formatted(
-                      counts.rackName(broker),
-                      counts.inRackOf(broker, replicas),
-                      counts.rackName(instead.get()),
-                      counts.inRackOf(instead.get(), replicas));
-          return Optional.of(new RackStep(to, reason));
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  private void evenReplicas() {
-    boolean isMoving = true;
-    while (isMoving) {
-      isMoving = moveOneReplica();
-    }
-  }
-
-  private boolean moveOneReplica() {
-    List<Integer> byReplicas = counts.activeByReplicas();
-    for (int full : byReplicas.reversed()) {
-      for (int empty : byReplicas) {
-        if (counts.replicas(full) - counts.replicas(empty) <= EVEN) {
-          break;
-        }
-        Optional<TopicPartition> candidate = bestToMove(full, empty);
-        if (candidate.isPresent()) {
-          TopicPartition id = candidate.get();
-          if (!mayChange(id)) {
-            return false;
-          }
-          String reason =
-              "broker %s has %s replicas, broker %s has %s"
-                  .formatted(full, counts.replicas(full), empty, counts.replicas(empty));
-          change(id, with(now.getOrDefault(id, List.of()), full, empty), reason);
-          return true;
-        }
+  /** A quick test that spares most partitions the search for the best broker. */
+  private boolean hasEmptierRack(PlannedPartition partition, PlannedBroker from, int others) {
+    for (PlannedBroker on : placement.active()) {
+      if (!on.sharesRackWith(from) && partition.inRackOf(on, from) < others) {
+        return true;
       }
     }
     return false;
   }
 
-  /**
-   * Picks a partition of the topic that is least even on the two brokers, and rather a follower
-   * than a leader. At the limit of moves, it prefers partitions that change anyway.
-   */
-  private Optional<TopicPartition> bestToMove(int full, int empty) {
-    Comparator<TopicPartition> worthwhile =
-        Comparator.<TopicPartition>comparingInt(id -> reasons.size() < maxMoves ? 0 : known(id))
-            .thenComparingInt(
-                id -> counts.ofTopic(id.topic(), empty) - counts.ofTopic(id.topic(), full))
-            .thenComparingInt(id -> now.getOrDefault(id, List.of()).indexOf(full) == 0 ? 1 : 0)
-            .thenComparing(BY_NAME);
-    return counts.on(full).stream().filter(id -> isMovable(id, full, empty)).min(worthwhile);
-  }
-
-  private int known(TopicPartition id) {
-    return reasons.containsKey(id) ? 0 : 1;
-  }
-
-  private boolean isMovable(TopicPartition id, int from, int to) {
-    List<Integer> replicas = now.get(id);
-    return replicas != null
-        && !replicas.contains(to)
-        && counts.crowding(with(replicas, from, to)) <= counts.crowding(replicas);
-  }
-
-  private void evenLeaders() {
-    Optional<BalanceCounts.Chain> chain = counts.leaderChain(now);
-    while (chain.isPresent() && mayChange(chain.get().partitions())) {
-      pass(chain.get());
-      chain = counts.leaderChain(now);
+  /** Takes large partitions first, but no more bytes than it must while smaller ones will do. */
+  private void drain(PlannedBroker from) {
+    double fullness = from.fullnessWith(0);
+    if (!Disk.isOverfull(fullness)) {
+      return;
     }
-  }
-
-  /** Each partition of the chain is led by the next broker of it. */
-  private void pass(BalanceCounts.Chain chain) {
     String reason =
-        "broker %s is the preferred leader of %s partitions, broker %s of %s"
-            .formatted(
-                chain.from(), counts.leaders(chain.from()), chain.to(), counts.leaders(chain.to()));
-    for (int i = 0; i < chain.partitions().size(); i++) {
-      TopicPartition id = chain.partitions().get(i);
-      int leader = chain.brokers().get(i + 1);
-      List<Integer> to = new ArrayList<>(now.getOrDefault(id, List.of()));
-      to.remove((Integer) leader);
-      to.addFirst(leader);
-      change(id, to, reason);
+        "a disk of broker %s is %s %% full".formatted(from.id(), Math.round(100 * fullness));
+    List<PlannedPartition> largestFirst =
+        placement.movable().stream()
+            .filter(each -> each.sizeBytes() > 0 && each.replicas().contains(from))
+            .filter(each -> from.isOnDisk(each.given().id()))
+            .sorted(Comparator.comparingLong(PlannedPartition::sizeBytes).reversed())
+            .toList();
+    for (PlannedPartition partition : largestFirst) {
+      if (from.fullnessWith(-partition.sizeBytes()) >= FILLED_UP_TO) {
+        moveToEmptiest(partition, from, reason);
+      }
+    }
+    for (PlannedPartition partition : largestFirst.reversed()) {
+      if (from.fullnessWith(0) > FILLED_UP_TO && partition.replicas().contains(from)) {
+        moveToEmptiest(partition, from, reason);
+      }
     }
   }
 
-  private static List<Integer> with(List<Integer> replicas, int old, int instead) {
-    return replicas.stream().map(broker -> broker == old ? (Integer) instead : broker).toList();
+  private void moveToEmptiest(PlannedPartition partition, PlannedBroker from, String reason) {
+    Optional<PlannedBroker> to =
+        placement.active().stream()
+            .filter(on -> on.fullnessWith(partition.sizeBytes()) <= FILLED_UP_TO)
+            .filter(on -> partition.canMove(from, on))
+            .min(Comparator.comparingDouble(on -> on.fullnessWith(partition.sizeBytes())));
+    if (to.isPresent() && placement.mayChange(List.of(partition))) {
+      placement.change(
+          partition, partition.replacing(from, to.get()), Goal.DISKS, from.id(), reason);
+    }
+  }
+
+  private Optional<PlannedBroker> bestFor(
+      PlannedPartition partition, ToIntFunction<PlannedBroker> inRack) {
+    return best(partition, partition.replicas(), inRack);
+  }
+
+  /**
+   * The broker for a replica that must be placed. Any with enough space will do.
+   *
+   * @param inRack how many of the partition's other replicas are in a broker's rack
+   */
+  private Optional<PlannedBroker> best(
+      PlannedPartition partition, List<PlannedBroker> taken, ToIntFunction<PlannedBroker> inRack) {
+    long bytes = partition.sizeBytes();
+    return placement.active().stream()
+        .filter(on -> !taken.contains(on) && on.fullnessWith(bytes) < 1)
+        .min(
+            Comparator.comparingInt(inRack)
+                .thenComparing(on -> on.fullnessWith(bytes) > fillLimit)
+                .thenComparingInt(partition.topic()::replicasOn)
+                .thenComparingInt(PlannedBroker::replicas));
   }
 }

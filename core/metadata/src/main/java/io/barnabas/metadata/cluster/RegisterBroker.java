@@ -1,5 +1,6 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
@@ -11,6 +12,7 @@ import io.barnabas.metadata.MetadataRecord.Endpoint;
 import io.barnabas.metadata.MetadataRecord.FeatureRange;
 import io.barnabas.metadata.MetadataRecord.FormerDirectory;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.config.ClusterDefaults;
 import io.barnabas.metadata.partition.Elections;
@@ -145,6 +147,9 @@ public record RegisterBroker(
     }
     if (!alone) {
       records.addAll(ClusterDefaults.ofBrokers(image.apply(records)));
+    }
+    if (before == null && !alone && !image.topics().isEmpty() && ReleaseLevels.hasBalancer(image)) {
+      image.balancer().marking(new Mark(Mark.Kind.FILLING, id), true).forEach(records::add);
     }
     if (!again) {
       Elections elections = new Elections(image.apply(records));

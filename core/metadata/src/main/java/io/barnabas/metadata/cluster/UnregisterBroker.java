@@ -1,5 +1,6 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
@@ -39,6 +40,9 @@ public record UnregisterBroker(int id) implements Command<UnregisterBroker.Unreg
           "Broker ID %s is not currently registered".formatted(id));
     }
     records.add(new MetadataRecord.BrokerUnregistered(id, broker.epoch()));
+    for (Mark.Kind kind : List.of(Mark.Kind.MAINTENANCE, Mark.Kind.FILLING)) {
+      image.balancer().marking(new Mark(kind, id), false).forEach(records::add);
+    }
     records.addAll(
         new Elections(image.apply(records))
             .without(Set.of(id), Causes.of(Cause.Type.UNREGISTERED, id)));

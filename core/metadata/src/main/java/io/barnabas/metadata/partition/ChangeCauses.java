@@ -84,9 +84,11 @@ record ChangeCauses(
       return Optional.of(Cause.Type.CONTROLLED_SHUTDOWN);
     } else if (broker.hangs()) {
       return Optional.of(Cause.Type.DISK_HUNG);
+    } else if (isDeposed(replica) && !hasRoom(replica)) {
+      return Optional.of(Cause.Type.DISK_FULL);
     }
-    return isDeposed(replica) && !hasRoom(replica)
-        ? Optional.of(Cause.Type.DISK_FULL)
+    return isDeposed(replica) && elections.isInMaintenance(replica)
+        ? Optional.of(Cause.Type.MAINTENANCE)
         : Optional.empty();
   }
 

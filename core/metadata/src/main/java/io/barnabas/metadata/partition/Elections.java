@@ -1,5 +1,6 @@
 package io.barnabas.metadata.partition;
 
+import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
@@ -85,14 +86,23 @@ public final class Elections {
     return found != null && found.hasRoomIn(directory);
   }
 
+  boolean isInMaintenance(int broker) {
+    return image.balancer().has(Mark.Kind.MAINTENANCE, broker);
+  }
+
   /**
-   * The online replicas that have free space for records; all online replicas if none has free
-   * space. So leadership never goes from one full directory to another, and never in circles.
+   * The online replicas that should lead: those with free space for records, and of these the ones
+   * that are not in maintenance. A condition that none meets is dropped. So leadership never goes
+   * from one full directory to another, and never in circles.
    */
-  List<Integer> withRoomIfAny(List<Integer> online, IntFunction<Uuid> directoryOf) {
-    List<Integer> roomy =
-        online.stream().filter(broker -> hasRoom(broker, directoryOf.apply(broker))).toList();
-    return roomy.isEmpty() ? online : roomy;
+  List<Integer> fittest(List<Integer> online, IntFunction<Uuid> directoryOf) {
+    List<Integer> roomy = ifAny(online, broker -> hasRoom(broker, directoryOf.apply(broker)));
+    return ifAny(roomy, broker -> !isInMaintenance(broker));
+  }
+
+  private static List<Integer> ifAny(List<Integer> brokers, Predicate<Integer> condition) {
+    List<Integer> some = brokers.stream().filter(condition).toList();
+    return some.isEmpty() ? brokers : some;
   }
 
   /** Whether a broker takes part, or could, where no other replica can lead. */
@@ -175,7 +185,7 @@ public final class Elections {
   }
 
   /** Whether a replica's directory is none of its broker's, or its data was found corrupt. */
-  static boolean isGone(Uuid directory, List<Uuid> directories) {
+  public static boolean isGone(Uuid directory, List<Uuid> directories) {
     return directory.equals(PartitionImage.LOST)
         || (!directory.equals(PartitionImage.UNASSIGNED)
             && !directories.isEmpty()
@@ -311,8 +321,7 @@ public final class Elections {
             List.of(),
             List.of(),
             List.of(),
-            withRoomIfAny(
-                    active, broker -> directories.getOrDefault(broker, PartitionImage.UNASSIGNED))
+            fittest(active, broker -> directories.getOrDefault(broker, PartitionImage.UNASSIGNED))
                 .getFirst(),
             0,
             0,

@@ -28,7 +28,7 @@ import org.apache.kafka.common.Uuid;
  *       among all. That replica may lack acknowledged records. After a restore of the cluster
  *       metadata, all replicas are compared first.
  *   <li>A replica whose directory is full does not lead if a replica in sync has free space. That
- *       holds even if it leads already, or is preferred.
+ *       holds even if it leads already, or is preferred. The same goes for a broker in maintenance.
  *   <li>If the leader is online, all in-sync replicas are online. If no replica can lead, the
  *       in-sync replicas stay as they are: their list is never empty. If all of them are in doubt,
  *       the eligible replicas are in sync instead. Without eligible replicas, the doubt stays as
@@ -279,7 +279,7 @@ public final class PartitionChange {
   }
 
   private int leaderAmong(List<Integer> online) {
-    List<Integer> candidates = elections.withRoomIfAny(online, this::directoryOf);
+    List<Integer> candidates = elections.fittest(online, this::directoryOf);
     int preferred = replicas.getFirst();
     if (election == Election.PREFERRED && candidates.contains(preferred)) {
       return preferred;

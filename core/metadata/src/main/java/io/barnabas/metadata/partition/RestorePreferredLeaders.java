@@ -10,6 +10,7 @@ import io.barnabas.metadata.PartitionImage;
 import io.barnabas.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -40,9 +41,7 @@ public record RestorePreferredLeaders(int most)
         if (canBeRestored(elections, topic, number)) {
           possible++;
           if (records.size() < most) {
-            new PartitionChange(elections, topic, number, Causes.of(Cause.Type.PREFERRED_AUTOMATIC))
-                .electing(PartitionChange.Election.PREFERRED)
-                .electedRecord()
+            elect(elections, topic, number, Cause.of(Cause.Type.PREFERRED_AUTOMATIC))
                 .ifPresent(records::add);
           }
         }
@@ -50,6 +49,31 @@ public record RestorePreferredLeaders(int most)
     }
     return new Decision<>(
         elections.inShort(records), new Restored(records.size(), possible - records.size()));
+  }
+
+  /** The changes that have one broker lead wherever it is preferred and can. */
+  public static List<MetadataRecord> on(ClusterImage image, int broker, Cause cause) {
+    Elections elections = new Elections(image);
+    List<MetadataRecord> records = new ArrayList<>();
+    for (TopicImage topic : image.topics().values()) {
+      topic
+          .partitions()
+          .forEach(
+              (number, partition) -> {
+                if (partition.replicas().getFirst() == broker
+                    && canBeRestored(elections, topic, number)) {
+                  elect(elections, topic, number, cause).ifPresent(records::add);
+                }
+              });
+    }
+    return elections.inShort(records);
+  }
+
+  private static Optional<MetadataRecord> elect(
+      Elections elections, TopicImage topic, int number, Cause cause) {
+    return new PartitionChange(elections, topic, number, Causes.of(cause))
+        .electing(PartitionChange.Election.PREFERRED)
+        .electedRecord();
   }
 
   private static boolean canBeRestored(Elections elections, TopicImage topic, int number) {
@@ -61,6 +85,7 @@ public record RestorePreferredLeaders(int most)
     return partition.leader() != preferred
         && partition.isr().contains(preferred)
         && elections.isOnline(preferred, partition.directoryOf(preferred))
+        && !elections.isInMaintenance(preferred)
         && elections.hasRoom(preferred, partition.directoryOf(preferred));
   }
 

@@ -1,6 +1,7 @@
 package io.barnabas.metadata.topic;
 
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.partition.PartitionChange;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,8 +15,8 @@ import java.util.Set;
  *     way
  * @param removing the brokers that lose their replica when it is complete
  */
-record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
-  Reassignment {
+public record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> removing) {
+  public Reassignment {
     replicas = List.copyOf(replicas);
     adding = List.copyOf(adding);
     removing = List.copyOf(removing);
@@ -24,12 +25,12 @@ record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> 
   /**
    * The replicas that a partition had before it was reassigned, and has again if that is undone.
    */
-  static List<Integer> original(PartitionImage partition) {
+  public static List<Integer> original(PartitionImage partition) {
     return without(partition.replicas(), partition.addingReplicas());
   }
 
   /** The replicas that a partition has when its reassignment is complete. */
-  static List<Integer> wanted(PartitionImage partition) {
+  public static List<Integer> wanted(PartitionImage partition) {
     return without(partition.replicas(), partition.removingReplicas());
   }
 
@@ -38,7 +39,7 @@ record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> 
    * dropped at once, unless it is in sync: then it stays until the new ones are, so that records
    * never have fewer copies for the sake of a change of mind. It is adding and removing then.
    */
-  static Reassignment of(PartitionImage partition, List<Integer> target) {
+  public static Reassignment of(PartitionImage partition, List<Integer> target) {
     List<Integer> original = original(partition);
     Set<Integer> staying = new LinkedHashSet<>(original);
     partition.addingReplicas().stream()
@@ -50,6 +51,13 @@ record Reassignment(List<Integer> replicas, List<Integer> adding, List<Integer> 
     List<Integer> replicas = List.copyOf(all);
     List<Integer> adding = without(replicas, original).stream().sorted().toList();
     return new Reassignment(replicas, adding, removing);
+  }
+
+  /** Gives a change these replicas. Those that are dropped at once leave the ISR. */
+  public PartitionChange assignedBy(PartitionChange change, PartitionImage partition) {
+    return change
+        .assign(replicas, adding, removing)
+        .inSync(partition.isr().stream().filter(replicas::contains).toList());
   }
 
   private static List<Integer> without(List<Integer> from, List<Integer> those) {

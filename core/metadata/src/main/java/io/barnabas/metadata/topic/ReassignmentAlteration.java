@@ -1,5 +1,7 @@
 package io.barnabas.metadata.topic;
 
+import io.barnabas.metadata.BalancerChange;
+import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.Causes;
 import io.barnabas.metadata.ClusterImage;
@@ -7,6 +9,7 @@ import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ErrorMessages;
 import io.barnabas.metadata.MetadataRecord;
 import io.barnabas.metadata.PartitionImage;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.TopicImage;
 import io.barnabas.metadata.partition.Elections;
 import io.barnabas.metadata.partition.PartitionChange;
@@ -35,6 +38,8 @@ final class ReassignmentAlteration {
   /** Changes with each metadata record, as a request may name a partition twice. */
   private ClusterImage image;
 
+  private int changes;
+
   ReassignmentAlteration(ClusterImage image, AlterPartitionReassignments command) {
     this.image = image;
     this.command = command;
@@ -58,13 +63,25 @@ final class ReassignmentAlteration {
   }
 
   private void add(MetadataRecord record) {
-    if (records.size() == MAX_CHANGES) {
+    if (changes == MAX_CHANGES) {
       throw new PolicyViolationException(
           "Excessively large number of partitions per request: at most %s at once."
               .formatted(MAX_CHANGES));
     }
-    records.add(record);
-    image = image.apply(List.of(record));
+    changes++;
+    List<MetadataRecord> all = new ArrayList<>(List.of(record));
+    if (record instanceof MetadataRecord.PartitionChanged changed
+        && ReleaseLevels.hasBalancer(image)) {
+      keepBalancerAway(new PartitionId(changed.topicId(), changed.partition()), all);
+    }
+    records.addAll(all);
+    image = image.apply(all);
+  }
+
+  /** The operator's word replaces the balancer's move, and the balancer does not undo it. */
+  private void keepBalancerAway(PartitionId id, List<MetadataRecord> all) {
+    image.balancer().move(id).ifPresent(_ -> all.add(BalancerChange.dropped(id).record()));
+    image.balancer().pinning(id, true).forEach(all::add);
   }
 
   private Optional<MetadataRecord> change(Target target) {
@@ -102,10 +119,7 @@ final class ReassignmentAlteration {
       throw new InvalidReplicationFactorException(
           "The replication factor is changed from %s to %s".formatted(replicas, wanted.size()));
     }
-    Reassignment way = Reassignment.of(partition, wanted);
-    return change
-        .assign(way.replicas(), way.adding(), way.removing())
-        .inSync(those(partition.isr(), way.replicas()));
+    return Reassignment.of(partition, wanted).assignedBy(change, partition);
   }
 
   /** Moves the partition back to its earlier brokers. */

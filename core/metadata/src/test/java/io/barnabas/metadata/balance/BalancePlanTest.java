@@ -3,17 +3,21 @@ package io.barnabas.metadata.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.balance.BalancePlan.Broker;
+import io.barnabas.metadata.balance.BalancePlan.Goal;
 import io.barnabas.metadata.balance.BalancePlan.Load;
 import io.barnabas.metadata.balance.BalancePlan.Move;
 import io.barnabas.metadata.balance.BalancePlan.Partition;
+import io.barnabas.metadata.balance.BalancePlan.Status;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -27,7 +31,12 @@ class BalancePlanTest {
   private static final int NO_LIMIT = 10_000;
 
   private static Broker broker(int id, String rack) {
-    return new Broker(id, rack.isEmpty() ? Optional.empty() : Optional.of(rack), true);
+    return new Broker(
+        id,
+        rack.isEmpty() ? Optional.empty() : Optional.of(rack),
+        Status.ACTIVE,
+        Optional.empty(),
+        Set.of());
   }
 
   private static List<Broker> brokers(int count) {
@@ -35,7 +44,11 @@ class BalancePlanTest {
   }
 
   private static Partition partition(String topic, int number, Integer... replicas) {
-    return new Partition(new TopicPartition(topic, number), List.of(replicas), false);
+    return Partition.settled(new TopicPartition(topic, number), List.of(replicas), 0);
+  }
+
+  private static BalancePlan plan(List<Broker> brokers, List<Partition> partitions, int most) {
+    return BalancePlan.of(brokers, partitions, EnumSet.allOf(Goal.class), most);
   }
 
   /** Partitions after a plan. */
@@ -43,7 +56,10 @@ class BalancePlanTest {
     Map<TopicPartition, List<Integer>> changed =
         plan.moves().stream().collect(Collectors.toMap(Move::id, Move::to));
     return before.stream()
-        .map(p -> new Partition(p.id(), changed.getOrDefault(p.id(), p.replicas()), p.isMoving()))
+        .map(
+            p ->
+                Partition.settled(p.id(), changed.getOrDefault(p.id(), p.replicas()), p.sizeBytes())
+                    .fixed(p.isFixed()))
         .toList();
   }
 
@@ -59,7 +75,7 @@ class BalancePlanTest {
       int first = i % 3 + 1;
       partitions.add(partition("t", i, first, first % 3 + 1));
     }
-    BalancePlan plan = BalancePlan.of(brokers(4), partitions, NO_LIMIT);
+    BalancePlan plan = plan(brokers(4), partitions, NO_LIMIT);
     assertThat(plan.isWhole()).isTrue();
     assertThat(plan.before()).extracting(Load::replicas).containsExactly(8, 8, 8, 0);
     assertThat(plan.after()).extracting(Load::replicas).containsExactly(6, 6, 6, 6);
@@ -68,14 +84,14 @@ class BalancePlanTest {
         .as("replicas that are copied: no more than the new broker's share")
         .isEqualTo(6);
     assertThat(plan.moves().getFirst().reasons())
-        .contains("broker 3 has 8 replicas, broker 4 has 0");
+        .contains("broker 3 has 8 replicas of t, broker 4 has 0");
   }
 
   @Test
   void whatIsEvenStays() {
     List<Partition> partitions =
         List.of(partition("t", 0, 1, 2), partition("t", 1, 2, 3), partition("u", 0, 3, 1));
-    BalancePlan plan = BalancePlan.of(brokers(3), partitions, NO_LIMIT);
+    BalancePlan plan = plan(brokers(3), partitions, NO_LIMIT);
     assertThat(plan.moves()).isEmpty();
     assertThat(plan.isWhole()).isTrue();
     assertThat(plan.after()).isEqualTo(plan.before());
@@ -89,7 +105,7 @@ class BalancePlanTest {
             partition("t", 1, 1, 2),
             partition("t", 2, 2, 3),
             partition("t", 3, 1, 3));
-    BalancePlan plan = BalancePlan.of(brokers(3), made(partitions, even(partitions)), NO_LIMIT);
+    BalancePlan plan = plan(brokers(3), made(partitions, even(partitions)), NO_LIMIT);
     assertThat(plan.moves()).isEmpty();
     assertThat(even(partitions).after()).extracting(Load::leaders).containsExactly(2, 1, 1);
     assertThat(even(partitions).moves())
@@ -100,12 +116,12 @@ class BalancePlanTest {
               assertThat(move.to()).containsAll(move.from());
               assertThat(move.reasons())
                   .containsExactly(
-                      "broker 1 is the preferred leader of 3 partitions, broker 3 of 0");
+                      "broker 1 is the preferred leader of 3 partitions of t, broker 3 of 0");
             });
   }
 
   private static BalancePlan even(List<Partition> partitions) {
-    return BalancePlan.of(brokers(3), partitions, NO_LIMIT);
+    return plan(brokers(3), partitions, NO_LIMIT);
   }
 
   @Test
@@ -122,7 +138,7 @@ class BalancePlanTest {
             partition("v", 2, 4, 3),
             partition("v", 3, 4, 3),
             partition("v", 4, 4));
-    BalancePlan plan = BalancePlan.of(brokers(4), partitions, NO_LIMIT);
+    BalancePlan plan = plan(brokers(4), partitions, NO_LIMIT);
     assertThat(spread(plan.after(), Load::leaders)).isLessThanOrEqualTo(1);
   }
 
@@ -130,14 +146,17 @@ class BalancePlanTest {
   void aPartitionLeavesTheRackThatItCrowds() {
     List<Broker> brokers =
         List.of(broker(1, "a"), broker(2, "a"), broker(3, "b"), broker(4, "b"), broker(5, "c"));
-    BalancePlan plan = BalancePlan.of(brokers, List.of(partition("t", 0, 1, 2, 3)), NO_LIMIT);
+    BalancePlan plan = plan(brokers, List.of(partition("t", 0, 1, 2, 3)), NO_LIMIT);
     assertThat(plan.moves())
         .containsExactly(
             new Move(
                 new TopicPartition("t", 0),
                 List.of(1, 2, 3),
                 List.of(1, 5, 3),
-                List.of("rack a has 2 of its replicas, rack c only 0")));
+                Goal.RACKS,
+                -1,
+                List.of("rack a has 2 of its replicas, rack c only 0"),
+                0));
   }
 
   @Test
@@ -147,25 +166,26 @@ class BalancePlanTest {
     for (int i = 0; i < 8; i++) {
       partitions.add(partition("t", i, 1, 2 + i % 2));
     }
-    BalancePlan plan = BalancePlan.of(brokers, partitions, NO_LIMIT);
+    BalancePlan plan = plan(brokers, partitions, NO_LIMIT);
     assertThat(plan.after()).extracting(Load::replicas).containsExactly(8, 4, 4);
     assertThat(spread(plan.after(), Load::leaders)).isLessThanOrEqualTo(1);
   }
 
   @Test
   void whatIsOnABrokerThatIsGoneGoesElsewhereButWhatIsOnOneThatMayComeBackStays() {
-    List<Broker> brokers =
-        List.of(broker(1, ""), broker(2, ""), new Broker(3, Optional.empty(), false));
+    List<Broker> brokers = List.of(broker(1, ""), broker(2, ""), broker(3, "").with(Status.AWAY));
     BalancePlan plan =
-        BalancePlan.of(
-            brokers, List.of(partition("t", 0, 9, 1), partition("t", 1, 3, 1)), NO_LIMIT);
+        plan(brokers, List.of(partition("t", 0, 9, 1), partition("t", 1, 3, 1)), NO_LIMIT);
     assertThat(plan.moves())
         .containsExactly(
             new Move(
                 new TopicPartition("t", 0),
                 List.of(9, 1),
                 List.of(2, 1),
-                List.of("broker 9 is no member of the cluster")));
+                Goal.REPLACE,
+                9,
+                List.of("broker 9 is no member of the cluster"),
+                0));
   }
 
   @Test
@@ -175,11 +195,11 @@ class BalancePlanTest {
       partitions.add(partition("t", i, 1, 2));
     }
     int rounds = 0;
-    BalancePlan plan = BalancePlan.of(brokers(6), partitions, 7);
+    BalancePlan plan = plan(brokers(6), partitions, 7);
     while (!plan.isWhole()) {
       assertThat(plan.moves()).hasSizeBetween(1, 7);
       partitions = made(partitions, plan);
-      plan = BalancePlan.of(brokers(6), partitions, 7);
+      plan = plan(brokers(6), partitions, 7);
       assertThat(++rounds).isLessThan(60);
     }
     assertThat(spread(plan.after(), Load::replicas)).isLessThanOrEqualTo(1);
@@ -190,11 +210,11 @@ class BalancePlanTest {
   void whatIsOnItsWayIsCountedAndLeftAlone() {
     List<Partition> partitions = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      partitions.add(new Partition(new TopicPartition("t", i), List.of(1), true));
+      partitions.add(partition("t", i, 1).fixed(true));
     }
-    assertThat(BalancePlan.of(brokers(2), partitions, NO_LIMIT).moves()).isEmpty();
+    assertThat(plan(brokers(2), partitions, NO_LIMIT).moves()).isEmpty();
     partitions.add(partition("u", 0, 1));
-    assertThat(BalancePlan.of(brokers(2), partitions, NO_LIMIT).moves())
+    assertThat(plan(brokers(2), partitions, NO_LIMIT).moves())
         .extracting(Move::id)
         .containsExactly(new TopicPartition("u", 0));
   }
@@ -216,15 +236,15 @@ class BalancePlanTest {
       Collections.shuffle(ids, random);
       int skewed = 1 + random.nextInt(Math.min(3, count));
       partitions.add(
-          new Partition(
+          Partition.settled(
               new TopicPartition("t" + i % 5, i / 5),
               ids.subList(0, skewed).stream().sorted().toList(),
-              false));
+              random.nextInt(1_000)));
     }
-    BalancePlan plan = BalancePlan.of(brokers, partitions, NO_LIMIT);
+    BalancePlan plan = plan(brokers, partitions, NO_LIMIT);
     assertThat(plan.isWhole()).isTrue();
     List<Partition> after = made(partitions, plan);
-    assertThat(BalancePlan.of(brokers, after, NO_LIMIT).moves()).as("nothing is left").isEmpty();
+    assertThat(plan(brokers, after, NO_LIMIT).moves()).as("nothing is left").isEmpty();
     for (int i = 0; i < partitions.size(); i++) {
       List<Integer> from = partitions.get(i).replicas();
       List<Integer> to = after.get(i).replicas();
@@ -238,7 +258,7 @@ class BalancePlanTest {
         .forEach(rack -> assertThat(spread(rack, Load::replicas)).as("in a rack").isLessThan(2));
     Collections.shuffle(partitions, random);
     Collections.shuffle(brokers, random);
-    assertThat(BalancePlan.of(brokers, partitions, NO_LIMIT)).isEqualTo(plan);
+    assertThat(plan(brokers, partitions, NO_LIMIT)).isEqualTo(plan);
   }
 
   private static Map<Optional<String>, Integer> perRack(

@@ -9,9 +9,11 @@ public final class ReplicationQuotas {
   private final ReplicationQuota sending;
   private final ReplicationQuota fetching;
   private final ReplicationQuota moving;
+  private final MoveThrottles balancing;
 
   public ReplicationQuotas(Clock clock, ThrottleSettings settings) {
     this.settings = settings;
+    balancing = new MoveThrottles(clock);
     sending = new ReplicationQuota(clock, settings.windows(), settings.windowSeconds());
     fetching = new ReplicationQuota(clock, settings.windows(), settings.windowSeconds());
     moving = new ReplicationQuota(clock, settings.windows(), settings.windowSeconds());
@@ -22,6 +24,12 @@ public final class ReplicationQuotas {
     sending.limit(rates.sending());
     fetching.limit(rates.fetching());
     moving.limit(rates.moving());
+    balancing.update(image);
+  }
+
+  /** For records sent to the new replicas of the balancer's moves. */
+  public MoveThrottles balancing() {
+    return balancing;
   }
 
   /** For records sent to followers. */

@@ -1,0 +1,104 @@
+package io.barnabas.balancer;
+
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.ReleaseLevels;
+import io.barnabas.world.Signal;
+import io.barnabas.world.WorldThread;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link Balancer} for each term in which this node is the active controller. The thread
+ * starts when there is first something to do, so other nodes have none. Thread-safe.
+ */
+final class BalancerThread implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BalancerThread.class);
+
+  /** Gathers the metadata changes that wake the thread. */
+  private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final long PAUSE_AFTER_DEFECT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final BalancerFeature node;
+  private final Signal signal;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Under the lock.
+  private @Nullable WorldThread thread;
+
+  BalancerThread(BalancerFeature node) {
+    this.node = node;
+    signal = new Signal(node.world());
+  }
+
+  /** Notes that the metadata or the leadership has changed. Never waits. */
+  void look() {
+    lock.lock();
+    try {
+      if (thread != null) {
+        signal.wake();
+      } else if (!signal.isClosed() && hasWork()) {
+        // Plans for large clusters compute for a while, which would keep a carrier thread.
+        thread = node.world().threads().startPlatform("barnabas-balancer", this::run);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean hasWork() {
+    ClusterImage image = node.controller().image();
+    if (!node.controller().isActive() || !ReleaseLevels.hasBalancer(image)) {
+      return false;
+    }
+    return image.balancer().hasMoves()
+        || image.balancer().stall().isPresent()
+        || (node.live().atStart().cluster().hasQuorum()
+            && BalancerSettings.of(node.live().asOf(image), image).mode()
+                != BalancerSettings.Mode.OFF);
+  }
+
+  private void run() {
+    while (!signal.isClosed()) {
+      if (!hasWork()) {
+        signal.pause();
+        continue;
+      }
+      try {
+        runTerm();
+      } catch (RuntimeException e) {
+        LOG.error("A defect in the balancer; it begins again in a minute", e);
+        boolean _ = signal.goesOnAfter(PAUSE_AFTER_DEFECT_NANOS);
+      }
+    }
+  }
+
+  private void runTerm() {
+    int epoch = node.controller().leadership().epoch();
+    try (Balancer balancer = new Balancer(node, signal)) {
+      while (signal.goesOnAfter(LEAST_PAUSE_NANOS)
+          && hasWork()
+          && node.controller().leadership().epoch() == epoch) {
+        signal.pause(balancer.step());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    WorldThread running;
+    lock.lock();
+    try {
+      signal.close();
+      running = thread;
+    } finally {
+      lock.unlock();
+    }
+    if (running != null) {
+      running.join();
+    }
+  }
+}

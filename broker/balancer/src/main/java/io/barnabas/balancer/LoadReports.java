@@ -1,0 +1,86 @@
+package io.barnabas.balancer;
+
+import io.barnabas.api.pipeline.InternalClient;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.balance.BrokerLoads;
+import io.barnabas.net.peers.PeerLimits;
+import io.barnabas.world.Signal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/** Asks the active brokers for their disks, with DescribeLogDirs. For the balancer's thread. */
+final class LoadReports implements AutoCloseable {
+  private static final short VERSION = 5;
+  private static final int TIMEOUT_MS = 5_000;
+
+  private final InternalClient.Brokers brokers;
+  private final Signal signal;
+
+  LoadReports(InternalClient client, Signal signal) {
+    brokers = client.toBrokers("barnabas-balancer-", PeerLimits.forControl());
+    this.signal = signal;
+  }
+
+  /**
+   * The loads of the brokers that respond in time.
+   *
+   * @param withSizes whether to ask for the size of each replica too
+   */
+  BrokerLoads ask(ClusterImage image, boolean withSizes) {
+    Map<Integer, CompletableFuture<ApiMessage>> asked = new TreeMap<>();
+    for (BrokerImage broker : new TreeMap<>(image.brokers()).values()) {
+      if (broker.isActive()) {
+        DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
+        if (withSizes) {
+          request.setTopics(null);
+        }
+        asked.put(
+            broker.id(),
+            brokers.send(broker.id(), ApiKeys.DESCRIBE_LOG_DIRS, VERSION, request, TIMEOUT_MS));
+      }
+    }
+    Map<Integer, List<BrokerLoads.Directory>> answers = new HashMap<>();
+    asked.forEach(
+        (id, answer) ->
+            signal
+                .await(answer, TimeUnit.MILLISECONDS.toNanos(2L * TIMEOUT_MS))
+                .map(DescribeLogDirsResponseData.class::cast)
+                .filter(response -> response.errorCode() == 0)
+                .ifPresent(response -> answers.put(id, directories(response))));
+    return new BrokerLoads(answers);
+  }
+
+  private static List<BrokerLoads.Directory> directories(DescribeLogDirsResponseData response) {
+    List<BrokerLoads.Directory> directories = new ArrayList<>();
+    for (var result : response.results()) {
+      if (result.errorCode() == 0) {
+        Map<TopicPartition, Long> sizes = new HashMap<>();
+        for (var topic : result.topics()) {
+          for (var replica : topic.partitions()) {
+            TopicPartition id = new TopicPartition(topic.name(), replica.partitionIndex());
+            sizes.put(id, replica.partitionSize());
+          }
+        }
+        directories.add(
+            new BrokerLoads.Directory(result.totalBytes(), result.usableBytes(), sizes));
+      }
+    }
+    return directories;
+  }
+
+  @Override
+  public void close() {
+    brokers.close();
+  }
+}

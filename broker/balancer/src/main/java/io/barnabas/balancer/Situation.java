@@ -1,0 +1,75 @@
+package io.barnabas.balancer;
+
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ClusterImage;
+import io.barnabas.metadata.MetadataRecord.BrokerImage;
+import io.barnabas.metadata.balance.BalancePlan.Status;
+import io.barnabas.metadata.moves.Holds;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The state of the brokers that a plan rests on. When it changes, the balancer plans again.
+ *
+ * @param brokers the members, and those that are none but have replicas
+ * @param awaited a broker with replicas that is away or in maintenance, but not lost. Moves that
+ *     are not urgent wait for it
+ */
+record Situation(
+    BalancerSettings settings,
+    Map<Integer, Status> brokers,
+    Set<Absences.Directory> lostDirectories,
+    Optional<Integer> awaited,
+    Optional<Cause> hold) {
+  /**
+   * Sums an image up.
+   *
+   * @param responding the brokers that have reported their disks
+   * @param settled the brokers that had done so at the check before, too. New brokers that start
+   *     together are so filled by one plan
+   */
+  static Situation of(
+      ClusterImage image,
+      BalancerSettings settings,
+      Set<Integer> lost,
+      Set<Absences.Directory> lostDirectories,
+      Set<Integer> responding,
+      Set<Integer> settled) {
+    Map<Integer, Status> brokers = new TreeMap<>();
+    Set<Integer> absent = Holds.absentWithReplicas(image);
+    absent.forEach(id -> brokers.put(id, Status.AWAY));
+    Set<Integer> emptied = beingEmptied(image);
+    for (BrokerImage broker : image.brokers().values()) {
+      int id = broker.id();
+      boolean takes =
+          broker.isActive()
+              && broker.hasOpenDirectory()
+              && responding.contains(id)
+              && !emptied.contains(id)
+              && !image.balancer().has(Mark.Kind.MAINTENANCE, id);
+      boolean isNew = settled.contains(id) && image.balancer().has(Mark.Kind.FILLING, id);
+      brokers.put(id, !takes ? Status.AWAY : isNew ? Status.NEW : Status.ACTIVE);
+    }
+    lost.forEach(id -> brokers.put(id, Status.LEAVING));
+    Optional<Integer> awaited =
+        Stream.concat(absent.stream(), image.balancer().marked(Mark.Kind.MAINTENANCE).stream())
+            .filter(id -> !lost.contains(id))
+            .findFirst();
+    return new Situation(settings, brokers, lostDirectories, awaited, Holds.of(image));
+  }
+
+  /** The brokers that an operator is removing. */
+  private static Set<Integer> beingEmptied(ClusterImage image) {
+    Set<Integer> brokers = new HashSet<>();
+    Stream.of(image.balancer().queued(), image.balancer().running())
+        .flatMap(moves -> moves.values().stream())
+        .filter(move -> move.cause().type() == Cause.Type.REMOVAL_REQUESTED)
+        .forEach(move -> brokers.add(move.cause().node()));
+    return brokers;
+  }
+}

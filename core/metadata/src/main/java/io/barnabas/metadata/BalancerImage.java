@@ -1,0 +1,178 @@
+package io.barnabas.metadata;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.pcollections.PSortedMap;
+import org.pcollections.PSortedSet;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/**
+ * The balancer's part of the cluster metadata. It has all that a new active controller needs to go
+ * on, and all that leaders need to throttle their copies.
+ *
+ * @param queued the moves that have not begun
+ * @param running the moves that have; a partition has at most one move of either kind
+ * @param pinned the partitions that an operator has reassigned. They move by themselves only to
+ *     replace a lost replica
+ * @param stall why the balancer does not do what is left to do
+ */
+public record BalancerImage(
+    PSortedSet<Mark> marks,
+    PSortedMap<PartitionId, ManagedMove> queued,
+    PSortedMap<PartitionId, ManagedMove> running,
+    PSortedSet<PartitionId> pinned,
+    Optional<Cause> stall) {
+  static final BalancerImage EMPTY =
+      new BalancerImage(
+          TreePSet.empty(), TreePMap.empty(), TreePMap.empty(), TreePSet.empty(), Optional.empty());
+
+  /** A partition of one incarnation of a topic. */
+  public record PartitionId(Uuid topicId, int partition) implements Comparable<PartitionId> {
+    @Override
+    public int compareTo(PartitionId other) {
+      int byTopic = topicId.compareTo(other.topicId);
+      return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
+    }
+  }
+
+  /**
+   * Something that holds for the cluster or for a node.
+   *
+   * @param node {@link Cause#NO_NODE} for the cluster
+   */
+  public record Mark(Kind kind, int node) implements Comparable<Mark> {
+    /** The cluster was founded with a balancer, so that is on unless a setting says otherwise. */
+    public static final Mark ON_BY_DEFAULT = new Mark(Kind.ON_BY_DEFAULT, Cause.NO_NODE);
+
+    public static final Mark PAUSED = new Mark(Kind.PAUSED, Cause.NO_NODE);
+
+    private static final Comparator<Mark> ORDER =
+        Comparator.comparing(Mark::kind).thenComparingInt(Mark::node);
+
+    /** The ordinals are stored, so new kinds go to the end. */
+    public enum Kind {
+      ON_BY_DEFAULT,
+      /** No move begins. */
+      PAUSED,
+      /**
+       * The broker leads only where no other can, and keeps its replicas however long it is down.
+       */
+      MAINTENANCE,
+      /** The broker is new, or has had its replicas replaced, and is to get its share. */
+      FILLING,
+      /** The voter is lost. It is removed, and another controller takes its place. */
+      VOTER_LOST,
+      /** The controller that takes that place. */
+      VOTER_CHOSEN
+    }
+
+    @Override
+    public int compareTo(Mark other) {
+      return ORDER.compare(this, other);
+    }
+  }
+
+  public boolean has(Mark.Kind kind, int node) {
+    return !marks.isEmpty() && marks.contains(new Mark(kind, node));
+  }
+
+  /** The nodes with a mark, by id. */
+  public List<Integer> marked(Mark.Kind kind) {
+    return marks.stream().filter(mark -> mark.kind() == kind).map(Mark::node).toList();
+  }
+
+  public boolean isPaused() {
+    return marks.contains(Mark.PAUSED);
+  }
+
+  public boolean hasMoves() {
+    return !queued.isEmpty() || !running.isEmpty();
+  }
+
+  /** A partition's move, whether it has begun or not. */
+  public Optional<ManagedMove> move(PartitionId id) {
+    return Optional.ofNullable(running.get(id)).or(() -> Optional.ofNullable(queued.get(id)));
+  }
+
+  /** The record that sets or clears a mark; none if it is like that already. */
+  public Stream<MetadataRecord> marking(Mark mark, boolean isSet) {
+    return marks.contains(mark) == isSet
+        ? Stream.empty()
+        : Stream.of(new BalancerChange.Marked(mark, isSet).record());
+  }
+
+  /** The record that pins a partition or releases it; none if it is like that already. */
+  public Stream<MetadataRecord> pinning(PartitionId id, boolean isPinned) {
+    return pinned.contains(id) == isPinned
+        ? Stream.empty()
+        : Stream.of(new BalancerChange.Pinned(id, isPinned).record());
+  }
+
+  BalancerImage with(BalancerChange change) {
+    return switch (change) {
+      case BalancerChange.Marked(Mark mark, boolean isSet) ->
+          new BalancerImage(
+              isSet ? marks.plus(mark) : marks.minus(mark), queued, running, pinned, stall);
+      case BalancerChange.Pinned(PartitionId id, boolean isPinned) ->
+          new BalancerImage(
+              marks, queued, running, isPinned ? pinned.plus(id) : pinned.minus(id), stall);
+      case BalancerChange.Stalled(Optional<Cause> cause) ->
+          new BalancerImage(marks, queued, running, pinned, cause);
+      case BalancerChange.MoveChanged(PartitionId id, Optional<ManagedMove> move) ->
+          new BalancerImage(
+              marks,
+              put(queued, id, move.filter(each -> !each.isRunning())),
+              put(running, id, move.filter(ManagedMove::isRunning)),
+              pinned,
+              stall);
+    };
+  }
+
+  private static PSortedMap<PartitionId, ManagedMove> put(
+      PSortedMap<PartitionId, ManagedMove> moves, PartitionId id, Optional<ManagedMove> move) {
+    return move.isPresent() ? moves.plus(id, move.get()) : moves.minus(id);
+  }
+
+  /** What a snapshot has for the subject of a change; empty if it has none. */
+  Optional<BalancerChange> present(BalancerChange about) {
+    return switch (about) {
+      case BalancerChange.Marked(Mark mark, _) ->
+          Optional.of(mark).filter(marks::contains).map(_ -> new BalancerChange.Marked(mark, true));
+      case BalancerChange.Pinned(PartitionId id, _) ->
+          Optional.of(id).filter(pinned::contains).map(_ -> new BalancerChange.Pinned(id, true));
+      case BalancerChange.Stalled _ -> stall.map(_ -> new BalancerChange.Stalled(stall));
+      case BalancerChange.MoveChanged(PartitionId id, _) ->
+          move(id).map(move -> new BalancerChange.MoveChanged(id, Optional.of(move)));
+    };
+  }
+
+  /** The changes that remove all about a topic. */
+  List<BalancerChange> forgetting(Uuid topicId) {
+    PartitionId first = new PartitionId(topicId, 0);
+    PartitionId last = new PartitionId(topicId, Integer.MAX_VALUE);
+    List<BalancerChange> changes = new ArrayList<>();
+    pinned.subSet(first, last).forEach(id -> changes.add(new BalancerChange.Pinned(id, false)));
+    for (var moves : List.of(queued, running)) {
+      moves.subMap(first, last).keySet().forEach(id -> changes.add(BalancerChange.dropped(id)));
+    }
+    return changes;
+  }
+
+  /** The changes that lead to this from nothing, always in the same order. */
+  List<BalancerChange> changes() {
+    List<BalancerChange> changes = new ArrayList<>();
+    marks.forEach(mark -> changes.add(new BalancerChange.Marked(mark, true)));
+    pinned.forEach(id -> changes.add(new BalancerChange.Pinned(id, true)));
+    for (var moves : List.of(queued, running)) {
+      moves.forEach(
+          (id, move) -> changes.add(new BalancerChange.MoveChanged(id, Optional.of(move))));
+    }
+    stall.ifPresent(_ -> changes.add(new BalancerChange.Stalled(stall)));
+    return changes;
+  }
+}

@@ -1,0 +1,70 @@
+package io.barnabas.metadata.balance;
+
+import io.barnabas.metadata.balance.BalancePlan.Disk;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What brokers report of their working log directories, as the input of a plan.
+ *
+ * @param byBroker without the brokers that did not respond
+ */
+public record BrokerLoads(Map<Integer, List<Directory>> byBroker) {
+  public BrokerLoads {
+    byBroker = Map.copyOf(byBroker);
+  }
+
+  /**
+   * A log directory.
+   *
+   * @param totalBytes of its file system; negative if that is not known
+   * @param sizes the bytes of its replicas
+   */
+  public record Directory(long totalBytes, long usableBytes, Map<TopicPartition, Long> sizes) {
+    private Disk disk(Set<TopicPartition> elsewhere) {
+      return new Disk(totalBytes - usableBytes, totalBytes, elsewhere);
+    }
+
+    private double fullness() {
+      return disk(Set.of()).fullness();
+    }
+  }
+
+  /** A broker's fullest disk; empty if it has reported the size of none. */
+  public Optional<Disk> disk(int broker) {
+    List<Directory> all = byBroker.getOrDefault(broker, List.of());
+    return all.stream()
+        .filter(each -> each.totalBytes() > 0 && each.usableBytes() >= 0)
+        .max(Comparator.comparingDouble(Directory::fullness))
+        .map(
+            fullest -> {
+              Set<TopicPartition> elsewhere = new HashSet<>();
+              all.forEach(each -> elsewhere.addAll(each.sizes().keySet()));
+              elsewhere.removeAll(fullest.sizes().keySet());
+              return fullest.disk(elsewhere);
+            });
+  }
+
+  /** The brokers with a disk that is to be drained, by id. */
+  public Set<Integer> overfull() {
+    Set<Integer> brokers = new TreeSet<>(byBroker.keySet());
+    brokers.removeIf(id -> disk(id).filter(its -> Disk.isOverfull(its.fullness())).isEmpty());
+    return brokers;
+  }
+
+  /** The bytes of each partition's largest replica. */
+  public Map<TopicPartition, Long> sizes() {
+    Map<TopicPartition, Long> sizes = new HashMap<>();
+    for (List<Directory> directories : byBroker.values()) {
+      directories.forEach(each -> each.sizes().forEach((id, n) -> sizes.merge(id, n, Math::max)));
+    }
+    return sizes;
+  }
+}

@@ -1,0 +1,161 @@
+package io.barnabas.metadata.balance;
+
+import io.barnabas.metadata.balance.BalancePlan.Goal;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+
+/**
+ * Evens out the preferred leaders by reordering replicas, which copies nothing: within each topic,
+ * and then in the whole cluster, by changes that leave the topics as even as they are. Where two
+ * brokers share no partition, leadership is passed along a chain of others.
+ */
+final class LeaderSpread {
+  private final Placement placement;
+  private final Goal goal;
+  private final Set<PlannedBroker> takers;
+
+  /**
+   * Changes nothing yet.
+   *
+   * @param takers the brokers that may come to lead more partitions
+   */
+  LeaderSpread(Placement placement, Goal goal, List<PlannedBroker> takers) {
+    this.placement = placement;
+    this.goal = goal;
+    this.takers = new LinkedHashSet<>(takers);
+  }
+
+  void run() {
+    boolean hasChanged = !takers.isEmpty();
+    while (hasChanged) {
+      hasChanged = false;
+      for (PlannedTopic topic : placement.topics()) {
+        hasChanged |=
+            topic.mayBeUneven()
+                && new Round(topic.partitions(), topic::leadersOn, Optional.of(topic)).run();
+      }
+      hasChanged |= new Round(placement.movable(), PlannedBroker::leaders, Optional.empty()).run();
+    }
+  }
+
+  /** The work on one topic, or on the cluster if the topic is empty. */
+  private final class Round {
+    private final Map<PlannedBroker, Set<PlannedPartition>> led = new LinkedHashMap<>();
+    private final ToIntFunction<PlannedBroker> count;
+    private final Optional<PlannedTopic> topic;
+
+    Round(
+        List<PlannedPartition> partitions,
+        ToIntFunction<PlannedBroker> count,
+        Optional<PlannedTopic> topic) {
+      this.count = count;
+      this.topic = topic;
+      // Partitions that move anyway come first, so that few others have to change.
+      partitions.stream().filter(PlannedPartition::isChanged).forEach(this::offer);
+      partitions.forEach(this::offer);
+    }
+
+    private void offer(PlannedPartition partition) {
+      ledBy(partition.replicas().getFirst()).add(partition);
+    }
+
+    private Set<PlannedPartition> ledBy(PlannedBroker broker) {
+      return led.computeIfAbsent(broker, _ -> new LinkedHashSet<>());
+    }
+
+    boolean run() {
+      List<PlannedBroker> givers =
+          new ArrayList<>(led.keySet().stream().filter(PlannedBroker::isActive).toList());
+      Comparator<PlannedBroker> byLeaders =
+          Comparator.comparingInt(count).thenComparingInt(PlannedBroker::leaders);
+      boolean hasChanged = false;
+      while (!givers.isEmpty()) {
+        PlannedBroker from = givers.stream().max(byLeaders).orElseThrow();
+        int least = takers.stream().mapToInt(count).min().orElseThrow();
+        if (count.applyAsInt(from) - least < 2) {
+          break;
+        }
+        Map<PlannedBroker, PlannedPartition> reachedBy = new HashMap<>();
+        Optional<PlannedBroker> to = search(from, reachedBy);
+        if (to.isEmpty()) {
+          // What it reaches leads no more than it does, and reaches nothing else.
+          givers.remove(from);
+          givers.removeAll(reachedBy.keySet());
+        } else if (pass(from, to.get(), reachedBy)) {
+          hasChanged = true;
+        } else {
+          break;
+        }
+      }
+      return hasChanged;
+    }
+
+    /** Searches breadth first for a broker that leads at least two partitions fewer. */
+    private Optional<PlannedBroker> search(
+        PlannedBroker from, Map<PlannedBroker, PlannedPartition> reachedBy) {
+      int wanted = count.applyAsInt(from) - 2;
+      Deque<PlannedBroker> open = new ArrayDeque<>(List.of(from));
+      while (!open.isEmpty()) {
+        PlannedBroker leader = open.removeFirst();
+        for (PlannedPartition partition : ledBy(leader)) {
+          for (PlannedBroker next : partition.replicas()) {
+            if (!next.equals(from) && !reachedBy.containsKey(next) && mayLead(partition, next)) {
+              reachedBy.put(next, partition);
+              if (count.applyAsInt(next) <= wanted && takers.contains(next)) {
+                return Optional.of(next);
+              }
+              open.add(next);
+            }
+          }
+        }
+      }
+      return Optional.empty();
+    }
+
+    private boolean mayLead(PlannedPartition partition, PlannedBroker next) {
+      PlannedTopic its = partition.topic();
+      return next.isActive()
+          && (topic.isPresent()
+              || its.leadersOn(next) < its.leadersOn(partition.replicas().getFirst()));
+    }
+
+    /** Changes each partition of the chain. False if the limit of moves does not allow that. */
+    private boolean pass(
+        PlannedBroker from, PlannedBroker to, Map<PlannedBroker, PlannedPartition> reachedBy) {
+      Map<PlannedPartition, PlannedBroker> chain = new LinkedHashMap<>();
+      PlannedBroker next = to;
+      for (var link = reachedBy.get(next); link != null; link = reachedBy.get(next)) {
+        chain.put(link, next);
+        next = link.replicas().getFirst();
+      }
+      if (!placement.mayChange(List.copyOf(chain.keySet()))) {
+        return false;
+      }
+      String reason =
+          "broker %s is the preferred leader of %s partitions%s, broker %s of %s"
+              .formatted(
+                  from.id(),
+                  count.applyAsInt(from),
+                  topic.map(each -> " of " + each.name()).orElse(""),
+                  to.id(),
+                  count.applyAsInt(to));
+      chain.forEach(
+          (partition, leader) -> {
+            ledBy(partition.replicas().getFirst()).remove(partition);
+            placement.change(partition, partition.ledBy(leader), goal, to.id(), reason);
+            offer(partition);
+          });
+      return true;
+    }
+  }
+}

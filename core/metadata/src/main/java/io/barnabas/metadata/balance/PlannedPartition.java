@@ -1,0 +1,85 @@
+package io.barnabas.metadata.balance;
+
+import io.barnabas.metadata.balance.BalancePlan.Partition;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A partition with the replicas that the moves planned so far leave it. */
+final class PlannedPartition {
+  private final Partition given;
+  private final PlannedTopic topic;
+  private final List<PlannedBroker> original;
+  private List<PlannedBroker> replicas;
+
+  PlannedPartition(Partition given, PlannedTopic topic, List<PlannedBroker> replicas) {
+    this.given = given;
+    this.topic = topic;
+    this.original = replicas;
+    this.replicas = replicas;
+    topic.count(replicas, 1);
+  }
+
+  Partition given() {
+    return given;
+  }
+
+  PlannedTopic topic() {
+    return topic;
+  }
+
+  long sizeBytes() {
+    return given.sizeBytes();
+  }
+
+  /** The preferred leader first. */
+  List<PlannedBroker> replicas() {
+    return replicas;
+  }
+
+  boolean isChanged() {
+    return !replicas.equals(original);
+  }
+
+  /** What it costs to put a replica elsewhere: nothing, if it is yet to be copied anyway. */
+  long bytesToMoveFrom(PlannedBroker broker) {
+    return original.contains(broker) ? given.sizeBytes() : 0;
+  }
+
+  /** How many replicas, other than one that leaves, are in a broker's rack. */
+  int inRackOf(PlannedBroker broker, PlannedBroker leaving) {
+    int count = 0;
+    for (PlannedBroker replica : replicas) {
+      count += !replica.equals(leaving) && replica.sharesRackWith(broker) ? 1 : 0;
+    }
+    return count;
+  }
+
+  /** Whether one broker can take another's replica, with the racks no worse spread. */
+  boolean canMove(PlannedBroker from, PlannedBroker to) {
+    return !replicas.contains(to)
+        && !to.hasLost(given.id())
+        && inRackOf(to, from) <= inRackOf(from, from);
+  }
+
+  List<PlannedBroker> replacing(PlannedBroker from, PlannedBroker to) {
+    List<PlannedBroker> others = new ArrayList<>(replicas);
+    others.set(others.indexOf(from), to);
+    return others;
+  }
+
+  List<PlannedBroker> ledBy(PlannedBroker leader) {
+    List<PlannedBroker> others = new ArrayList<>(replicas);
+    others.remove(leader);
+    others.addFirst(leader);
+    return others;
+  }
+
+  /** Changes the replicas, and with them the counts and the disk use of their brokers. */
+  void assign(List<PlannedBroker> others) {
+    topic.count(replicas, -1);
+    replicas.forEach(broker -> broker.store(given.id(), -given.sizeBytes()));
+    replicas = List.copyOf(others);
+    topic.count(replicas, 1);
+    replicas.forEach(broker -> broker.store(given.id(), given.sizeBytes()));
+  }
+}

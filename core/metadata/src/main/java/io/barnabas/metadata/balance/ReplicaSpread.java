@@ -1,0 +1,150 @@
+package io.barnabas.metadata.balance;
+
+import io.barnabas.metadata.balance.BalancePlan.Goal;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+
+/**
+ * Evens out the numbers of replicas: within each topic, and then in the whole cluster, by moves
+ * that leave the topics as even as they are. The fullest broker always gives its smallest replica.
+ */
+final class ReplicaSpread {
+  private final Placement placement;
+  private final Goal goal;
+  private final List<PlannedBroker> takers;
+  private final double fillLimit;
+
+  /**
+   * Changes nothing yet.
+   *
+   * @param takers the brokers that may get replicas
+   * @param fillLimit the part of a disk that moves may fill
+   */
+  ReplicaSpread(Placement placement, Goal goal, List<PlannedBroker> takers, double fillLimit) {
+    this.placement = placement;
+    this.goal = goal;
+    this.takers = takers;
+    this.fillLimit = fillLimit;
+  }
+
+  void run() {
+    boolean hasMoved = !takers.isEmpty();
+    while (hasMoved) {
+      hasMoved = false;
+      for (PlannedTopic topic : placement.topics()) {
+        hasMoved |=
+            topic.mayBeUneven()
+                && new Round(topic::replicasOn, " of " + topic.name()).run(topic.partitions());
+      }
+      hasMoved |= new Round(PlannedBroker::replicas, "").run(placement.movable());
+    }
+  }
+
+  /** Looks at each replica of a topic, or of the cluster, at most once. */
+  private final class Round {
+    private final int[] counts = new int[placement.memberCount()];
+    private final String scope;
+
+    /** Ties go by all replicas, so that evening out a topic helps the cluster too. */
+    private final Comparator<PlannedBroker> emptiestFirst =
+        Comparator.comparingInt(this::count).thenComparingInt(PlannedBroker::replicas);
+
+    private final List<PlannedBroker> receivers = new ArrayList<>(takers);
+
+    Round(ToIntFunction<PlannedBroker> count, String scope) {
+      this.scope = scope;
+      placement.active().forEach(broker -> counts[broker.index()] = count.applyAsInt(broker));
+      receivers.sort(emptiestFirst);
+    }
+
+    private int count(PlannedBroker broker) {
+      return counts[broker.index()];
+    }
+
+    /** Whether a move from one to the other makes them more even. */
+    private boolean isFuller(PlannedBroker from, PlannedBroker to) {
+      return count(from) - count(to) >= 2;
+    }
+
+    boolean run(List<PlannedPartition> partitions) {
+      Map<PlannedBroker, Deque<PlannedPartition>> offers = offers(partitions);
+      boolean hasMoved = false;
+      while (!offers.isEmpty()) {
+        var fullest =
+            offers.entrySet().stream().max(Map.Entry.comparingByKey(emptiestFirst)).orElseThrow();
+        if (!isFuller(fullest.getKey(), receivers.getFirst())) {
+          break;
+        }
+        if (moveOne(fullest.getKey(), fullest.getValue())) {
+          hasMoved = true;
+        } else {
+          offers.remove(fullest.getKey());
+        }
+      }
+      return hasMoved;
+    }
+
+    /** The replicas of each broker that has too many: the cheapest first, then followers. */
+    private Map<PlannedBroker, Deque<PlannedPartition>> offers(List<PlannedPartition> partitions) {
+      Map<PlannedBroker, List<PlannedPartition>> held = new LinkedHashMap<>();
+      for (PlannedPartition partition : partitions) {
+        for (PlannedBroker broker : partition.replicas()) {
+          if (broker.isActive() && isFuller(broker, receivers.getFirst())) {
+            held.computeIfAbsent(broker, _ -> new ArrayList<>()).add(partition);
+          }
+        }
+      }
+      Map<PlannedBroker, Deque<PlannedPartition>> offers = new LinkedHashMap<>();
+      held.forEach(
+          (broker, its) -> {
+            its.sort(
+                Comparator.comparingLong((PlannedPartition each) -> each.bytesToMoveFrom(broker))
+                    .thenComparing(each -> each.replicas().getFirst().equals(broker)));
+            offers.put(broker, new ArrayDeque<>(its));
+          });
+      return offers;
+    }
+
+    private boolean moveOne(PlannedBroker from, Deque<PlannedPartition> offered) {
+      while (!offered.isEmpty()) {
+        PlannedPartition partition = offered.removeFirst();
+        Optional<PlannedBroker> to = receiver(partition, from);
+        if (to.isPresent() && placement.mayChange(List.of(partition))) {
+          move(partition, from, to.get());
+          return true;
+        }
+      }
+      return false;
+    }
+
+    private Optional<PlannedBroker> receiver(PlannedPartition partition, PlannedBroker from) {
+      int ofTopic = partition.topic().replicasOn(from);
+      for (int i = 0; i < receivers.size() && isFuller(from, receivers.get(i)); i++) {
+        PlannedBroker to = receivers.get(i);
+        if (partition.canMove(from, to)
+            && partition.topic().replicasOn(to) < ofTopic
+            && to.fullnessWith(partition.sizeBytes()) <= fillLimit) {
+          return Optional.of(to);
+        }
+      }
+      return Optional.empty();
+    }
+
+    private void move(PlannedPartition partition, PlannedBroker from, PlannedBroker to) {
+      String reason =
+          "broker %s has %s replicas%s, broker %s has %s"
+              .formatted(from.id(), count(from), scope, to.id(), count(to));
+      placement.change(partition, partition.replacing(from, to), goal, to.id(), reason);
+      counts[from.index()]--;
+      counts[to.index()]++;
+      receivers.sort(emptiestFirst);
+    }
+  }
+}
