@@ -95,7 +95,7 @@ public record BalancerSettings(
 
   /** The values in a node's settings, with the default mode of the image's cluster. */
   public static BalancerSettings of(NodeSettings settings, ClusterImage image) {
-    Mode byDefault = image.balancer().marks().contains(Mark.ON_BY_DEFAULT) ? Mode.ON : Mode.PROPOSE;
+    Mode byDefault = image.balancer().marks().contains(Mark.UPGRADED) ? Mode.PROPOSE : Mode.ON;
     return new BalancerSettings(
         settings
             .values()

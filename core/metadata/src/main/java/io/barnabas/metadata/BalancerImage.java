@@ -46,8 +46,8 @@ public record BalancerImage(
    * @param node {@link Cause#NO_NODE} for the cluster
    */
   public record Mark(Kind kind, int node) implements Comparable<Mark> {
-    /** The cluster was founded with a balancer, so that is on unless a setting says otherwise. */
-    public static final Mark ON_BY_DEFAULT = new Mark(Kind.ON_BY_DEFAULT, Cause.NO_NODE);
+    /** The cluster was founded without a balancer, so that only proposes by default. */
+    public static final Mark UPGRADED = new Mark(Kind.UPGRADED, Cause.NO_NODE);
 
     public static final Mark PAUSED = new Mark(Kind.PAUSED, Cause.NO_NODE);
 
@@ -56,7 +56,7 @@ public record BalancerImage(
 
     /** The ordinals are stored, so new kinds go to the end. */
     public enum Kind {
-      ON_BY_DEFAULT,
+      UPGRADED,
       /** No move begins. */
       PAUSED,
       /**

@@ -107,15 +107,14 @@ public final class Features {
   }
 
   /**
-   * The newest level of each feature, and the balancer, for a cluster that has no levels yet. Its
-   * first controller decides these metadata records before all others. Empty for any other cluster.
+   * The newest level of each feature, for a cluster that has no levels yet. Its first controller
+   * decides these metadata records before all others. Empty for any other cluster.
    */
   public static List<MetadataRecord> founding(ClusterImage image) {
     List<MetadataRecord> records = new ArrayList<>();
     if (image.features().isEmpty()) {
       SUPPORTED.forEach(
           range -> records.add(new MetadataRecord.FeatureLevelSet(range.name(), range.maxLevel())));
-      image.balancer().marking(BalancerImage.Mark.ON_BY_DEFAULT, true).forEach(records::add);
     }
     return records;
   }

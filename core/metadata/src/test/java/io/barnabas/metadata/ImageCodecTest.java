@@ -1,5 +1,7 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -96,8 +98,42 @@ class ImageCodecTest {
     ClusterImage image = ClusterImage.empty("cluster-" + random.nextInt());
     for (int i = 0; i < batches; i++) {
       image = image.apply(List.of(randomFact(random, image)));
+      image = image.apply(List.of(randomBalancerChange(random, image).record()));
     }
-    return image;
+    return image.apply(
+        List.of(new MetadataRecord.FeatureLevelSet(Features.RELEASE, ReleaseLevels.BALANCER)));
+  }
+
+  private static BalancerChange randomBalancerChange(Random random, ClusterImage image) {
+    List<Uuid> topics = new ArrayList<>(image.topics().keySet());
+    PartitionId id = new PartitionId(topics.isEmpty() ? Uuid.ZERO_UUID : topics.get(random.nextInt(topics.size())), random.nextInt(3));
+    Cause cause = Cause.of(Cause.Type.BROKER_FILL, random.nextInt(9));
+    boolean isSet = random.nextInt(3) > 0;
+    return switch (random.nextInt(topics.isEmpty() ? 2 : 4)) {
+      case 0 -> new BalancerChange.Marked(new Mark(Mark.Kind.FILLING, random.nextInt(9)), isSet);
+      case 1 -> new BalancerChange.Stalled(Optional.of(cause).filter(_ -> isSet));
+      case 2 -> new BalancerChange.Pinned(id, isSet);
+      default -> {
+        ManagedMove.Pace pace = new ManagedMove.Pace(random.nextInt(9), random.nextInt(2));
+        ManagedMove move =
+            new ManagedMove(List.of(1), List.of(2), cause, 0, 9, pace, random.nextInt(3) - 1);
+        yield new BalancerChange.MoveChanged(id, Optional.of(move).filter(_ -> isSet));
+      }
+    };
+  }
+
+  @Test
+  void theBalancerForgetsADeletedTopic() {
+    ClusterImage image = randomImage(new Random(1), 300);
+    assertThat(image.balancer().hasMoves()).isTrue();
+    ClusterImage emptied =
+        image.apply(
+            image.topics().keySet().stream()
+                .<MetadataRecord>map(MetadataRecord.TopicDeleted::new)
+                .toList());
+    assertThat(emptied.balancer().hasMoves()).isFalse();
+    assertThat(emptied.balancer().pinned()).isEmpty();
+    assertThat(emptied.digest()).isEqualTo(ImageDigest.of(emptied));
   }
 
   static MetadataRecord randomFact(Random random, ClusterImage image) {

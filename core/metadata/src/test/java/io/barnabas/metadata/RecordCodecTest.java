@@ -1,5 +1,8 @@
 package io.barnabas.metadata;
 
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
+import io.barnabas.metadata.ManagedMove.Pace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -137,8 +140,23 @@ class RecordCodecTest {
           new MetadataRecord.DelegationTokenChanged("i", Optional.empty()),
           new MetadataRecord.DelegationTokensUsed());
 
+  private static final PartitionId MOVED = new PartitionId(new Uuid(1, 2), 3);
+
+  private static final List<MetadataRecord> OF_BALANCER =
+      Stream.of(
+              new BalancerChange.Marked(new Mark(Mark.Kind.VOTER_CHOSEN, 4), true),
+              new BalancerChange.Pinned(MOVED, true),
+              new BalancerChange.MoveChanged(
+                  MOVED,
+                  Optional.of(
+                      new ManagedMove(
+                          List.of(1), List.of(2), Cause.UNRECORDED, 5, 6, new Pace(7, 8), 9))),
+              new BalancerChange.Stalled(Optional.empty()))
+          .map(BalancerChange::record)
+          .toList();
+
   private static final List<MetadataRecord> ONE_OF_EACH =
-      Stream.concat(OF_FIRST_RELEASE.stream(), OF_TOKENS.stream()).toList();
+      Stream.of(OF_FIRST_RELEASE, OF_TOKENS, OF_BALANCER).flatMap(List::stream).toList();
 
   /** A client of any name, used by one user. */
   private static Map<String, String> entity() {
@@ -163,6 +181,23 @@ class RecordCodecTest {
                 List.of(new MetadataRecord.TopicCreated("a", new Uuid(1, 2))),
                 Features.newestRelease()))
         .containsExactly(2, 1, 1, 0, 18, 1, 'a', 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 2);
+  }
+
+  @Test
+  void theRecordsOfTheBalancerHaveTheseBytesAndWaitForTheirLevel() {
+    String partition = "0000000000000001" + "0000000000000002" + "03";
+    assertThat(HexFormat.of().formatHex(RecordCodec.encode(OF_BALANCER, (short) 2)))
+        .isEqualTo(
+            "0204"
+                + "160007" + "0005" + "00000004" + "01"
+                + "160013" + "01" + partition + "01"
+                + "160035" + "02" + partition + "01" + "0101" + "0102" + "00000000" + "05"
+                + "0000000000000006" + "0000000000000007" + "08" + "0000000000000009"
+                + "160002" + "0300");
+    assertThat(Stream.of(Mark.Kind.values()).map(Mark.Kind::name))
+        .startsWith("UPGRADED", "PAUSED", "MAINTENANCE", "FILLING", "VOTER_LOST", "VOTER_CHOSEN");
+    assertThatThrownBy(() -> RecordCodec.encode(OF_BALANCER, (short) 1))
+        .isInstanceOf(IllegalStateException.class);
   }
 
   @Test

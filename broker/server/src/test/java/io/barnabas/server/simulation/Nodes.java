@@ -148,6 +148,8 @@ final class Nodes {
     text.put("log.flush.offset.checkpoint.interval.ms", "1000");
     text.put("log.segment.delete.delay.ms", "300");
     text.put("leader.imbalance.check.interval.seconds", "2");
+    // The faults move replicas themselves. The balancer has a simulation of its own.
+    text.put("balancer.mode", "off");
     text.putAll(special);
     try {
       return NodeCatalog.SETTINGS.parse(text);

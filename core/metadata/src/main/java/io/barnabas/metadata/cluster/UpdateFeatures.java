@@ -1,5 +1,7 @@
 package io.barnabas.metadata.cluster;
 
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
@@ -48,6 +50,10 @@ public record UpdateFeatures(int nodeId, List<Update> updates, boolean validateO
       if (obstacle.isPresent()) {
         return new Decision<>(List.of(), new Result(Errors.INVALID_UPDATE_VERSION, obstacle));
       }
+    }
+    if (!ReleaseLevels.hasBalancer(image)
+        && Features.release(image, records) >= ReleaseLevels.BALANCER) {
+      image.balancer().marking(Mark.UPGRADED, true).forEach(records::add);
     }
     return new Decision<>(
         validateOnly ? List.of() : records, new Result(Errors.NONE, Optional.empty()));

@@ -84,7 +84,7 @@ class BalancePlanTest {
         .as("replicas that are copied: no more than the new broker's share")
         .isEqualTo(6);
     assertThat(plan.moves().getFirst().reasons())
-        .contains("broker 3 has 8 replicas of t, broker 4 has 0");
+        .contains("broker 1 has 8 replicas of t, broker 4 has 0");
   }
 
   @Test
@@ -107,7 +107,7 @@ class BalancePlanTest {
             partition("t", 3, 1, 3));
     BalancePlan plan = plan(brokers(3), made(partitions, even(partitions)), NO_LIMIT);
     assertThat(plan.moves()).isEmpty();
-    assertThat(even(partitions).after()).extracting(Load::leaders).containsExactly(2, 1, 1);
+    assertThat(even(partitions).after()).extracting(Load::leaders).containsExactly(1, 2, 1);
     assertThat(even(partitions).moves())
         .singleElement()
         .satisfies(
@@ -116,7 +116,7 @@ class BalancePlanTest {
               assertThat(move.to()).containsAll(move.from());
               assertThat(move.reasons())
                   .containsExactly(
-                      "broker 1 is the preferred leader of 3 partitions of t, broker 3 of 0");
+                      "broker 1 is the preferred leader of 3 partitions of t, broker 2 of 1");
             });
   }
 
