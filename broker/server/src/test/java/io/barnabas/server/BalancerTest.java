@@ -96,13 +96,20 @@ class BalancerTest {
           Uuid topic = cluster.createTopic("t", 6, 3);
           int lost = cluster.controller();
           cluster.crash(lost);
-          cluster.await("it says why", 20_000, () -> stall(cluster).equals(Optional.of(Cause.Type.NO_TARGET)));
+          cluster.await(
+              "it says why",
+              20_000,
+              () -> stall(cluster).equals(Optional.of(Cause.Type.NO_TARGET)));
           cluster.begin(4).join();
           cluster.await(
               "all are whole again",
               30_000,
               () ->
-                  count(cluster, topic, each -> each.isr().size() == 3 && !each.replicas().contains(lost)) == 6);
+                  count(
+                          cluster,
+                          topic,
+                          each -> each.isr().size() == 3 && !each.replicas().contains(lost))
+                      == 6);
           cluster.await("the stall ends", 5_000, () -> stall(cluster).isEmpty());
         });
   }
@@ -115,26 +122,38 @@ class BalancerTest {
         3,
         QUICK,
         cluster -> {
-          Uuid topic = cluster.createTopic(Requests.topicOn("t", List.of(cluster.controller(), cluster.other()), Map.of("min.insync.replicas", "1")));
+          Uuid topic =
+              cluster.createTopic(
+                  Requests.topicOn(
+                      "t",
+                      List.of(cluster.controller(), cluster.other()),
+                      Map.of("min.insync.replicas", "1")));
           int leader = partitions(cluster, topic).iterator().next().leader();
           try (TestClient client = cluster.client(leader)) {
             for (int i = 0; i < 100; i++) {
-              assertThat(Requests.produce(client, topic, 0, -1, BATCH_BYTES)).isEqualTo(Errors.NONE);
+              assertThat(Requests.produce(client, topic, 0, -1, BATCH_BYTES))
+                  .isEqualTo(Errors.NONE);
             }
             cluster.begin(4).join();
             cluster.crash(cluster.other());
-            cluster.await("it begins", 20_000, () -> count(cluster, topic, PartitionImage::isReassigning) == 1);
+            cluster.await(
+                "it begins",
+                20_000,
+                () -> count(cluster, topic, PartitionImage::isReassigning) == 1);
             long begin = cluster.world().clock().nanoTime();
             long tookMs = 0;
             while (count(cluster, topic, PartitionImage::isReassigning) == 1 && tookMs < 40_000) {
-              assertThat(Requests.produce(client, topic, 0, -1, BATCH_BYTES)).isEqualTo(Errors.NONE);
+              assertThat(Requests.produce(client, topic, 0, -1, BATCH_BYTES))
+                  .isEqualTo(Errors.NONE);
               sleep(cluster, 50);
               tookMs = TimeUnit.NANOSECONDS.toMillis(cluster.world().clock().nanoTime() - begin);
             }
             assertThat(tookMs).isBetween(15_000L, 25_000L);
           }
           assertThat(cluster.newest().configs().values())
-              .allSatisfy(configs -> assertThat(configs.keySet()).noneMatch(name -> name.contains("throttled")));
+              .allSatisfy(
+                  configs ->
+                      assertThat(configs.keySet()).noneMatch(name -> name.contains("throttled")));
         });
   }
 
@@ -154,7 +173,10 @@ class BalancerTest {
           sleep(cluster, 8_000);
           assertThat(count(cluster, topic, each -> each.replicas().contains(4))).isEqualTo(6);
           cluster.begin(4).join();
-          cluster.await("it is in sync", 10_000, () -> count(cluster, topic, each -> each.isr().contains(4)) == 6);
+          cluster.await(
+              "it is in sync",
+              10_000,
+              () -> count(cluster, topic, each -> each.isr().contains(4)) == 6);
           ask(cluster, new BalancerRequest.Maintenance(4, false));
           assertThat(count(cluster, topic, each -> each.leader() == 4)).isEqualTo(2);
         });
@@ -170,7 +192,10 @@ class BalancerTest {
           Uuid topic = cluster.createTopic("t", 12, 3);
           ask(cluster, new BalancerRequest.Pause());
           cluster.begin(4).join();
-          cluster.await("it says why", 10_000, () -> stall(cluster).equals(Optional.of(Cause.Type.BALANCER_PAUSED)));
+          cluster.await(
+              "it says why",
+              10_000,
+              () -> stall(cluster).equals(Optional.of(Cause.Type.BALANCER_PAUSED)));
           assertThat(count(cluster, topic, each -> each.replicas().contains(4))).isZero();
           ask(cluster, new BalancerRequest.Resume());
           awaitFilled(cluster, 30_000);

@@ -1,10 +1,10 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.BalancerImage.Mark;
-import io.barnabas.metadata.BalancerImage.PartitionId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -106,7 +106,10 @@ class ImageCodecTest {
 
   private static BalancerChange randomBalancerChange(Random random, ClusterImage image) {
     List<Uuid> topics = new ArrayList<>(image.topics().keySet());
-    PartitionId id = new PartitionId(topics.isEmpty() ? Uuid.ZERO_UUID : topics.get(random.nextInt(topics.size())), random.nextInt(3));
+    PartitionId id =
+        new PartitionId(
+            topics.isEmpty() ? Uuid.ZERO_UUID : topics.get(random.nextInt(topics.size())),
+            random.nextInt(3));
     Cause cause = Cause.of(Cause.Type.BROKER_FILL, random.nextInt(9));
     boolean isSet = random.nextInt(3) > 0;
     return switch (random.nextInt(topics.isEmpty() ? 2 : 4)) {

@@ -1,11 +1,11 @@
 package io.barnabas.metadata;
 
-import io.barnabas.metadata.BalancerImage.Mark;
-import io.barnabas.metadata.BalancerImage.PartitionId;
-import io.barnabas.metadata.ManagedMove.Pace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
+import io.barnabas.metadata.ManagedMove.Pace;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -189,11 +189,28 @@ class RecordCodecTest {
     assertThat(HexFormat.of().formatHex(RecordCodec.encode(OF_BALANCER, (short) 2)))
         .isEqualTo(
             "0204"
-                + "160007" + "0005" + "00000004" + "01"
-                + "160013" + "01" + partition + "01"
-                + "160035" + "02" + partition + "01" + "0101" + "0102" + "00000000" + "05"
-                + "0000000000000006" + "0000000000000007" + "08" + "0000000000000009"
-                + "160002" + "0300");
+                + "160007"
+                + "0005"
+                + "00000004"
+                + "01"
+                + "160013"
+                + "01"
+                + partition
+                + "01"
+                + "160035"
+                + "02"
+                + partition
+                + "01"
+                + "0101"
+                + "0102"
+                + "00000000"
+                + "05"
+                + "0000000000000006"
+                + "0000000000000007"
+                + "08"
+                + "0000000000000009"
+                + "160002"
+                + "0300");
     assertThat(Stream.of(Mark.Kind.values()).map(Mark.Kind::name))
         .startsWith("UPGRADED", "PAUSED", "MAINTENANCE", "FILLING", "VOTER_LOST", "VOTER_CHOSEN");
     assertThatThrownBy(() -> RecordCodec.encode(OF_BALANCER, (short) 1))

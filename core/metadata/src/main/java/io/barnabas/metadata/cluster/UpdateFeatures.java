@@ -1,7 +1,6 @@
 package io.barnabas.metadata.cluster;
 
 import io.barnabas.metadata.BalancerImage.Mark;
-import io.barnabas.metadata.ReleaseLevels;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;

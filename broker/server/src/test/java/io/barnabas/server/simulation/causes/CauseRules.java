@@ -105,15 +105,8 @@ record CauseRules(InjectedFaults faults, ClusterImage before, List<ClusterEvent>
           PREFERRED_AUTOMATIC,
           QUORUM_ELECTION ->
           true;
-      // No run does what leads to these.
-      case UNRECORDED,
-          LEADER_PROPOSAL,
-          OLD_FILES,
-          UNREGISTERED,
-          UNCLEAN_REQUESTED,
-          RESTORE,
-          REBOOTSTRAP ->
-          false;
+      // No run does what leads to the others, such as a restore or the balancer's moves.
+      default -> false;
     };
   }
 
