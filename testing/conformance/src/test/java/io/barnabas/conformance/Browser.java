@@ -33,12 +33,13 @@ final class Browser implements AutoCloseable {
   /** A name that is not the console's, and leads to 127.0.0.1 as after DNS rebinding. */
   static final String FOREIGN_HOST = "foreign.test";
 
-  private static final long LIMIT_MS = 120_000;
+  private static final long LIMIT_MS = Long.getLong("browser.limit.ms", 120_000);
   private static final long PAUSE_MS = 150;
 
   /** Responses that the page expects and shows. Chromium logs them as errors all the same. */
   private static final Pattern REFUSAL =
-      Pattern.compile("/api/v1/\\S* - Failed to load resource: .* status of (401|403|429|50[34])");
+      Pattern.compile(
+          "/api/v1/\\S* - Failed to load resource: .* status of (40[13]|42[29]|50[34])");
 
   /** Finds what is enabled and has a label or a text; in the open dialog, if there is one. */
   private static final String FIND =

@@ -99,7 +99,7 @@ function options(holder, colours, unit, onPoint) {
     scales: { y: { range: (plot, min, max) => [0, Math.max(max * 1.15, isBinary ? 4 : 2)] } },
     series: [{}, ...colours.map(line)],
     axes: [
-      { ...axis, size: 24, gap: 4, space: 76, grid: { show: false }, values: clockTimes },
+      { ...axis, size: 26, gap: 8, space: 76, grid: { show: false }, values: clockTimes },
       {
         ...axis,
         size: 74,

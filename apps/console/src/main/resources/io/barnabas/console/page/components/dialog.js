@@ -53,6 +53,7 @@ export function ActionDialog({
 }) {
   const [previewed, setPreviewed] = useState(null);
   const [typed, setTyped] = useState('');
+  const form = useRef();
   const needsPreview = Boolean(preview) && !previewed;
   const action = useAction(async () => {
     if (needsPreview) return setPreviewed({ result: await preview() });
@@ -63,6 +64,11 @@ export function ActionDialog({
   useEffect(() => {
     if (needsPreview && !children) action.run();
   }, []);
+  useEffect(() => {
+    // The field that had the focus may just have been hidden or shown.
+    const controls = [...form.current.querySelectorAll('input, select, textarea, [type=submit]')];
+    controls.find((each) => each.checkVisibility() && (each.type !== 'submit' || !danger))?.focus();
+  }, [previewed]);
   const isBlocked =
     disabled || action.busy || (!needsPreview && typeToConfirm !== undefined && typed !== typeToConfirm);
   const onSubmit = (event) => {
@@ -70,17 +76,19 @@ export function ActionDialog({
     if (!isBlocked) action.run();
   };
   return html`<${Dialog} title=${title} wide=${wide} onClose=${onClose}>
-    <form class="form" onSubmit=${onSubmit}>
+    <form class="form" ref=${form} onSubmit=${onSubmit}>
       ${children && html`<div class="form" hidden=${Boolean(previewed)}>${children}</div>`}
       ${previewed && html`<div class="form effect" role="status">${effect(previewed.result)}</div>`}
       ${
-        !needsPreview && typeToConfirm !== undefined &&
+        !needsPreview &&
+        typeToConfirm !== undefined &&
         html`<${TextField} label="Type ${typeToConfirm} to confirm" value=${typed} onChange=${setTyped} />`
       }
       ${action.error && html`<${Notice} tone="bad">${action.error.message}<//>`}
       <footer>
         ${
-          previewed && children &&
+          previewed &&
+          children &&
           html`<${Button} kind="quiet" icon="left" onClick=${() => setPreviewed(null)}>Back<//>`
         }
         <${Button} onClick=${onClose}>Cancel<//>

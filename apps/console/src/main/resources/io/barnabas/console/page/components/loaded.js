@@ -2,6 +2,7 @@
 import { html } from '../vendor/preact.js';
 import { clock } from '../core/store.js';
 import { Button } from './controls.js';
+import { Icon } from './icon.js';
 import { Empty, Notice } from './layout.js';
 import { Ago } from './text.js';
 
@@ -37,14 +38,14 @@ function Stale({ from: { error, readMs, everyMs } }) {
   <//>`;
 }
 
-/** Names the nodes that gave no report; `nodes` are the API's MissingNode records. */
-export function MissingNodes({ nodes }) {
+/** Names the nodes that gave no report; `nodes` are the API's MissingNode records. `inline` fits into a line. */
+export function MissingNodes({ nodes, inline }) {
   if (!nodes?.length) return null;
-  const line = ({ node, message, lastHeardMs }) =>
-    html`<p key=${node}>
-      ${message} ${lastHeardMs && html`<span class="muted">Its last response was <${Ago} ms=${lastHeardMs} />.</span>`}
-    </p>`;
-  return html`<${Notice} tone=${nodes.some((each) => each.reason === 'SILENT') ? 'warn' : 'info'}>
-    ${nodes.map(line)}
-  <//>`;
+  const tone = nodes.some((each) => each.reason === 'SILENT') ? 'warn' : 'info';
+  const sentences = nodes.map(
+    ({ message, lastHeardMs }) =>
+      html`${message} ${lastHeardMs && html`Its last response was <${Ago} ms=${lastHeardMs} />. `}`,
+  );
+  if (!inline) return html`<${Notice} tone=${tone}>${sentences}<//>`;
+  return html`<span class="status wraps ${tone}"><${Icon} name=${tone} /><span>${sentences}</span></span>`;
 }

@@ -26,6 +26,8 @@ const KINDS = {
   DISK_RECOVERED: { tone: 'ok' },
   CONTROLLER_CHANGED: { title: 'New active controller', tone: 'info', icon: 'leader' },
   GROUP_REBALANCING: { title: 'Rebalance began', tone: 'info', icon: 'restart' },
+  GROUP_MEMBER_CHANGED: { title: 'Member changed', icon: 'groups' },
+  GROUP_OFFSETS_CHANGED: { title: 'Offsets changed', icon: 'steady' },
   GROUP_STABILIZED: { title: 'Group stabilized', tone: 'ok' },
 };
 const OFFLINE = { title: 'Went offline', tone: 'bad' };
@@ -35,18 +37,28 @@ function kindOf({ kind, change }) {
   return { title: format.words(kind), ...KINDS[kind] };
 }
 
+/** The time at which an event list of the API was cut off, if it was. */
+export const cutOf = ({ events, more }) => (more ? events[0]?.timeMs : undefined);
+
 /** The latest events that match a filter of the API, with a link to all of them. */
 export function RecentEvents({ filter = {}, lines = 8 }) {
   const events = useApi('events', { ...filter, limit: 300 }, { everyMs: 2000 });
+  // The events of many partitions fill any limit, and must not hide the failure of the node that caused them.
+  const isCut = events.data?.more && !filter.topic;
+  const ofNodes = useApi(isCut ? 'events' : null, { ...filter, subject: 'NODES', limit: lines });
+  const isOlder = (event) =>
+    !events.data.events.some((each) => each.group === null && each.sequence === event.sequence);
+  const all = events.data && [...(ofNodes.data?.events.filter(isOlder) ?? []), ...events.data.events];
   return html`<${Section} title="Recent events" actions=${html`<a href=${href(['events'], filter)}>All events</a>`}>
     <${Loaded} from=${events}>
-      ${(data) => html`<${Timeline} events=${data.events} unknowns=${data.unknowns} lines=${lines} />`}
+      ${({ unknowns }) =>
+        html`<${Timeline} events=${all} unknowns=${unknowns} cutMs=${cutOf(events.data)} lines=${lines} />`}
     <//>
   <//>`;
 }
 
-/** Shows events, which come oldest first, with the newest at the top. */
-export function Timeline({ events, unknowns = [], lines, empty = 'No events yet.' }) {
+/** Shows events, which come oldest first, with the newest at the top. `cutMs` is where a limit has cut them off. */
+export function Timeline({ events, unknowns = [], cutMs, lines, empty = 'No events yet.' }) {
   const bursts = burstsOf(events).reverse().slice(0, lines);
   const days = [Date.now(), ...bursts.map(([first]) => first.timeMs)].map((ms) => format.day(ms));
   const keyOf = ([{ group, sequence, kind, topic, partition, node }]) =>
@@ -56,7 +68,7 @@ export function Timeline({ events, unknowns = [], lines, empty = 'No events yet.
     <ol class="timeline">
       ${bursts.flatMap((burst, index) => [
         days[index + 1] !== days[index] && html`<li key="day ${index}" class="day">${days[index + 1]}</li>`,
-        html`<${Burst} key=${keyOf(burst)} events=${burst} />`,
+        html`<${Burst} key=${keyOf(burst)} events=${burst} mayBeCut=${burst[0].timeMs - cutMs <= BURST_MS} />`,
       ])}
     </ol>
     <${Unknowns} unknowns=${unknowns} />
@@ -80,14 +92,19 @@ function burstsOf(events) {
   return bursts;
 }
 
-function Burst({ events }) {
+function partitionsOf(events) {
+  const topics = [...new Set(events.map((each) => each.topic))];
+  const count = new Set(events.map((each) => `${each.topic}-${each.partition}`)).size;
+  const owners = topics.length > 2 ? format.count(topics.length, 'topic') : format.list(topics);
+  return `${format.count(count, 'partition')} of ${owners}`;
+}
+
+function Burst({ events, mayBeCut }) {
   const [isOpen, setOpen] = useState(false);
   const [first] = events;
   const { title, tone, icon = tone ?? 'info' } = kindOf(first);
   const unfold = html`<button type="button" aria-expanded=${String(isOpen)} onClick=${() => setOpen(!isOpen)}>
-    ${format.count(new Set(events.map((each) => `${each.topic}-${each.partition}`)).size, 'partition')}<${Icon}
-      name="right"
-    />
+    ${mayBeCut && 'at least '}${partitionsOf(events)}<${Icon} name="right" />
   </button>`;
   return html`<li class=${tone}>
     <time title=${format.exactTime(first.timeMs)}>${format.time(first.timeMs)}</time>
@@ -97,7 +114,8 @@ function Burst({ events }) {
         <b title=${first.message}>${title}</b>
         ${events.length === 1 ? html`<${Subject} event=${first} />` : unfold}
         ${
-          first.reason && first.kind !== 'PARTITION_CREATED' &&
+          first.reason &&
+          first.kind !== 'PARTITION_CREATED' &&
           html`<span class="reason">because ${first.reason}</span>`
         }
       </p>

@@ -17,7 +17,7 @@ export class ApiError extends Error {
 
   /** Whether the same request may soon succeed, so that an earlier result is still worth showing. */
   get isTransient() {
-    return this.status === 0 || this.status === 429 || this.status >= 500;
+    return [0, 422, 429].includes(this.status) || this.status >= 500;
   }
 }
 

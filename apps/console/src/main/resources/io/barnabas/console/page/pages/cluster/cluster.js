@@ -30,7 +30,9 @@ export function ClusterPage() {
     <${Loaded} from=${cluster}>
       ${() =>
         html`<${Summary} cluster=${data} />
-          <${Section} title="Nodes"><${Nodes} cluster=${data} /><${MissingNodes} nodes=${data.missing} /><//>
+          <${Section} title="Nodes" note=${html`<${MissingNodes} nodes=${data.missing} inline />`}>
+            <${Nodes} cluster=${data} />
+          <//>
           <${LastHour} />
           <${RecentEvents} lines=${10} />`}
     <//>

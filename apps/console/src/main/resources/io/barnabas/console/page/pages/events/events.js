@@ -6,6 +6,7 @@ import {
   Segments,
   Timeline,
   Toolbar,
+  cutOf,
   format,
   href,
   html,
@@ -15,26 +16,22 @@ import {
 } from '../../kit.js';
 
 const LIMIT = 500;
-const SUBJECTS = {
-  '': { label: 'All', has: () => true },
-  nodes: { label: 'Nodes', has: (event) => event.partition === null && event.group === null },
-  partitions: { label: 'Partitions', has: (event) => event.partition !== null && event.group === null },
-  groups: { label: 'Groups', has: (event) => event.group !== null },
-};
+const SUBJECTS = ['nodes', 'partitions', 'groups'];
 /** The keys of the address that the API filters by. Other pages link here with them. */
 const SCOPES = ['node', 'topic', 'partition', 'group'];
 
 export function EventsPage() {
   const [query, setQuery] = useQuery();
   const scopes = SCOPES.filter((key) => key in query);
+  const subject = SUBJECTS.find((each) => each === query.of);
   const params = {
     ...Object.fromEntries(scopes.map((key) => [key, query[key]])),
+    subject: subject?.toUpperCase(),
     untilMs: query.untilMs,
     limit: LIMIT,
   };
   const history = useApi('events', params, { everyMs: query.untilMs ? 0 : 2000 });
-  const subject = Object.hasOwn(SUBJECTS, query.of) ? query.of : '';
-  const isShown = (event) => SUBJECTS[subject].has(event) && matches(query.q, event.message, event.kind, event.cause);
+  const isShown = (event) => matches(query.q, event.message, event.kind, event.cause);
   const remove = (key) => setQuery({ [key]: '', ...(key === 'topic' && { partition: '' }) });
   const scope = (key) =>
     html`<${Button} key=${key} icon="close" label="Remove the filter ${key} ${query[key]}" onClick=${() => remove(key)}>
@@ -46,9 +43,9 @@ export function EventsPage() {
       <${Filter} label="Filter these events" />
       <${Segments}
         label="Subject"
-        value=${subject}
+        value=${subject ?? ''}
         onChange=${(of) => setQuery({ of })}
-        options=${Object.entries(SUBJECTS).map(([key, { label }]) => [key, label])}
+        options=${[['', 'All'], ...SUBJECTS.map((each) => [each, format.words(each)])]}
       />
       ${scopes.map(scope)}
     <//>
@@ -57,6 +54,7 @@ export function EventsPage() {
         html`<${Timeline}
             events=${events.filter(isShown)}
             unknowns=${unknowns}
+            cutMs=${cutOf(history.data)}
             empty=${events.length ? `None of these ${format.count(events.length, 'event')} matches.` : 'No events.'}
           />
           <div class="actions">

@@ -3,7 +3,6 @@ import {
   Explain,
   Facts,
   Loaded,
-  MissingNodes,
   NodeLink,
   Page,
   RecentEvents,
@@ -15,7 +14,7 @@ import {
   useApi,
 } from '../../kit.js';
 import { Faults } from '../dev/faults.js';
-import { PartitionBadge, Replicas } from './replicas.js';
+import { PartitionBadge, Replicas, ReplicasNote } from './replicas.js';
 import { LIVE, topicPath } from './topic.js';
 
 export function PartitionPage({ topic, partition }) {
@@ -39,9 +38,8 @@ export function PartitionPage({ topic, partition }) {
     <${Loaded} from=${view}>
       ${(page) =>
         html`<${Summary} partition=${state} />
-          <${Section} title="Replicas" note="Live. A bar is to scale right of its break.">
+          <${Section} title="Replicas" note=${html`<${ReplicasNote} page=${page} />`}>
             <${Replicas} page=${page} />
-            <${MissingNodes} nodes=${page.missing} />
           <//>
           <${Explain} subject="partition" params=${{ topic, partition }} />
           ${state.leader !== null && html`<${Retention} topic=${topic} partition=${partition} />`}
@@ -60,6 +58,7 @@ function Summary({ partition: { leader, leaderEpoch, isr, minIsr, elr, replicas 
         tone: leader === null ? 'bad' : undefined,
         note: `epoch ${leaderEpoch}`,
       },
+      { label: 'Replicas', value: replicas.map((each) => each.node).join(', '), note: 'preferred first' },
       {
         label: 'In-sync replicas',
         value: isr.join(', ') || 'None',

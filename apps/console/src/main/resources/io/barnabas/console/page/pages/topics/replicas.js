@@ -1,5 +1,5 @@
 // Each replica as a bar, from its log start offset over its high watermark to its log end offset.
-import { Ago, Badge, NodeLink, PartitionLink, Status, format, html, useMemo, useRef } from '../../kit.js';
+import { Ago, Badge, MissingNodes, NodeLink, PartitionLink, Status, format, html, useMemo, useRef } from '../../kit.js';
 import { hasStub, place, track } from './replica-scale.js';
 
 const LATE_FETCH_MS = 2000;
@@ -35,6 +35,13 @@ export function Replicas({ page: { partitions, timeMs, topic }, footer }) {
   </div>`;
 }
 
+/** The note of a section of replicas. It keeps its line when a node goes silent, so that the bars do not jump. */
+export function ReplicasNote({ page: { missing } }) {
+  return missing.length > 0
+    ? html`<${MissingNodes} nodes=${missing} inline />`
+    : 'Live. Left of a break, a bar is not to scale.';
+}
+
 const Legend = () =>
   html`<ul class="legend">
     <li><i class="swatch committed" />Committed</li>
@@ -54,7 +61,8 @@ export function PartitionBadge({ partition: { leader, isr, minIsr, replicas }, h
 function Partition({ partition, timeMs, firstRate }) {
   const last = useRef();
   const drawn = useMemo(() => (last.current = track(last.current, partition, timeMs, firstRate)), [partition]);
-  const { topic, isr, minIsr, leaderEpoch, replicas } = partition;
+  const { topic, isr, minIsr, leaderEpoch } = partition;
+  const replicas = partition.replicas.toSorted((a, b) => a.node - b.node);
   const summary = [
     `ISR ${isr.length} of ${replicas.length}, min ${minIsr}`,
     `epoch ${leaderEpoch}`,
@@ -72,6 +80,7 @@ function Partition({ partition, timeMs, firstRate }) {
     ${replicas.map(
       (replica) => html`<${Replica} key=${replica.node} replica=${replica} partition=${partition} drawn=${drawn} />`,
     )}
+    ${replicas.map((replica) => html`<${Cause} replica=${replica} hasBar=${drawn.positions.has(replica.node)} />`)}
   </tbody>`;
 }
 
@@ -91,53 +100,46 @@ function roleOf({ node, leader, inSync, adding, source }, { elr }) {
   return { name: elr.includes(node) ? 'Eligible' : 'Out of ISR', tone: 'warn' };
 }
 
-/** Sentences on why a replica is not where it should be. */
-function troublesOf(
-  { source, offlineReason, disk, refusing, throttled, fetchError, removing, inSync, sinceFetchMs },
-  position,
-) {
-  return [
-    source !== 'OWN' &&
-      !offlineReason &&
-      `The node does not report${position ? '; this is its last known position' : ''}.`,
-    offlineReason,
-    disk && disk !== 'OK' && `Its disk is ${format.words(disk).toLowerCase()}.`,
-    !inSync && sinceFetchMs >= LATE_FETCH_MS && `Its last fetch was ${format.duration(sinceFetchMs)} ago.`,
-    refusing && 'It fetches the same records again and again.',
-    fetchError,
-    throttled && 'A replication quota throttles it.',
-    removing && 'A reassignment removes it.',
-  ].filter(Boolean);
-}
-
 function Replica({ replica, partition, drawn }) {
-  const { node, leader, inSync, outOfSyncEvent: event } = replica;
+  const { node, leader, inSync } = replica;
   const position = drawn.positions.get(node);
   const goal = drawn.positions.get(partition.leader);
   const behind = position && goal && !leader ? (goal.end > position.end ? goal.end - position.end : 0n) : null;
   const { name, ...look } = roleOf(replica, partition);
-  const absence =
-    event && !inSync && html`Out of the ISR for <${Ago} ms=${event.timeMs} suffix="" />, because ${event.reason}. `;
-  const troubles = troublesOf(replica, position);
   const classes = [leader && 'leader', !inSync && 'out', !position?.isCurrent && 'silent'].filter(Boolean).join(' ');
   return html`<tr class="replica ${classes}" data-node=${node}>
-      <th scope="row"><${NodeLink} node=${node} /></th>
-      <td class="role"><${Status} ...${look}>${name}<//></td>
-      <td class="log"><${Bar} position=${position} goal=${goal} scale=${drawn.scale} /></td>
-      ${[position?.start, position?.highWatermark, position?.end].map(
-        (offset) => html`<td class="numeric offset">${format.number(offset)}</td>`,
-      )}
-      <td class="numeric behind">${leader ? '' : format.number(behind)}</td>
-    </tr>
-    ${
-      (troubles.length > 0 || absence) &&
-      html`<tr class="cause">
-        <td colspan="2" />
-        <td colspan="5">
-          ${absence}${troubles.join(' ')}
-        </td>
-      </tr>`
-    }`;
+    <th scope="row"><${NodeLink} node=${node} /></th>
+    <td class="role"><${Status} ...${look}>${name}<//></td>
+    <td class="log"><${Bar} position=${position} goal=${goal} scale=${drawn.scale} /></td>
+    ${[position?.start, position?.highWatermark, position?.end].map(
+      (offset) => html`<td class="numeric offset">${format.number(offset)}</td>`,
+    )}
+    <td class="numeric behind">${leader ? '' : format.number(behind)}</td>
+  </tr>`;
+}
+
+/** Why a replica is not where it should be; nothing if all is well. */
+function Cause({ replica, hasBar }) {
+  const { node, inSync, outOfSyncEvent, source, offlineReason, disk, sinceFetchMs } = replica;
+  const event = !inSync && outOfSyncEvent;
+  const troubles = [
+    source !== 'OWN' && (hasBar ? 'Its bar is its last known position.' : 'Its position is unknown.'),
+    offlineReason,
+    disk && disk !== 'OK' && `Its disk is ${format.words(disk).toLowerCase()}.`,
+    !inSync && sinceFetchMs >= LATE_FETCH_MS && `It last fetched ${format.duration(sinceFetchMs)} ago.`,
+    replica.refusing && 'It fetches the same records again and again.',
+    replica.fetchError,
+    !inSync && replica.throttled && 'A replication quota throttles it.',
+    replica.removing && 'A reassignment removes it.',
+  ].filter(Boolean);
+  if (!event && troubles.length === 0) return null;
+  const absence = event && html` has been out of the ISR for <${Ago} ms=${event.timeMs} suffix="" />`;
+  return html`<tr class="cause">
+    <td colspan="2" />
+    <td colspan="5">
+      <b>Node ${node}</b>${event ? html`${absence}, because ${event.reason}.` : ':'} ${troubles.join(' ')}
+    </td>
+  </tr>`;
 }
 
 /** `goal` is the leader's position. Screen readers get the same numbers from the cells beside the bar. */

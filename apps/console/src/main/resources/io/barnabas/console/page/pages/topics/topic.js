@@ -19,7 +19,7 @@ import {
 } from '../../kit.js';
 import { Faults } from '../dev/faults.js';
 import { PartitionStates } from './counts.js';
-import { Replicas } from './replicas.js';
+import { Replicas, ReplicasNote } from './replicas.js';
 
 const PAGE_SIZE = 16;
 export const LIVE = { everyMs: 1000, keep: true };
@@ -78,9 +78,8 @@ function Overview({ topic, view, pager }) {
       ${(page) =>
         html`${page.topic && html`<${Summary} topic=${page.topic} />`}
           <${Explain} subject="topic" params=${{ topic }} folded />
-          <${Section} title="Replicas" note="Live. A bar is to scale right of its break." actions=${onlyProblems}>
+          <${Section} title="Replicas" note=${html`<${ReplicasNote} page=${page} />`} actions=${onlyProblems}>
             <${Partitions} page=${page} pager=${pager} />
-            <${MissingNodes} nodes=${page.missing} />
           <//>
           <${RecentEvents} filter=${{ topic }} />`}
     <//>`;
