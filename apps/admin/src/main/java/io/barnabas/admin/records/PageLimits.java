@@ -18,7 +18,7 @@ public record PageLimits(int records, int fieldBytes, long scanBytes) {
   static final int MAX_PAGE_BYTES = 3 * MAX_FIELD_BYTES;
 
   /** The call begins no further fetch after this time. */
-  static final long SCAN_MS = 1_000;
+  static final long SCAN_MS = 500;
 
   public PageLimits {
     check("The records of a page", records, MAX_RECORDS);

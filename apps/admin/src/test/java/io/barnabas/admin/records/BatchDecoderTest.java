@@ -19,6 +19,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -66,6 +67,14 @@ class BatchDecoderTest {
       }
       assertThat(decoder.hasNext()).isFalse();
     }
+  }
+
+  @Test
+  void aSnappyBlockMustFitAsAWhole() {
+    MemoryRecords records =
+        MemoryRecords.withRecords(Compression.snappy().build(), new SimpleRecord(new byte[5_000]));
+    assertThat(BatchDecoder.fits(records.firstBatch(), records.buffer(), 4_000)).isFalse();
+    assertThat(BatchDecoder.fits(records.firstBatch(), records.buffer(), 6_000)).isTrue();
   }
 
   private static int size(Random random) {
