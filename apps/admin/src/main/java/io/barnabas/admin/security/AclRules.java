@@ -15,11 +15,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
 /**
  * The settings by which one broker applies ACLs.
@@ -44,13 +45,14 @@ public record AclRules(Authorizer authorizer, boolean isEnforced) {
     return new AclRules(authorizer, !value(settings, "authorizer.class.name").isEmpty());
   }
 
-  /** Empty without DescribeConfigs on the cluster. */
+  /** Empty without DescribeConfigs on the cluster. Asks first, because a denial is audited. */
   public static Optional<AclRules> readIfAllowed(Admin admin) {
-    try {
-      return Optional.of(read(admin));
-    } catch (ClusterAuthorizationException _) {
-      return Optional.empty();
-    }
+    DescribeClusterOptions options = new DescribeClusterOptions().includeAuthorizedOperations(true);
+    Set<AclOperation> allowed =
+        Blocking.await(admin.describeCluster(options).authorizedOperations());
+    return allowed.contains(AclOperation.DESCRIBE_CONFIGS)
+        ? Optional.of(read(admin))
+        : Optional.empty();
   }
 
   private static String value(Config settings, String name) {

@@ -50,9 +50,12 @@ public final class ConnectionTracker {
     return current;
   }
 
-  /** Notes why the node closes the connection. For any thread. */
+  /**
+   * Notes why the node closes the connection. Kafka's admin client sends its generated id only
+   * after it has authenticated, so an empty id is unknown. For any thread.
+   */
   public void failed(Client sender, FailedConnection.Cause cause, String message) {
-    table.failed(sender, Optional.ofNullable(clientId), cause, message);
+    table.failed(sender, Optional.ofNullable(clientId).filter(id -> !id.isEmpty()), cause, message);
   }
 
   /** Leaves the client's row. For the last thread of the connection. */

@@ -2,13 +2,16 @@ package io.barnabas.admin.explain.client;
 
 import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Step;
 import io.barnabas.reports.clients.ClientKey;
 import io.barnabas.reports.clients.Refusal;
 import io.barnabas.reports.clients.Refusal.Denial;
 import io.barnabas.reports.clients.Refusal.DenyingAcl;
 import io.barnabas.reports.clients.Refusal.Resource;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Says which ACL denied a request, and how to allow it. */
 final class DenialTexts {
@@ -40,10 +43,8 @@ final class DenialTexts {
       case DENIED_BY_ACL -> denied(finding, denial.acl().orElseThrow(), resource);
       case NO_ACL_ALLOWS -> {
         Finding because = finding.because("No ACL allows it.");
-        ShellCommand create =
-            ShellCommand.of("acls create", operation).option("--user", client.principal());
         yield resource
-            .map(each -> because.step("If it should be allowed:", on(create, each)))
+            .map(each -> because.steps(toAllow(client, operation, each)))
             .orElseGet(() -> because.step("See the principal's ACLs:", list));
       }
       case NOT_A_NODE ->
@@ -51,6 +52,26 @@ final class DenialTexts {
               .because("Requests between nodes need a super user.")
               .step("If the client is a node of this cluster, add its principal to super.users.");
       case UNKNOWN -> finding.step("Ask an administrator for an ACL that allows it.");
+    };
+  }
+
+  /** Producers and consumers fail at Describe first, which Write and Read include. */
+  private static List<Step> toAllow(ClientKey client, String operation, Resource resource) {
+    Function<String, ShellCommand> allow =
+        what ->
+            on(ShellCommand.of("acls create", what).option("--user", client.principal()), resource);
+    if (!operation.equals("describe")) {
+      return List.of(Step.of("If it should be allowed:", allow.apply(operation)));
+    }
+    return switch (resource.type()) {
+      case "TOPIC" ->
+          List.of(
+              Step.of("If it should produce:", allow.apply("write")),
+              Step.of("If it should consume:", allow.apply("read")));
+      case "GROUP" -> List.of(Step.of("If it should join or commit:", allow.apply("read")));
+      case "TRANSACTIONAL_ID" ->
+          List.of(Step.of("If it should use this id:", allow.apply("write")));
+      default -> List.of(Step.of("If it should be allowed:", allow.apply(operation)));
     };
   }
 

@@ -1,39 +1,97 @@
 import {
-  Ago, CheckField, ClientLink, Filter, Loaded, MissingNodes, Notice, Page, Section, Table, Toolbar, format, html, matches, useApi, useQuery,
+  Ago,
+  CheckField,
+  ClientLink,
+  Filter,
+  Loaded,
+  MissingNodes,
+  Notice,
+  Page,
+  Section,
+  Table,
+  Toolbar,
+  format,
+  html,
+  matches,
+  useApi,
+  useQuery,
 } from '../../kit.js';
-import { ClientStatus, FailedConnections, IDENTITY, LIBRARY, TopicNames, keyOf, rateOrDash } from './parts.js';
+import {
+  ClientStatus,
+  FailedConnections,
+  IDENTITY,
+  LIBRARY,
+  TopicNames,
+  keyOf,
+  rateOrDash,
+} from './parts.js';
 
-const topicsOf = ({ produced, fetched }) => [...new Set([...produced, ...fetched].map((each) => each.topic))];
-const STATUS = { key: 'status', title: 'Status', cell: (client) => html`<${ClientStatus} client=${client} />` };
+const topicsOf = ({ produced, fetched }) => [
+  ...new Set([...produced, ...fetched].map((each) => each.topic)),
+];
+const STATUS = {
+  key: 'status',
+  title: 'Status',
+  cell: (client) => html`<${ClientStatus} client=${client} />`,
+};
 
 const COLUMNS = [
   ...IDENTITY,
   STATUS,
-  { key: 'in', title: 'In', numeric: true, sort: ({ rates }) => rates.bytesInPerSecond, cell: ({ rates }) => rateOrDash(rates.bytesInPerSecond) },
-  { key: 'out', title: 'Out', numeric: true, sort: ({ rates }) => rates.bytesOutPerSecond, cell: ({ rates }) => rateOrDash(rates.bytesOutPerSecond) },
-  { key: 'requests', title: 'Requests', numeric: true, sort: ({ rates }) => rates.requestsPerSecond, cell: ({ rates }) => format.rate(rates.requestsPerSecond) },
-  { key: 'topics', title: 'Topics', cell: (client) => html`<${TopicNames} topics=${topicsOf(client)} />` },
+  {
+    key: 'in',
+    title: 'In',
+    numeric: true,
+    sort: ({ rates }) => rates.bytesInPerSecond,
+    cell: ({ rates }) => rateOrDash(rates.bytesInPerSecond),
+  },
+  {
+    key: 'out',
+    title: 'Out',
+    numeric: true,
+    sort: ({ rates }) => rates.bytesOutPerSecond,
+    cell: ({ rates }) => rateOrDash(rates.bytesOutPerSecond),
+  },
+  {
+    key: 'requests',
+    title: 'Requests',
+    numeric: true,
+    sort: ({ rates }) => rates.requestsPerSecond,
+    cell: ({ rates }) => rateOrDash(rates.requestsPerSecond, format.rate),
+  },
+  {
+    key: 'topics',
+    title: 'Topics',
+    cell: (client) => html`<${TopicNames} topics=${topicsOf(client)} />`,
+  },
   LIBRARY,
 ];
 
 /** Nodes, the console and most commands use such ids, and no topic. */
-const isOwn = (client) => client.key.clientId.startsWith('barnabas') && topicsOf(client).length === 0;
+const isOwn = (client) =>
+  client.key.clientId.startsWith('barnabas') && topicsOf(client).length === 0;
 
 /** What a list of clients leaves out. */
 function Gaps({ view: { missing, ownOnly, truncated }, wanted }) {
   return html`<${MissingNodes} nodes=${missing} />
-    ${ownOnly && html`<${Notice}>These are the clients of your own principal. The others need Describe on the cluster.<//>`}
-    ${truncated &&
-    html`<${Notice}>
+    ${ownOnly && html`<${Notice}>Only clients of your own principal: others need Describe on the cluster.<//>`}
+    ${
+      truncated &&
+      html`<${Notice}>
       Only the busiest clients and the latest failures are listed.
       ${wanted && html` Look up the client id or address <${ClientLink} client=${wanted} />.`}
-    <//>`}`;
+    <//>`
+    }`;
 }
 
 export function ClientsPage() {
   const [query, setQuery] = useQuery();
   const list = useApi('clients');
-  const isShown = (client) => (query.own || !isOwn(client)) && matches(query.q, Object.values(client.key), client.software ?? '', topicsOf(client));
+  const isShown = (client) =>
+    (query.own || !isOwn(client)) &&
+    matches(query.q, Object.values(client.key), client.software ?? '', topicsOf(client));
+  const isFailureShown = ({ failure }) =>
+    matches(query.q, failure.host, failure.listener, failure.clientId ?? '');
   return html`<${Page} title="Clients" note="The clients that the nodes have seen in the last hour, the busiest first.">
     <${Toolbar}>
       <${Filter} label="Filter clients" />
@@ -50,7 +108,7 @@ export function ClientsPage() {
           pageSize=${25}
           empty=${query.q ? 'No client matches the filter.' : 'No application has connected in the last hour.'}
         />
-        <${FailedConnections} failures=${view.failedConnections.filter(({ failure }) => matches(query.q, failure.host, failure.listener, failure.clientId ?? ''))} />`}
+        <${FailedConnections} failures=${view.failedConnections.filter(isFailureShown)} />`}
     <//>
   <//>`;
 }
@@ -59,8 +117,18 @@ export function ClientsPage() {
 const trafficColumns = (direction, lastTitle) => [
   ...IDENTITY,
   STATUS,
-  { key: 'rate', title: 'Rate', numeric: true, sort: (client) => client[direction][0]?.bytesPerSecond, cell: (client) => rateOrDash(client[direction][0]?.bytesPerSecond) },
-  { key: 'last', title: lastTitle, cell: (client) => html`<${Ago} ms=${client[direction][0]?.lastMs} />` },
+  {
+    key: 'rate',
+    title: 'Rate',
+    numeric: true,
+    sort: (client) => client[direction][0]?.bytesPerSecond,
+    cell: (client) => rateOrDash(client[direction][0]?.bytesPerSecond),
+  },
+  {
+    key: 'last',
+    title: lastTitle,
+    cell: (client) => html`<${Ago} ms=${client[direction][0]?.lastMs} />`,
+  },
   LIBRARY,
 ];
 const PRODUCER_COLUMNS = trafficColumns('produced', 'Last write');
@@ -74,14 +142,25 @@ const isConsumer = (client) => client.fetched.length > 0 || isRefused(client, 'F
 export function TopicClients({ topic }) {
   const list = useApi('clients', { topic });
   const table = (title, rows, columns, empty) => html`<${Section} title=${title}>
-    <${Table} id=${title.toLowerCase()} label=${title} rows=${rows} rowKey=${keyOf} columns=${columns} pageSize=${25} empty=${empty} />
+    <${Table}
+      id=${title.toLowerCase()}
+      label=${title}
+      rows=${rows}
+      rowKey=${keyOf}
+      columns=${columns}
+      pageSize=${25}
+      empty=${empty}
+    />
   <//>`;
   return html`<${Loaded} from=${list}>
     ${(view) => {
-      const denied = view.clients.filter((client) => !isProducer(client) && !isConsumer(client) && client.refusals.some((each) => each.denial));
+      const denied = view.clients.filter(
+        (client) =>
+          !isProducer(client) && !isConsumer(client) && client.refusals.some((each) => each.denial),
+      );
       return html`<${Gaps} view=${view} />
-        ${table('Producers', view.clients.filter(isProducer), PRODUCER_COLUMNS, 'No client has produced to this topic in the last hour.')}
-        ${table('Consumers', view.clients.filter(isConsumer), CONSUMER_COLUMNS, 'No client has fetched from this topic in the last hour.')}
+        ${table('Producers', view.clients.filter(isProducer), PRODUCER_COLUMNS, 'None in the last hour.')}
+        ${table('Consumers', view.clients.filter(isConsumer), CONSUMER_COLUMNS, 'None in the last hour.')}
         ${denied.length > 0 && table('Denied', denied, [...IDENTITY, STATUS, LIBRARY])}`;
     }}
   <//>`;

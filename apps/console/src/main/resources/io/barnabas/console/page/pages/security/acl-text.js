@@ -8,7 +8,10 @@ export const RESOURCES = {
   TOPIC: { label: 'Topic', operations: ['read', 'write', 'create', 'delete', 'alter', ...ON_ALL] },
   GROUP: { label: 'Group', operations: ['read', 'delete', ...ON_ALL] },
   TRANSACTIONAL_ID: { label: 'Transactional id', operations: ['write', 'describe'] },
-  CLUSTER: { label: 'Cluster', operations: ['create', 'alter', ...ON_ALL, 'cluster-action', 'idempotent-write'] },
+  CLUSTER: {
+    label: 'Cluster',
+    operations: ['create', 'alter', ...ON_ALL, 'cluster-action', 'idempotent-write'],
+  },
   USER: { label: 'Token owner', operations: ['create-tokens', 'describe-tokens'] },
   DELEGATION_TOKEN: { label: 'Delegation token', operations: ['describe'] },
 };
@@ -16,10 +19,12 @@ export const RESOURCES = {
 export function resourceText({ resourceType, resourceName, patternType }) {
   const type = RESOURCES[resourceType]?.label ?? resourceType;
   if (resourceType === 'CLUSTER') return type;
-  return html`<span class="muted">${type}${patternType === 'PREFIXED' ? ' prefix' : ''}</span> <bdi>${resourceName}</bdi>`;
+  const kind = patternType === 'PREFIXED' ? `${type} prefix` : type;
+  return html`<span class="muted">${kind}</span> <bdi>${resourceName}</bdi>`;
 }
 
 export function aclText(acl) {
-  return html`<b>${acl.permission === 'deny' ? 'Deny' : 'Allow'}</b> <bdi>${acl.principal}</bdi> ${acl.operation} · ${resourceText(acl)}
+  const verb = acl.permission === 'deny' ? 'Deny' : 'Allow';
+  return html`<b>${verb}</b> <bdi>${acl.principal}</bdi> ${acl.operation} · ${resourceText(acl)}
     ${acl.host !== '*' && html` · from <bdi>${acl.host}</bdi>`}`;
 }

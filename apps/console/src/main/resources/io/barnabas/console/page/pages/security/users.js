@@ -1,5 +1,21 @@
 import {
-  ActionDialog, Filter, Loaded, Notice, Page, Table, TextField, Toolbar, format, get, href, html, send, toast, useApi, useQuery, useState,
+  ActionDialog,
+  Filter,
+  Loaded,
+  Notice,
+  Page,
+  Table,
+  TextField,
+  Toolbar,
+  format,
+  get,
+  href,
+  html,
+  send,
+  toast,
+  useApi,
+  useQuery,
+  useState,
 } from '../../kit.js';
 import { ChangeButton, Truncated, clientText, useDialog, useForm } from './parts.js';
 
@@ -8,34 +24,54 @@ export function UsersPage() {
   const list = useApi('users', { search: query.q }, { keep: true });
   const [dialog, open] = useDialog(list);
   const columns = [
-    { key: 'user', title: 'User', sort: true, cell: ({ user }) => html`<bdi class="name truncate">${user}</bdi>` },
-    { key: 'mechanisms', title: 'Mechanisms', cell: ({ mechanisms }) => html`<span class="muted nowrap">${mechanisms.join(', ')}</span>` },
+    {
+      key: 'user',
+      title: 'User',
+      sort: true,
+      cell: ({ user }) => html`<bdi class="name truncate">${user}</bdi>`,
+    },
+    {
+      key: 'mechanisms',
+      title: 'Mechanisms',
+      cell: ({ mechanisms }) => html`<span class="muted nowrap">${mechanisms.join(', ')}</span>`,
+    },
     {
       key: 'links',
       title: 'See',
       wide: true,
       cell: ({ user }) => html`<span class="inline">
-        <a href=${href(['acls'], { q: `User:${user}` })}>ACLs</a><a href=${href(['clients'], { q: `User:${user}` })}>Clients</a>
+        <a href=${href(['acls'], { q: `User:${user}` })}>ACLs</a>
+        <a href=${href(['clients'], { q: `User:${user}` })}>Clients</a>
       </span>`,
     },
     {
       key: 'actions',
       title: html`<span class="visually-hidden">Actions</span>`,
       cell: ({ user }) => html`<span class="row-actions">
-        <${ChangeButton} kind="quiet" label="Change the password of ${user}" onClick=${() => open(PasswordDialog, { user })}>Change password<//>
+        <${ChangeButton}
+          kind="quiet"
+          label="Change the password of ${user}"
+          onClick=${() => open(PasswordDialog, { user })}
+        >Change password<//>
         <${ChangeButton} kind="quiet" label="Delete ${user}" onClick=${() => open(DeleteDialog, { user })}>Delete<//>
       </span>`,
     },
   ];
   return html`<${Page}
     title="Users"
-    note="The users that authenticate with SCRAM. Those of PLAIN, OAUTHBEARER and certificates are not kept in the cluster."
+    note="The SCRAM users. The cluster does not store those of PLAIN, OAUTHBEARER and certificates."
     actions=${html`<${ChangeButton} kind="primary" icon="plus" onClick=${() => open(PasswordDialog)}>Create user<//>`}
   >
     <${Toolbar}><${Filter} label="Filter users" /><//>
     <${Loaded} from=${list}>
       ${({ users, total }) => html`<${Truncated} shown=${users.length} total=${total} />
-        <${Table} label="Users" rows=${users} rowKey="user" columns=${columns} empty=${query.q ? 'No user matches the filter.' : 'There are no SCRAM users.'} />`}
+        <${Table}
+          label="Users"
+          rows=${users}
+          rowKey="user"
+          columns=${columns}
+          empty=${query.q ? 'No user matches the filter.' : 'There are no SCRAM users.'}
+        />`}
     <//>
     ${dialog}
   <//>`;
@@ -59,19 +95,23 @@ function Connected({ effect: { clients, clientCount }, children }) {
 }
 
 function PasswordDialog({ user: existing, onClose, onChanged }) {
-  const [{ user, password, repeated }, field] = useForm({ user: existing ?? '', password: '', repeated: '' });
+  const [{ user, password, repeated }, field] = useForm({
+    user: existing ?? '',
+    password: '',
+    repeated: '',
+  });
   const { preview, confirmation } = usePreview(user, 'passwordRisk');
   const effect = (result) =>
     result.exists
       ? html`${result.passwordRisk && html`<${Notice} tone="bad">${result.passwordRisk}<//>`}
           <p>The password of <b><bdi>${user}</bdi></b> is replaced.</p>
           <${Connected} effect=${result}>They need the new password when they next authenticate.<//>`
-      : html`<p><b><bdi>${user}</bdi></b> is created, and can authenticate with SCRAM-SHA-256 and SCRAM-SHA-512.</p>
-          <p>${result.acls === 0 ? 'No ACL names this user yet.' : `${format.count(result.acls, 'ACL names', 'ACLs name')} this user already.`}</p>`;
+      : html`<p><b><bdi>${user}</bdi></b> is created for both SCRAM mechanisms.</p>
+          <p>${format.count(result.acls, 'ACL names', 'ACLs name')} this user so far.</p>`;
   const secret = { type: 'password', autocomplete: 'new-password' };
   return html`<${ActionDialog}
     title=${existing === undefined ? 'Create a user' : 'Change the password'}
-    confirm="Save the password"
+    confirm=${existing === undefined ? 'Save user' : 'Save password'}
     danger=${confirmation !== undefined}
     disabled=${!user || !password || password !== repeated}
     preview=${preview}
@@ -84,18 +124,25 @@ function PasswordDialog({ user: existing, onClose, onChanged }) {
       onChanged();
     }}
   >
-    ${existing === undefined ? html`<${TextField} label="User" ...${field('user')} />` : html`<p>For <b><bdi>${user}</bdi></b></p>`}
+    <${TextField} label="User" disabled=${existing !== undefined} ...${field('user')} />
     <${TextField} label="Password" ...${field('password')} ...${secret} />
-    <${TextField} label="Repeat the password" hint=${repeated && repeated !== password && 'The passwords differ.'} ...${field('repeated')} ...${secret} />
+    <${TextField}
+      label="Repeat the password"
+      hint=${repeated && repeated !== password && 'The passwords differ.'}
+      ...${field('repeated')}
+      ...${secret}
+    />
   <//>`;
 }
 
 function DeleteDialog({ user, onClose, onChanged }) {
   const { preview, confirmation } = usePreview(user, 'deletionRisk');
-  const effect = (result) => html`${result.deletionRisk && html`<${Notice} tone="bad">${result.deletionRisk}<//>`}
+  const effect = (
+    result,
+  ) => html`${result.deletionRisk && html`<${Notice} tone="bad">${result.deletionRisk}<//>`}
     <p><b><bdi>${user}</bdi></b> can no longer authenticate, and its delegation tokens expire.</p>
     <${Connected} effect=${result}>Their connections stay until they must authenticate again.<//>
-    ${result.acls > 0 && html`<p>${format.count(result.acls, 'ACL stays', 'ACLs stay')}, also for a new user of this name.</p>`}`;
+    ${result.acls > 0 && html`<p>${format.count(result.acls, 'ACL stays', 'ACLs stay')} for this name.</p>`}`;
   return html`<${ActionDialog}
     title="Delete the user"
     confirm="Delete user"
@@ -106,7 +153,11 @@ function DeleteDialog({ user, onClose, onChanged }) {
     run=${(result) => send('DELETE', 'users', { params: { user, force: Boolean(result.deletionRisk) } })}
     onClose=${onClose}
     onDone=${({ endedTokens }) => {
-      toast(endedTokens ? `Deleted ${user}.` : `Deleted ${user}. Its delegation tokens, if any, stay valid: expiring them needs a password or a certificate.`);
+      toast(
+        endedTokens
+          ? `Deleted ${user}.`
+          : `Deleted ${user}. Its delegation tokens, if any, stay valid.`,
+      );
       onChanged();
     }}
   />`;
