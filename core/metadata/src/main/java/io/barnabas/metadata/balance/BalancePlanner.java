@@ -46,8 +46,8 @@ final class BalancePlanner {
         case RACKS -> placement.movable().forEach(this::spreadOverRacks);
         case DISKS -> placement.active().forEach(this::drain);
         case FILL -> fill();
-        case REPLICAS -> new ReplicaSpread(placement, goal, placement.active(), fillLimit).run();
-        case LEADERS -> new LeaderSpread(placement, goal, placement.active()).run();
+        case REPLICAS -> new ReplicaSpread(placement, goal, fillLimit).run();
+        case LEADERS -> new LeaderSpread(placement, goal).run();
         case TRAFFIC -> new TrafficSpread(placement).run();
       }
     }
@@ -60,11 +60,9 @@ final class BalancePlanner {
   }
 
   private void fill() {
-    List<PlannedBroker> empty =
-        placement.active().stream().filter(each -> each.status() == Status.NEW).toList();
-    if (!empty.isEmpty()) {
-      new ReplicaSpread(placement, Goal.FILL, empty, fillLimit).run();
-      new LeaderSpread(placement, Goal.FILL, empty).run();
+    if (placement.active().stream().anyMatch(each -> each.status() == Status.NEW)) {
+      new ReplicaSpread(placement, Goal.FILL, fillLimit).run();
+      new LeaderSpread(placement, Goal.FILL).run();
     }
   }
 

@@ -22,21 +22,14 @@ import java.util.function.ToIntFunction;
 final class LeaderSpread {
   private final Placement placement;
   private final Goal goal;
-  private final Set<PlannedBroker> takers;
 
-  /**
-   * Changes nothing yet.
-   *
-   * @param takers the brokers that may come to lead more partitions
-   */
-  LeaderSpread(Placement placement, Goal goal, List<PlannedBroker> takers) {
+  LeaderSpread(Placement placement, Goal goal) {
     this.placement = placement;
     this.goal = goal;
-    this.takers = new LinkedHashSet<>(takers);
   }
 
   void run() {
-    boolean hasChanged = !takers.isEmpty();
+    boolean hasChanged = true;
     while (hasChanged) {
       hasChanged = false;
       for (PlannedTopic topic : placement.topics()) {
@@ -81,12 +74,12 @@ final class LeaderSpread {
       boolean hasChanged = false;
       while (!givers.isEmpty()) {
         PlannedBroker from = givers.stream().max(byLeaders).orElseThrow();
-        int least = takers.stream().mapToInt(count).min().orElseThrow();
+        int least = placement.active().stream().mapToInt(count).min().orElseThrow();
         if (count.applyAsInt(from) - least < 2) {
           break;
         }
         Map<PlannedBroker, PlannedPartition> reachedBy = new HashMap<>();
-        Optional<PlannedBroker> to = search(from, reachedBy);
+        Optional<PlannedBroker> to = search(from, least, reachedBy);
         if (to.isEmpty()) {
           // What it reaches leads no more than it does, and reaches nothing else.
           givers.remove(from);
@@ -100,24 +93,36 @@ final class LeaderSpread {
       return hasChanged;
     }
 
-    /** Searches breadth first for a broker that leads at least two partitions fewer. */
+    /**
+     * Searches breadth first for a broker that leads at least two partitions fewer. Of those that
+     * one broker reaches, it takes the one that leads least.
+     *
+     * @param least what the emptiest broker leads
+     */
     private Optional<PlannedBroker> search(
-        PlannedBroker from, Map<PlannedBroker, PlannedPartition> reachedBy) {
-      int wanted = count.applyAsInt(from) - 2;
+        PlannedBroker from, int least, Map<PlannedBroker, PlannedPartition> reachedBy) {
       Deque<PlannedBroker> open = new ArrayDeque<>(List.of(from));
       while (!open.isEmpty()) {
-        PlannedBroker leader = open.removeFirst();
-        for (PlannedPartition partition : ledBy(leader)) {
+        List<PlannedBroker> reached = new ArrayList<>();
+        for (PlannedPartition partition : ledBy(open.removeFirst())) {
           for (PlannedBroker next : partition.replicas()) {
             if (!next.equals(from) && !reachedBy.containsKey(next) && mayLead(partition, next)) {
               reachedBy.put(next, partition);
-              if (count.applyAsInt(next) <= wanted && takers.contains(next)) {
+              reached.add(next);
+              if (count.applyAsInt(next) == least) {
                 return Optional.of(next);
               }
-              open.add(next);
             }
           }
         }
+        Optional<PlannedBroker> best =
+            reached.stream()
+                .filter(each -> count.applyAsInt(from) - count.applyAsInt(each) >= 2)
+                .min(Comparator.comparingInt(count));
+        if (best.isPresent()) {
+          return best;
+        }
+        open.addAll(reached);
       }
       return Optional.empty();
     }

@@ -1,6 +1,7 @@
 package io.barnabas.metadata.balance;
 
 import io.barnabas.metadata.balance.BalancePlan.Goal;
+import io.barnabas.metadata.balance.BalancePlan.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,13 +25,15 @@ final class ReplicaSpread {
   /**
    * Changes nothing yet.
    *
-   * @param takers the brokers that may get replicas
    * @param fillLimit the part of a disk that moves may fill
    */
-  ReplicaSpread(Placement placement, Goal goal, List<PlannedBroker> takers, double fillLimit) {
+  ReplicaSpread(Placement placement, Goal goal, double fillLimit) {
     this.placement = placement;
     this.goal = goal;
-    this.takers = takers;
+    takers =
+        placement.active().stream()
+            .filter(each -> goal != Goal.FILL || each.status() == Status.NEW)
+            .toList();
     this.fillLimit = fillLimit;
   }
 
@@ -41,16 +44,29 @@ final class ReplicaSpread {
       for (PlannedTopic topic : placement.topics()) {
         hasMoved |=
             topic.mayBeUneven()
-                && new Round(topic::replicasOn, " of " + topic.name()).run(topic.partitions());
+                && new Round(topic::replicasOn, " of " + topic.name(), most(topic))
+                    .run(topic.partitions());
       }
-      hasMoved |= new Round(PlannedBroker::replicas, "").run(placement.movable());
+      hasMoved |=
+          new Round(PlannedBroker::replicas, "", Integer.MAX_VALUE).run(placement.movable());
     }
+  }
+
+  /**
+   * How many replicas a broker may get for the sake of a topic alone. New brokers get only their
+   * share, or they would have to take all that is uneven among the old ones.
+   */
+  private int most(PlannedTopic topic) {
+    return goal == Goal.FILL
+        ? placement.active().stream().mapToInt(topic::replicasOn).sum() / placement.active().size()
+        : Integer.MAX_VALUE;
   }
 
   /** Looks at each replica of a topic, or of the cluster, at most once. */
   private final class Round {
     private final int[] counts = new int[placement.memberCount()];
     private final String scope;
+    private final int most;
 
     /** Ties go by all replicas, so that evening out a topic helps the cluster too. */
     private final Comparator<PlannedBroker> emptiestFirst =
@@ -58,8 +74,9 @@ final class ReplicaSpread {
 
     private final List<PlannedBroker> receivers = new ArrayList<>(takers);
 
-    Round(ToIntFunction<PlannedBroker> count, String scope) {
+    Round(ToIntFunction<PlannedBroker> count, String scope, int most) {
       this.scope = scope;
+      this.most = most;
       placement.active().forEach(broker -> counts[broker.index()] = count.applyAsInt(broker));
       receivers.sort(emptiestFirst);
     }
@@ -70,7 +87,7 @@ final class ReplicaSpread {
 
     /** Whether a move from one to the other makes them more even. */
     private boolean isFuller(PlannedBroker from, PlannedBroker to) {
-      return count(from) - count(to) >= 2;
+      return count(from) - count(to) >= 2 && count(to) < most;
     }
 
     boolean run(List<PlannedPartition> partitions) {

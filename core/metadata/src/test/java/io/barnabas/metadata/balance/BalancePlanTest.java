@@ -3,6 +3,7 @@ package io.barnabas.metadata.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.metadata.balance.BalancePlan.Broker;
+import io.barnabas.metadata.balance.BalancePlan.Disk;
 import io.barnabas.metadata.balance.BalancePlan.Goal;
 import io.barnabas.metadata.balance.BalancePlan.Load;
 import io.barnabas.metadata.balance.BalancePlan.Move;
@@ -87,6 +88,116 @@ class BalancePlanTest {
         .contains("broker 1 has 8 replicas of t, broker 4 has 0");
   }
 
+  private static List<Partition> onThree(String topic, int count, long bytes) {
+    return IntStream.range(0, count)
+        .mapToObj(
+            i ->
+                Partition.settled(
+                    new TopicPartition(topic, i),
+                    List.of(i % 3 + 1, (i + 1) % 3 + 1, (i + 2) % 3 + 1),
+                    bytes * (i + 1)))
+        .toList();
+  }
+
+  private static Broker filled(int id, long percent, TopicPartition... elsewhere) {
+    Disk disk = new Disk(percent, 100, Set.of(elsewhere));
+    return new Broker(id, Optional.empty(), Status.ACTIVE, Optional.of(disk), Set.of());
+  }
+
+  private static Partition sized(int number, long bytes, Integer... replicas) {
+    return Partition.settled(new TopicPartition("t", number), List.of(replicas), bytes);
+  }
+
+  @Test
+  void aNewBrokerGetsItsShareOfEachTopicAndTheSmallestPartitions() {
+    List<Partition> partitions = new ArrayList<>(onThree("__consumer_offsets", 50, 0));
+    partitions.addAll(onThree("orders", 12, 1_000));
+    BalancePlan plan = plan(brokers(4), partitions, NO_LIMIT);
+    List<Partition> orders = made(partitions, plan).subList(50, 62);
+    assertThat(orders).filteredOn(each -> each.replicas().getFirst() == 4).hasSize(3);
+    assertThat(orders)
+        .filteredOn(each -> each.replicas().contains(4))
+        .extracting(each -> each.id().partition())
+        .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8);
+  }
+
+  @Test
+  void aFillMovesReplicasOnlyToNewBrokers() {
+    List<Partition> partitions = IntStream.range(0, 9).mapToObj(i -> sized(i, 1, 1)).toList();
+    List<Broker> brokers = List.of(broker(1, ""), broker(2, ""), broker(3, "").with(Status.NEW));
+    assertThat(BalancePlan.of(brokers, partitions, Set.of(Goal.FILL), NO_LIMIT).moves())
+        .isNotEmpty()
+        .allSatisfy(move -> assertThat(move.added()).containsExactly(3));
+    assertThat(BalancePlan.of(brokers(3), partitions, Set.of(Goal.FILL), NO_LIMIT).moves())
+        .isEmpty();
+  }
+
+  @Test
+  void aFullDiskIsDrainedToSeventyPercentAndNoFurther() {
+    List<Partition> partitions =
+        List.of(sized(0, 50, 1), sized(1, 12, 1), sized(2, 4, 1), sized(3, 4, 1), sized(4, 15, 1));
+    List<Broker> brokers = List.of(filled(1, 85, new TopicPartition("t", 4)), filled(2, 10));
+    assertThat(BalancePlan.of(brokers, partitions, Set.of(Goal.DISKS), NO_LIMIT).moves())
+        .extracting(Move::bytes)
+        .containsExactly(12L, 4L);
+    assertThat(
+            BalancePlan.of(
+                    List.of(filled(1, 80), filled(2, 10)), partitions, Set.of(Goal.DISKS), NO_LIMIT)
+                .moves())
+        .isEmpty();
+  }
+
+  @Test
+  void movesInFlightCountOnBothDisks() {
+    Partition moving =
+        new Partition(
+            new TopicPartition("t", 9), List.of(2), 1, 20, 0, List.of(2), List.of(1), true);
+    List<Partition> partitions = List.of(moving, sized(0, 20, 1), sized(1, 20, 3));
+    List<Broker> brokers = List.of(filled(1, 90), filled(2, 40), filled(3, 90));
+    assertThat(BalancePlan.of(brokers, partitions, Set.of(Goal.DISKS), NO_LIMIT).moves())
+        .as("broker 1 is relieved already, and broker 2 will have no space")
+        .isEmpty();
+  }
+
+  @Test
+  void evennessFillsNoDiskBeyondSeventyPercentUnlessAllAreThatFull() {
+    List<Partition> partitions = IntStream.range(0, 4).mapToObj(i -> sized(i, 2, 1)).toList();
+    assertThat(plan(List.of(filled(1, 30), filled(2, 69)), partitions, NO_LIMIT).moves()).isEmpty();
+    assertThat(plan(List.of(filled(1, 85), filled(2, 85)), partitions, NO_LIMIT).moves())
+        .hasSize(2);
+  }
+
+  @Test
+  void aReplicaOnALostDiskGoesToAnotherBrokerOrIsNamed() {
+    TopicPartition lost = new TopicPartition("t", 0);
+    Broker damaged = new Broker(1, Optional.empty(), Status.ACTIVE, Optional.empty(), Set.of(lost));
+    List<Partition> partitions = List.of(sized(0, 1, 1, 2), sized(1, 1, 1, 2));
+    Set<Goal> goals = Set.of(Goal.REPLACE);
+    assertThat(
+            BalancePlan.of(
+                    List.of(damaged, broker(2, ""), broker(3, "")), partitions, goals, NO_LIMIT)
+                .moves())
+        .extracting(Move::to)
+        .containsExactly(List.of(3, 2));
+    assertThat(
+            BalancePlan.of(List.of(damaged, broker(2, "")), partitions, goals, NO_LIMIT).unplaced())
+        .containsExactly(lost);
+  }
+
+  @Test
+  void busyLeadersAreSwappedForIdleOnes() {
+    List<Partition> partitions =
+        List.of(
+            sized(0, 1, 1, 2).withTraffic(50 << 20),
+            sized(1, 1, 1, 2).withTraffic(40 << 20),
+            sized(2, 1, 2, 1),
+            sized(3, 1, 2, 1));
+    BalancePlan plan = plan(brokers(2), partitions, NO_LIMIT);
+    assertThat(plan.moves()).extracting(move -> move.id().partition()).containsExactly(0, 2);
+    assertThat(plan.moves()).extracting(Move::goal).containsOnly(Goal.TRAFFIC);
+    assertThat(plan.after()).isEqualTo(plan.before());
+  }
+
   @Test
   void whatIsEvenStays() {
     List<Partition> partitions =
@@ -107,7 +218,7 @@ class BalancePlanTest {
             partition("t", 3, 1, 3));
     BalancePlan plan = plan(brokers(3), made(partitions, even(partitions)), NO_LIMIT);
     assertThat(plan.moves()).isEmpty();
-    assertThat(even(partitions).after()).extracting(Load::leaders).containsExactly(1, 2, 1);
+    assertThat(even(partitions).after()).extracting(Load::leaders).containsExactly(2, 1, 1);
     assertThat(even(partitions).moves())
         .singleElement()
         .satisfies(
@@ -116,7 +227,7 @@ class BalancePlanTest {
               assertThat(move.to()).containsAll(move.from());
               assertThat(move.reasons())
                   .containsExactly(
-                      "broker 1 is the preferred leader of 3 partitions of t, broker 2 of 1");
+                      "broker 1 is the preferred leader of 3 partitions of t, broker 3 of 0");
             });
   }
 
@@ -256,6 +367,13 @@ class BalancePlanTest {
         .collect(Collectors.groupingBy(Load::rack))
         .values()
         .forEach(rack -> assertThat(spread(rack, Load::replicas)).as("in a rack").isLessThan(2));
+    for (int topic = 0; topic < 5 && racks == 0; topic++) {
+      String name = "t" + topic;
+      List<Partition> its = after.stream().filter(each -> each.id().topic().equals(name)).toList();
+      List<Load> loads = BalancePlan.of(brokers, its, Set.of(), 0).before();
+      assertThat(spread(loads, Load::replicas)).as("replicas of " + name).isLessThan(2);
+      assertThat(spread(loads, Load::leaders)).as("leaders of " + name).isLessThan(2);
+    }
     Collections.shuffle(partitions, random);
     Collections.shuffle(brokers, random);
     assertThat(plan(brokers, partitions, NO_LIMIT)).isEqualTo(plan);

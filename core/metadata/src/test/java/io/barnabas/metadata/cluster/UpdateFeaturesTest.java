@@ -7,6 +7,8 @@ import static org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType.UNSAFE_DO
 import static org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType.UPGRADE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.barnabas.metadata.BalancerChange;
+import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Decision;
@@ -197,7 +199,9 @@ class UpdateFeaturesTest {
   @Test
   void theLevelOfTheHistoryIsFinal() {
     assertThat(decide(atLevelOne, update(Features.RELEASE, 2, UPGRADE)).records())
-        .containsExactly(new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 2));
+        .containsExactly(
+            new MetadataRecord.FeatureLevelSet(Features.RELEASE, (short) 2),
+            new BalancerChange.Marked(Mark.UPGRADED, true).record());
     assertThat(decide(founded, update(Features.RELEASE, 1, SAFE_DOWNGRADE)).answer().message())
         .get()
         .asString()
