@@ -51,7 +51,7 @@ public class PlanBenchmark {
 
   private final List<Broker> brokers = new ArrayList<>();
   private final List<Partition> partitions = new ArrayList<>();
-  private BalancePlan plan;
+  private List<BalancePlan.Move> moves = List.of();
 
   /** Topics differ in size by a factor of 1,000, and their partitions by a factor of 3. */
   @Setup
@@ -84,19 +84,19 @@ public class PlanBenchmark {
 
   /** Plans what the balancer does by itself. */
   @Benchmark
-  public BalancePlan plan() {
+  public List<BalancePlan.Move> plan() {
     Set<Goal> goals = EnumSet.of(Goal.REPLACE, Goal.RACKS, Goal.DISKS, Goal.FILL);
-    plan = BalancePlan.of(brokers, partitions, goals, Integer.MAX_VALUE);
-    return plan;
+    moves = BalancePlan.of(brokers, partitions, goals, Integer.MAX_VALUE).moves();
+    return moves;
   }
 
   /** After the last. */
   @TearDown
   public void print() {
-    long moved = plan.moves().stream().mapToLong(BalancePlan.Move::bytes).sum();
+    long moved = moves.stream().mapToLong(BalancePlan.Move::bytes).sum();
     long least = new LeastBytes(brokers, partitions).bound();
     System.out.printf(
         "%n%s partitions change, %s GB move: %.3f times the lower bound%n",
-        plan.moves().size(), moved / 1_000_000_000, (double) moved / least);
+        moves.size(), moved / 1_000_000_000, (double) moved / least);
   }
 }
