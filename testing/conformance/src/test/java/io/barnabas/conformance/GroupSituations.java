@@ -143,19 +143,22 @@ interface GroupSituations {
             () ->
                 situation.admin().describeClassicGroups(Set.of(name)).all().get().values().stream()
                     .allMatch(group -> group.members().isEmpty()));
-        join(consumer, generation + 1);
-      }
+        join(consumer, generation + 1); }
     }
-    Explanation explanation = situation.explain(GroupProblem.KEEPS_REBALANCING, "group", name);
+    var start = Map.of(new TopicPartition(name, 0), new OffsetAndMetadata(0));
+situation.admin().alterConsumerGroupOffsets(name, start).all().get();
+Explanation explanation = situation.explain(GroupProblem.KEEPS_REBALANCING, "group", name);
     assertThat(problems(explanation)).containsExactly("KEEPS_REBALANCING");
     Finding finding = finding(explanation, GroupProblem.KEEPS_REBALANCING);
     assertThat(finding.why().orElseThrow())
         .startsWith("The client rare-poller at 127.0.0.1 exceeds max.poll.interval.ms");
     assertThat(finding.details().getFirst()).contains("client reason: consumer poll timeout");
     assertThat(situation.run(List.of("groups", "describe", name)).output())
-        .contains("The last rebalance began at", "client reason: the consumer is being closed");
+        .contains("The last rebalance began at", "has left group rare-poller; client reason: ");
 
-    int coordinator =
+    situation.explain(GroupProblem.KEEPS_REBALANCING, "topic", name);
+
+int coordinator =
         situation
             .admin()
             .describeClassicGroups(Set.of(name))

@@ -14,9 +14,9 @@ import io.barnabas.reports.groups.MemberName;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Why a group keeps rebalancing, and which member it waits for. */
@@ -54,8 +54,7 @@ final class RebalanceFindings {
 
   /** The departures of clients that left more than once. */
   private static List<GroupEvent> repeatedLeaves(List<GroupEvent> events) {
-    return events.stream()
-        .filter(event -> event.cause() == GroupCause.MEMBER_LEFT)
+    return IntStream.range(0, events.size()).filter(i -> events.get(i).cause() == GroupCause.MEMBER_LEFT && !endsRun(events, i)).mapToObj(events::get)
         .collect(
             Collectors.groupingBy(
                 RebalanceFindings::client, LinkedHashMap::new, Collectors.toList()))
@@ -66,7 +65,11 @@ final class RebalanceFindings {
         .toList();
   }
 
-  /** Members that all fail at once, or stop for good, do not keep a group rebalancing. */
+  /** A job that runs now and then leaves its group empty, and disturbs no other member. */
+private static boolean endsRun(List<GroupEvent> events, int leave) {
+return !isSlowPoll(events.get(leave)) && leave + 1 < events.size() && events.get(leave + 1).kind() == GroupEvent.Kind.STABILIZED && events.get(leave + 1).count() == 0; }
+
+/** Members that all fail at once, or stop for good, do not keep a group rebalancing. */
   private static boolean joinsBetween(List<GroupEvent> events, List<GroupEvent> failures) {
     return events.stream()
         .filter(event -> event.sequence() > failures.getFirst().sequence())
@@ -95,7 +98,7 @@ final class RebalanceFindings {
         triggers.reversed().stream()
             .collect(
                 Collectors.groupingBy(
-                    it -> Map.entry(it.cause(), client(it)),
+                    it -> List.of(it.cause().name(), client(it), it.clientReason().orElse("")),
                     LinkedHashMap::new,
                     Collectors.toList()))
             .values()

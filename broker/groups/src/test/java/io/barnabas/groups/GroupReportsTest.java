@@ -1,0 +1,197 @@
+package io.barnabas.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.barnabas.api.Reporter;
+import io.barnabas.api.simulated.DataNode;
+import io.barnabas.api.simulated.FakeCall;
+import io.barnabas.coordinator.group.state.GroupCommand;
+import io.barnabas.coordinator.group.state.GroupsState;
+import io.barnabas.coordinator.runtime.Coordinator;
+import io.barnabas.groups.reports.GroupReporters;
+import io.barnabas.groups.reports.LagSampler;
+import io.barnabas.log.batch.Origin;
+import io.barnabas.net.Access;
+import io.barnabas.replica.Acks;
+import io.barnabas.reports.Query;
+import io.barnabas.reports.groups.GroupEventsQuery;
+import io.barnabas.reports.groups.GroupQuery;
+import io.barnabas.reports.groups.GroupReport;
+import io.barnabas.reports.groups.GroupsQuery;
+import io.barnabas.reports.groups.GroupsReport;
+import io.barnabas.reports.groups.LagSample;
+import io.barnabas.reports.groups.RecordTimesQuery;
+import io.barnabas.reports.json.Json;
+import io.barnabas.settings.NodeSettings;
+import io.barnabas.settings.SettingCatalog;
+import io.barnabas.world.simulated.RunEnd;
+import io.barnabas.world.simulated.SimulatedWorld;
+import io.barnabas.world.simulated.SimulationOptions;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+
+/** The reports about groups, on a simulated node with the topics "open" and "secret". */
+class GroupReportsTest {
+  private static final Access NO_SECRETS = (_, _, name) -> !name.contains("secret");
+  private static final GroupsQuery ALL = new GroupsQuery(Optional.empty(), Optional.empty());
+
+  private record Fixture(DataNode node, Groups groups, List<Reporter<?, ?>> reporters) {
+    <R> R ask(Query<R> query, Access access) {
+      Reporter<?, ?> reporter =
+          reporters.stream().filter(it -> it.queryType().isInstance(query)).findAny().orElseThrow();
+      return query.reportType().cast(answer(reporter, query, access).join());
+    }
+
+    private static <Q extends Query<R>, R> CompletableFuture<R> answer(
+        Reporter<Q, R> reporter, Query<?> query, Access access) {
+      return reporter.answer().apply(reporter.queryType().cast(query), new FakeCall(0, "c", access));
+    }
+
+    void reset(String group, String topic, long offset) {
+      OffsetCommitRequestTopic committed =
+          new OffsetCommitRequestTopic()
+              .setName(topic)
+              .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
+      FakeCall call = new FakeCall(9, "adminclient-1");
+      new OffsetCommitHandler(groups)
+          .handle(new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(committed)), call);
+      call.await(OffsetCommitResponseData.class);
+    }
+
+    void pass(int seconds) {
+      node.world.threads().sleep(TimeUnit.SECONDS.toNanos(seconds));
+    }
+  }
+
+  private static void run(long sampleBytes, Consumer<Fixture> body) {
+    SimulatedWorld world = new SimulatedWorld(1, SimulationOptions.defaults());
+    assertThat(world.run(() -> DataNode.with(world, node -> run(node, sampleBytes, body))))
+        .isEqualTo(RunEnd.FINISHED);
+  }
+
+  private static void run(DataNode node, long sampleBytes, Consumer<Fixture> body) throws Exception {
+    node.topic(Topic.GROUP_METADATA_TOPIC_NAME, 2, Map.of());
+    for (String name : List.of("open", "secret")) {
+      var id = new TopicIdPartition(node.topic(name, 1, Map.of()), 0, name);
+      append(node, id, 2);
+      node.world.threads().sleep(TimeUnit.SECONDS.toNanos(5));
+      append(node, id, 1);
+    }
+    NodeSettings settings =
+        SettingCatalog.of(GroupCoordinatorSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
+    try (Coordinator<GroupsState, GroupCommand> groups = GroupCoordination.of(node.world, settings, node.replicas)) {
+      groups.accept(node.image());
+      while (!isLoaded(groups)) {
+        node.world.threads().sleep(1_000_000);
+      }
+      LagSampler lags = new LagSampler(node.world, groups, node.replicas, sampleBytes);
+      try (var _ = lags.start()) {
+        body.accept(new Fixture(node, new Groups(groups), GroupReporters.of(node.world, groups, node.replicas, lags)));
+      }
+    }
+  }
+
+  private static void append(DataNode node, TopicIdPartition id, int count) {
+SimpleRecord[] records = new SimpleRecord[count];
+Arrays.fill(records, new SimpleRecord(node.world.clock().wallTimeMillis(), new byte[1]));
+var _ = node.replicas.get(id).orElseThrow().append(MemoryRecords.withRecords(Compression.NONE, records).buffer(), Origin.CLIENT, Acks.ALL); }
+
+private static boolean isLoaded(Coordinator<GroupsState, GroupCommand> groups) {
+    try {
+      return !groups.readAll(_ -> true).isEmpty();
+    } catch (CoordinatorLoadInProgressException e) {
+      return false;
+    }
+  }
+
+  @Test
+  void noReportShowsWhatTheAclsHide() {
+    run(
+        1 << 20,
+        at -> {
+          at.reset("g", "open", 1);
+          at.reset("g", "secret", 0);
+          at.reset("secret-group", "open", 0);
+          at.pass(25);
+          Query<?> times = new RecordTimesQuery(Map.of("secret", Map.of(0, 0L)));
+          for (Query<?> query : List.of(new GroupQuery("g"), ALL, GroupEventsQuery.latest(9), times)) {
+            assertThat(Json.of(at.ask(query, Access.UNLIMITED))).contains("secret");
+            assertThat(Json.of(at.ask(query, NO_SECRETS))).doesNotContain("secret");
+          }
+          assertThat(at.ask(new GroupQuery("g"), Access.UNLIMITED).samples()).map(LagSample::lag).containsExactly(5L, 5L);
+          assertThat(at.ask(new GroupQuery("g"), NO_SECRETS).samples()).isEmpty();
+          assertThat(at.ask(new GroupsQuery(Optional.empty(), Optional.of("secret")), NO_SECRETS).groups()).isEmpty();
+          assertThatThrownBy(() -> at.ask(new GroupQuery("secret-group"), NO_SECRETS)).isInstanceOf(GroupAuthorizationException.class);
+        });
+  }
+
+  @Test
+  void aRecordHasTheTimeOfItsBatch() {
+    run(
+        0,
+        at -> {
+          assertThat(timeAt(at, 2).orElseThrow() - timeAt(at, 1).orElseThrow()).isBetween(5_000L, 5_999L);
+          assertThat(timeAt(at, 0)).isEqualTo(timeAt(at, 1));
+          assertThat(timeAt(at, 3)).isEmpty();
+          assertThat(timeAt(at, 99)).isEmpty();
+        });
+  }
+
+  private static Optional<Long> timeAt(Fixture at, long offset) {
+    return at.ask(new RecordTimesQuery(Map.of("open", Map.of(0, offset))), Access.UNLIMITED)
+        .timestampsMs().values().stream().flatMap(topic -> topic.values().stream()).findAny();
+  }
+
+  @Test
+  void groupsBeyondTheLimitHaveNoSamples() {
+    run(
+        1_000,
+        at -> {
+          List.of("a", "b", "c", "d").forEach(group -> at.reset(group, "open", 0));
+          at.pass(25);
+          assertThat(at.ask(ALL, Access.UNLIMITED).groups()).map(GroupsReport.Summary::sampledLag).containsExactly(3L, 3L, 0L, 0L);
+        });
+  }
+
+  @Test
+  void aMemberHasTheTimeOfItsLastHeartbeat() {
+    run(
+        0,
+        at -> {
+          var join =
+              new ConsumerGroupHeartbeatRequestData()
+                  .setGroupId("g")
+                  .setMemberId("m")
+                  .setRebalanceTimeoutMs(60_000)
+                  .setSubscribedTopicNames(List.of("open", "typo"))
+                  .setTopicPartitions(List.of());
+          var client = new GroupCommand.Client("c", "/127.0.0.1");
+          var command = new GroupCommand.ConsumerHeartbeat(join, 1, client, "", at.node().image(), Optional.empty(), _ -> true);
+          at.groups().coordinator().submit("g", command).join();
+          at.pass(7);
+          GroupReport report = at.ask(new GroupQuery("g"), Access.UNLIMITED);
+          assertThat(report.timeMs() - report.members().getFirst().lastHeartbeatMs().orElseThrow()).isBetween(7_000L, 7_999L);
+          assertThat(report.topics()).containsExactly("open");
+          assertThat(report.missingTopics()).containsExactly("typo");
+        });
+  }
+}
