@@ -44,7 +44,6 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
@@ -63,18 +62,23 @@ class GroupReportsTest {
 
     private static <Q extends Query<R>, R> CompletableFuture<R> answer(
         Reporter<Q, R> reporter, Query<?> query, Access access) {
-      return reporter.answer().apply(reporter.queryType().cast(query), new FakeCall(0, "c", access));
+      return reporter
+          .answer()
+          .apply(reporter.queryType().cast(query), new FakeCall(0, "c", access));
     }
 
     void reset(String group, String topic, long offset) {
       OffsetCommitRequestTopic committed =
           new OffsetCommitRequestTopic()
               .setName(topic)
-              .setPartitions(List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
-      FakeCall call = new FakeCall(9, "adminclient-1");
-      new OffsetCommitHandler(groups)
-          .handle(new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(committed)), call);
-      call.await(OffsetCommitResponseData.class);
+              .setPartitions(
+                  List.of(new OffsetCommitRequestPartition().setCommittedOffset(offset)));
+      var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(committed));
+      var admin = Optional.of(new GroupCommand.Client("adminclient-1", "/127.0.0.1"));
+      groups
+          .coordinator()
+          .submit(group, new GroupCommand.Commit(request, 9, Optional.empty(), admin))
+          .join();
     }
 
     void pass(int seconds) {
@@ -88,7 +92,8 @@ class GroupReportsTest {
         .isEqualTo(RunEnd.FINISHED);
   }
 
-  private static void run(DataNode node, long sampleBytes, Consumer<Fixture> body) throws Exception {
+  private static void run(DataNode node, long sampleBytes, Consumer<Fixture> body)
+      throws Exception {
     node.topic(Topic.GROUP_METADATA_TOPIC_NAME, 2, Map.of());
     for (String name : List.of("open", "secret")) {
       var id = new TopicIdPartition(node.topic(name, 1, Map.of()), 0, name);
@@ -97,25 +102,39 @@ class GroupReportsTest {
       append(node, id, 1);
     }
     NodeSettings settings =
-        SettingCatalog.of(GroupCoordinatorSettings.ALL).parse(Map.of("log.dirs", "/data", "node.id", "1"));
-    try (Coordinator<GroupsState, GroupCommand> groups = GroupCoordination.of(node.world, settings, node.replicas)) {
+        SettingCatalog.of(GroupCoordinatorSettings.ALL)
+            .parse(Map.of("log.dirs", "/data", "node.id", "1"));
+    try (Coordinator<GroupsState, GroupCommand> groups =
+        GroupCoordination.of(node.world, settings, node.replicas)) {
       groups.accept(node.image());
       while (!isLoaded(groups)) {
         node.world.threads().sleep(1_000_000);
       }
       LagSampler lags = new LagSampler(node.world, groups, node.replicas, sampleBytes);
       try (var _ = lags.start()) {
-        body.accept(new Fixture(node, new Groups(groups), GroupReporters.of(node.world, groups, node.replicas, lags)));
+        body.accept(
+            new Fixture(
+                node,
+                new Groups(groups),
+                GroupReporters.of(node.world, groups, node.replicas, lags)));
       }
     }
   }
 
   private static void append(DataNode node, TopicIdPartition id, int count) {
-SimpleRecord[] records = new SimpleRecord[count];
-Arrays.fill(records, new SimpleRecord(node.world.clock().wallTimeMillis(), new byte[1]));
-var _ = node.replicas.get(id).orElseThrow().append(MemoryRecords.withRecords(Compression.NONE, records).buffer(), Origin.CLIENT, Acks.ALL); }
+    SimpleRecord[] records = new SimpleRecord[count];
+    Arrays.fill(records, new SimpleRecord(node.world.clock().wallTimeMillis(), new byte[1]));
+    var _ =
+        node.replicas
+            .get(id)
+            .orElseThrow()
+            .append(
+                MemoryRecords.withRecords(Compression.NONE, records).buffer(),
+                Origin.CLIENT,
+                Acks.ALL);
+  }
 
-private static boolean isLoaded(Coordinator<GroupsState, GroupCommand> groups) {
+  private static boolean isLoaded(Coordinator<GroupsState, GroupCommand> groups) {
     try {
       return !groups.readAll(_ -> true).isEmpty();
     } catch (CoordinatorLoadInProgressException e) {
@@ -133,14 +152,21 @@ private static boolean isLoaded(Coordinator<GroupsState, GroupCommand> groups) {
           at.reset("secret-group", "open", 0);
           at.pass(25);
           Query<?> times = new RecordTimesQuery(Map.of("secret", Map.of(0, 0L)));
-          for (Query<?> query : List.of(new GroupQuery("g"), ALL, GroupEventsQuery.latest(9), times)) {
+          for (Query<?> query :
+              List.of(new GroupQuery("g"), ALL, GroupEventsQuery.latest(9), times)) {
             assertThat(Json.of(at.ask(query, Access.UNLIMITED))).contains("secret");
             assertThat(Json.of(at.ask(query, NO_SECRETS))).doesNotContain("secret");
           }
-          assertThat(at.ask(new GroupQuery("g"), Access.UNLIMITED).samples()).map(LagSample::lag).containsExactly(5L, 5L);
+          assertThat(at.ask(new GroupQuery("g"), Access.UNLIMITED).samples())
+              .map(LagSample::lag)
+              .containsExactly(5L, 5L);
           assertThat(at.ask(new GroupQuery("g"), NO_SECRETS).samples()).isEmpty();
-          assertThat(at.ask(new GroupsQuery(Optional.empty(), Optional.of("secret")), NO_SECRETS).groups()).isEmpty();
-          assertThatThrownBy(() -> at.ask(new GroupQuery("secret-group"), NO_SECRETS)).isInstanceOf(GroupAuthorizationException.class);
+          assertThat(
+                  at.ask(new GroupsQuery(Optional.empty(), Optional.of("secret")), NO_SECRETS)
+                      .groups())
+              .isEmpty();
+          assertThatThrownBy(() -> at.ask(new GroupQuery("secret-group"), NO_SECRETS))
+              .isInstanceOf(GroupAuthorizationException.class);
         });
   }
 
@@ -149,7 +175,8 @@ private static boolean isLoaded(Coordinator<GroupsState, GroupCommand> groups) {
     run(
         0,
         at -> {
-          assertThat(timeAt(at, 2).orElseThrow() - timeAt(at, 1).orElseThrow()).isBetween(5_000L, 5_999L);
+          assertThat(timeAt(at, 2).orElseThrow() - timeAt(at, 1).orElseThrow())
+              .isBetween(5_000L, 5_999L);
           assertThat(timeAt(at, 0)).isEqualTo(timeAt(at, 1));
           assertThat(timeAt(at, 3)).isEmpty();
           assertThat(timeAt(at, 99)).isEmpty();
@@ -157,8 +184,13 @@ private static boolean isLoaded(Coordinator<GroupsState, GroupCommand> groups) {
   }
 
   private static Optional<Long> timeAt(Fixture at, long offset) {
-    return at.ask(new RecordTimesQuery(Map.of("open", Map.of(0, offset))), Access.UNLIMITED)
-        .timestampsMs().values().stream().flatMap(topic -> topic.values().stream()).findAny();
+    return at
+        .ask(new RecordTimesQuery(Map.of("open", Map.of(0, offset))), Access.UNLIMITED)
+        .timestampsMs()
+        .values()
+        .stream()
+        .flatMap(topic -> topic.values().stream())
+        .findAny();
   }
 
   @Test
@@ -168,7 +200,9 @@ private static boolean isLoaded(Coordinator<GroupsState, GroupCommand> groups) {
         at -> {
           List.of("a", "b", "c", "d").forEach(group -> at.reset(group, "open", 0));
           at.pass(25);
-          assertThat(at.ask(ALL, Access.UNLIMITED).groups()).map(GroupsReport.Summary::sampledLag).containsExactly(3L, 3L, 0L, 0L);
+          assertThat(at.ask(ALL, Access.UNLIMITED).groups())
+              .map(GroupsReport.Summary::sampledLag)
+              .containsExactly(3L, 3L, 0L, 0L);
         });
   }
 
@@ -185,11 +219,14 @@ private static boolean isLoaded(Coordinator<GroupsState, GroupCommand> groups) {
                   .setSubscribedTopicNames(List.of("open", "typo"))
                   .setTopicPartitions(List.of());
           var client = new GroupCommand.Client("c", "/127.0.0.1");
-          var command = new GroupCommand.ConsumerHeartbeat(join, 1, client, "", at.node().image(), Optional.empty(), _ -> true);
+          var command =
+              new GroupCommand.ConsumerHeartbeat(
+                  join, 1, client, "", at.node().image(), Optional.empty(), _ -> true);
           at.groups().coordinator().submit("g", command).join();
           at.pass(7);
           GroupReport report = at.ask(new GroupQuery("g"), Access.UNLIMITED);
-          assertThat(report.timeMs() - report.members().getFirst().lastHeartbeatMs().orElseThrow()).isBetween(7_000L, 7_999L);
+          assertThat(report.timeMs() - report.members().getFirst().lastHeartbeatMs().orElseThrow())
+              .isBetween(7_000L, 7_999L);
           assertThat(report.topics()).containsExactly("open");
           assertThat(report.missingTopics()).containsExactly("typo");
         });

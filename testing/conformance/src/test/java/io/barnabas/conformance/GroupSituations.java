@@ -143,11 +143,12 @@ interface GroupSituations {
             () ->
                 situation.admin().describeClassicGroups(Set.of(name)).all().get().values().stream()
                     .allMatch(group -> group.members().isEmpty()));
-        join(consumer, generation + 1); }
+        join(consumer, generation + 1);
+      }
     }
     var start = Map.of(new TopicPartition(name, 0), new OffsetAndMetadata(0));
-situation.admin().alterConsumerGroupOffsets(name, start).all().get();
-Explanation explanation = situation.explain(GroupProblem.KEEPS_REBALANCING, "group", name);
+    situation.admin().alterConsumerGroupOffsets(name, start).all().get();
+    Explanation explanation = situation.explain(GroupProblem.KEEPS_REBALANCING, "group", name);
     assertThat(problems(explanation)).containsExactly("KEEPS_REBALANCING");
     Finding finding = finding(explanation, GroupProblem.KEEPS_REBALANCING);
     assertThat(finding.why().orElseThrow())
@@ -158,7 +159,7 @@ Explanation explanation = situation.explain(GroupProblem.KEEPS_REBALANCING, "gro
 
     situation.explain(GroupProblem.KEEPS_REBALANCING, "topic", name);
 
-int coordinator =
+    int coordinator =
         situation
             .admin()
             .describeClassicGroups(Set.of(name))

@@ -62,7 +62,8 @@ public final class GroupExplainer {
             : clients(
                 reports, ClientsQuery.all().ofClients(ids).includingPartitions(), explanation);
     GroupEvidence evidence = new GroupEvidence(group, clients, nowMs);
-    List<Finding> findings = findings(evidence); explanation.findings(denials).findings(findings);
+    List<Finding> findings = findings(evidence);
+    explanation.findings(denials).findings(findings);
     addHistory(explanation, name, evidence.events(), nowMs);
     addFacts(explanation, group, findings);
     return explanation.build();
@@ -134,19 +135,22 @@ public final class GroupExplainer {
         .events(events.stream().map(event -> event.asEvent(name)).toList());
   }
 
-  private static void addFacts(Explanation.Builder explanation, GroupView group, List<Finding> findings) {
+  private static void addFacts(
+      Explanation.Builder explanation, GroupView group, List<Finding> findings) {
     explanation.fact(GroupWords.summary(group) + ".").unknowns(Unknown.of(group.missing()));
     if (group.lagMs().orElse(0) > 0) {
       explanation.fact(GroupWords.oldestUnread(group.lagMs().getAsLong()));
     }
     Optional<String> trend = group.trend().map(GroupWords::trend);
-if (group.lag() > 0 && findings.stream().noneMatch(it -> trend.equals(Optional.of(it.what())))) {
-      trend.ifPresentOrElse(explanation::fact,
-              () ->
-                  explanation.unknown(
-                      Unknown.Reason.NO_HISTORY,
-                      "The coordinator has too few samples of the lag for a trend. Ask again in"
-                          + " half a minute."));
+    if (group.lag() > 0
+        && findings.stream().noneMatch(it -> trend.equals(Optional.of(it.what())))) {
+      trend.ifPresentOrElse(
+          explanation::fact,
+          () ->
+              explanation.unknown(
+                  Unknown.Reason.NO_HISTORY,
+                  "The coordinator has too few samples of the lag for a trend. Ask again in"
+                      + " half a minute."));
     }
     group.rebalances().stream()
         .findFirst()

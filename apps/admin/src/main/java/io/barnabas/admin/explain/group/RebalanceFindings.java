@@ -54,7 +54,9 @@ final class RebalanceFindings {
 
   /** The departures of clients that left more than once. */
   private static List<GroupEvent> repeatedLeaves(List<GroupEvent> events) {
-    return IntStream.range(0, events.size()).filter(i -> events.get(i).cause() == GroupCause.MEMBER_LEFT && !endsRun(events, i)).mapToObj(events::get)
+    return IntStream.range(0, events.size())
+        .filter(i -> events.get(i).cause() == GroupCause.MEMBER_LEFT && !endsRun(events, i))
+        .mapToObj(events::get)
         .collect(
             Collectors.groupingBy(
                 RebalanceFindings::client, LinkedHashMap::new, Collectors.toList()))
@@ -66,10 +68,14 @@ final class RebalanceFindings {
   }
 
   /** A job that runs now and then leaves its group empty, and disturbs no other member. */
-private static boolean endsRun(List<GroupEvent> events, int leave) {
-return !isSlowPoll(events.get(leave)) && leave + 1 < events.size() && events.get(leave + 1).kind() == GroupEvent.Kind.STABILIZED && events.get(leave + 1).count() == 0; }
+  private static boolean endsRun(List<GroupEvent> events, int leave) {
+    return !isSlowPoll(events.get(leave))
+        && leave + 1 < events.size()
+        && events.get(leave + 1).kind() == GroupEvent.Kind.STABILIZED
+        && events.get(leave + 1).count() == 0;
+  }
 
-/** Members that all fail at once, or stop for good, do not keep a group rebalancing. */
+  /** Members that all fail at once, or stop for good, do not keep a group rebalancing. */
   private static boolean joinsBetween(List<GroupEvent> events, List<GroupEvent> failures) {
     return events.stream()
         .filter(event -> event.sequence() > failures.getFirst().sequence())

@@ -33,7 +33,18 @@ class GroupFindingsTest {
   private final List<GroupEvent> events = new ArrayList<>();
 
   private void add(GroupEvent.Kind kind, GroupCause cause, String client, int count) {
-    events.add(new GroupEvent(events.size(), NOW_MS, kind, cause, 1, Optional.of(new MemberName("m", client, "10.0.0.1")), Optional.empty(), NONE, count, List.of()));
+    events.add(
+        new GroupEvent(
+            events.size(),
+            NOW_MS,
+            kind,
+            cause,
+            1,
+            Optional.of(new MemberName("m", client, "10.0.0.1")),
+            Optional.empty(),
+            NONE,
+            count,
+            List.of()));
   }
 
   private void add(GroupCause cause, String client) {
@@ -79,7 +90,8 @@ class GroupFindingsTest {
     }
     Finding finding = rebalancing(NOW_MS).orElseThrow();
     assertThat(finding.severity()).isEqualTo(Severity.WARNING);
-    assertThat(finding.why().orElseThrow()).startsWith("The client flaky at 10.0.0.1 stops sending");
+    assertThat(finding.why().orElseThrow())
+        .startsWith("The client flaky at 10.0.0.1 stops sending");
     assertThat(rebalancing(NOW_MS + 900_000).map(Finding::severity)).contains(Severity.NOTE);
     assertThat(rebalancing(NOW_MS + 1_800_000)).isEmpty();
   }
@@ -103,14 +115,60 @@ class GroupFindingsTest {
       produced += each.producedPerSecond();
       commits.add(new GroupReport.Commit("t", partitions.size(), now, Optional.of(each), NONE));
       partitions.add(
-          new GroupView.Partition(new TopicPartition("t", partitions.size()), OptionalLong.of(each.offset()), OptionalLong.of(each.end()), OptionalLong.of(lag), Optional.of("m"), OptionalLong.of(0), OptionalLong.of((long) (1_000 * lag / each.producedPerSecond())), now, false));
+          new GroupView.Partition(
+              new TopicPartition("t", partitions.size()),
+              OptionalLong.of(each.offset()),
+              OptionalLong.of(each.end()),
+              OptionalLong.of(lag),
+              Optional.of("m"),
+              OptionalLong.of(0),
+              OptionalLong.of((long) (1_000 * lag / each.producedPerSecond())),
+              now,
+              false));
     }
     var owns = partitions.stream().map(GroupView.Partition::id).toList();
-    var member = new GroupView.Member("m", Optional.empty(), "c", "10.0.0.1", Optional.empty(), owns, now, now, Optional.empty());
-    var report = new GroupReport(NOW_MS, OptionalInt.of(1), Set.of("t"), Set.of(), List.of(), commits, List.of(), List.of(), 0);
+    var member =
+        new GroupView.Member(
+            "m",
+            Optional.empty(),
+            "c",
+            "10.0.0.1",
+            Optional.empty(),
+            owns,
+            now,
+            now,
+            Optional.empty());
+    var report =
+        new GroupReport(
+            NOW_MS,
+            OptionalInt.of(1),
+            Set.of("t"),
+            Set.of(),
+            List.of(),
+            commits,
+            List.of(),
+            List.of(),
+            0);
     var trend = new LagTrend(LagTrend.Direction.GROWING, produced, 1, 60_000, NONE);
     return new GroupEvidence(
-        new GroupView("g", GroupType.CLASSIC, GroupState.STABLE, "range", 1, 1, List.of(member), 0, partitions, OptionalInt.of(1), NONE, Optional.of(trend), List.of(), List.of(), List.of(), List.of(), Optional.of(report)),
+        new GroupView(
+            "g",
+            GroupType.CLASSIC,
+            GroupState.STABLE,
+            "range",
+            1,
+            1,
+            List.of(member),
+            0,
+            partitions,
+            OptionalInt.of(1),
+            NONE,
+            Optional.of(trend),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.of(report)),
         List.of(),
         NOW_MS);
   }
@@ -119,14 +177,18 @@ class GroupFindingsTest {
   void aHotPartitionIsSkewAndEvenOnesAreASlowConsumer() {
     Backlog hot = new Backlog(10, NOW_MS, 9_000, 100, 10);
     Backlog quiet = new Backlog(10, NOW_MS, 11, 5, 5);
-    assertThat(LagFindings.growing(growing(quiet, hot, quiet)).flatMap(Finding::why).orElseThrow()).startsWith("t-1 gets 91 % of the records");
-    assertThat(LagFindings.growing(growing(hot, hot, hot)).map(Finding::cause)).contains("CONSUMERS_TOO_SLOW");
+    assertThat(LagFindings.growing(growing(quiet, hot, quiet)).flatMap(Finding::why).orElseThrow())
+        .startsWith("t-1 gets 91 % of the records");
+    assertThat(LagFindings.growing(growing(hot, hot, hot)).map(Finding::cause))
+        .contains("CONSUMERS_TOO_SLOW");
   }
 
   @Test
   void aPartitionThatWaitsForItsBusyOwnerIsNotStuck() {
     Backlog standing = new Backlog(10, NOW_MS - 90_000, 9_000, 100, 0);
-    assertThat(LagFindings.stuck(growing(standing, new Backlog(10, NOW_MS, 9_000, 100, 10)))).isEmpty();
-    assertThat(LagFindings.stuck(growing(standing, new Backlog(10, NOW_MS, 20, 100, 100)))).isPresent();
+    assertThat(LagFindings.stuck(growing(standing, new Backlog(10, NOW_MS, 9_000, 100, 10))))
+        .isEmpty();
+    assertThat(LagFindings.stuck(growing(standing, new Backlog(10, NOW_MS, 20, 100, 100))))
+        .isPresent();
   }
 }
