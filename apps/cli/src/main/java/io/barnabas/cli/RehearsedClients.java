@@ -67,7 +67,7 @@ record RehearsedClients(String bootstrap, Path directory) {
         List.of("produce", "rehearsal", lines(), "--json"),
         List.of("consume", "rehearsal", "--json", "--from", "-10"),
         List.of("explain", "topic", "rehearsal"),
-        List.of("events"));
+        List.of("events", "--topic", "rehearsal"));
   }
 
   /** Needs two brokers. */
