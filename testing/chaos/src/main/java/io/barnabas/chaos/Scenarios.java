@@ -6,6 +6,7 @@ import io.barnabas.chaos.scenario.metadata.ControllerKillScenario;
 import io.barnabas.chaos.scenario.metadata.FrozenControllerScenario;
 import io.barnabas.chaos.scenario.metadata.MetadataScaleScenario;
 import io.barnabas.chaos.scenario.metadata.RecreatedTopicScenario;
+import io.barnabas.chaos.scenario.operations.HealingScenario;
 import io.barnabas.chaos.scenario.operations.ReleasedDataScenario;
 import io.barnabas.chaos.scenario.operations.RestoreScenario;
 import io.barnabas.chaos.scenario.operations.SecuringScenario;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
       RecreatedTopicScenario.class,
       MetadataScaleScenario.class,
       QuorumJourneyScenario.class,
+      HealingScenario.class,
       RestoreScenario.class,
       UpgradeScenario.class,
       SecuringScenario.class,

@@ -29,6 +29,7 @@ import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 /** Changes that an operator makes at a bad time. */
 final class ClusterFaults {
   private static final long HEAL_LIMIT_NANOS = 90_000_000_000L;
+  private static final int REPLICAS = 3;
   private static final long PAUSE_MS = 200;
 
   private final ClusterProcess cluster;
@@ -122,7 +123,8 @@ final class ClusterFaults {
         for (TopicPartitionInfo partition : topic.partitions()) {
           homes.put(
               new TopicPartition(topic.name(), partition.partition()),
-              partition.replicas().stream().map(Node::id).toList());
+              // While the balancer moves a partition, the replicas that stay come first.
+              partition.replicas().stream().map(Node::id).limit(REPLICAS).toList());
         }
       }
     }

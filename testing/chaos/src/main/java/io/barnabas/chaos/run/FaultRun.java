@@ -21,6 +21,7 @@ import io.barnabas.chaos.plan.Plan;
 import io.barnabas.chaos.secured.SecuredRun;
 import io.barnabas.chaos.secured.SecuredSetup;
 import io.barnabas.chaos.secured.User;
+import io.barnabas.harness.Broker;
 import io.barnabas.harness.ClusterProcess;
 import io.barnabas.harness.Until;
 import io.barnabas.harness.faults.Site;
@@ -36,10 +37,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
 
 /** One run on a cluster that has started: load, faults, healing, the final reading, the verdict. */
@@ -107,6 +111,7 @@ public final class FaultRun {
       }
       long endMs = work.acks().nowMs();
       work.acks().finish();
+      pauseBalancer(admin);
       awaitWhole(admin);
       tell("final reading");
       Map<TopicPartition, Long> ends =
@@ -203,6 +208,23 @@ public final class FaultRun {
     clients.start(new EndReader(work));
     transactions.ifPresent(TransactionRun::startTransformers);
     return clients;
+  }
+
+  /** The replicas' files are compared in the end, so none may be on its way then. */
+  private void pauseBalancer(Admin admin) throws IOException, InterruptedException {
+    if (cluster.size() > REPLICAS
+        && plan.broker().equals(Broker.BARNABAS.toString())
+        && secured.isEmpty()) {
+      ConfigResource all = new ConfigResource(ConfigResource.Type.BROKER, "");
+      AlterConfigOp off =
+          new AlterConfigOp(new ConfigEntry("balancer.mode", "off"), AlterConfigOp.OpType.SET);
+      Until.holds(
+          "the balancer is off",
+          () -> {
+            admin.incrementalAlterConfigs(Map.of(all, List.of(off))).all().get();
+            return admin.listPartitionReassignments().reassignments().get().isEmpty();
+          });
+    }
   }
 
   /** Until all replicas are there and in sync. */

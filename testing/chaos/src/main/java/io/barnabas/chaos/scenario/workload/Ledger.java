@@ -20,6 +20,7 @@ public final class Ledger {
   private final int partitions;
   private final long seed;
   private final List<NumberedProducer> producers = new ArrayList<>();
+  private final WaitHistogram waits = new WaitHistogram();
 
   /** For a topic that exists and has no records. */
   public Ledger(String topic, int partitions, long seed) {
@@ -40,13 +41,19 @@ public final class Ledger {
         new NumberedProducer(
             id,
             access,
-            new NumberedProducer.Load(topic, partitions, compression, perSecond, seed + id)));
+            new NumberedProducer.Load(topic, partitions, compression, perSecond, seed + id),
+            waits));
     return producers.getLast();
   }
 
   /** All that were started, also those that have finished. */
   List<NumberedProducer> producers() {
     return List.copyOf(producers);
+  }
+
+  /** The waits of all producers for their acknowledgements, since the last call. */
+  public WaitHistogram takeWaits() {
+    return waits.take();
   }
 
   /** How many records all producers have had acknowledged. */

@@ -34,6 +34,7 @@ public final class NumberedProducer {
   private final AtomicLong acknowledgedCount = new AtomicLong();
   private final AtomicLong longestWaitNanos = new AtomicLong();
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+  private final WaitHistogram waits;
   private final Gaps gaps = new Gaps();
   private volatile boolean stopped;
 
@@ -48,7 +49,8 @@ public final class NumberedProducer {
    */
   record Load(String topic, int partitions, String compression, int perSecond, long seed) {}
 
-  NumberedProducer(int id, ClientAccess access, Load load) {
+  NumberedProducer(int id, ClientAccess access, Load load, WaitHistogram waits) {
+    this.waits = waits;
     this.id = id;
     this.topic = load.topic();
     this.perSecond = load.perSecond();
@@ -119,6 +121,7 @@ public final class NumberedProducer {
     }
     gaps.note();
     long waitedNanos = Math.min(nowNanos - sentNanos, nowNanos - firstAcknowledgedNanos);
+    waits.add(waitedNanos);
     longestWaitNanos.accumulateAndGet(waitedNanos, Math::max);
   }
 
