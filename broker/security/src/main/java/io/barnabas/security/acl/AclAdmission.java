@@ -94,7 +94,7 @@ public final class AclAdmission implements Admission {
 
   @Override
   public Errors admit(Client client, String clientId, ApiKeys api, ClientActivity activity) {
-    if (!enforces && OF_ACLS.contains(api) && !isOwnTool(client, clientId) && !hasAcls()) {
+    if (!enforces && OF_ACLS.contains(api) && !isOwnTool(clientId) && !hasAcls()) {
       return Errors.SECURITY_DISABLED;
     }
     Optional<AclOperation> needed = ClusterOperations.neededFor(api);
@@ -103,8 +103,8 @@ public final class AclAdmission implements Admission {
         : Errors.CLUSTER_AUTHORIZATION_FAILED;
   }
 
-  private static boolean isOwnTool(Client client, String clientId) {
-    return clientId.equals(OWN_TOOL) || client.browser().isPresent();
+  private static boolean isOwnTool(String clientId) {
+    return clientId.equals(OWN_TOOL) || clientId.startsWith(Client.CONSOLE_ID_PREFIX);
   }
 
   /** Programs that manage the ACLs of a cluster go on working without an authorizer. */

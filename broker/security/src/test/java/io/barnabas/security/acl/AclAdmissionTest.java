@@ -118,6 +118,7 @@ class AclAdmissionTest {
     assertThat(admission.admit(ANONYMOUS, "adminclient-1", api))
         .isEqualTo(Errors.SECURITY_DISABLED);
     assertThat(admission.admit(ANONYMOUS, "barnabas-acls", api)).isEqualTo(Errors.NONE);
+    assertThat(admission.admit(ANONYMOUS, "barnabas-console@::1", api)).isEqualTo(Errors.NONE);
 
     image.updateAndGet(before -> before.apply(List.of(mayReadTopic())));
 

@@ -69,7 +69,7 @@ const COLUMNS = [
 
 /** Nodes, the console and most commands use such ids, and no topic. */
 const isOwn = (client) =>
-  client.key.clientId.startsWith('barnabas') && topicsOf(client).length === 0;
+  /^(barnabas|membership)\b/.test(client.key.clientId) && topicsOf(client).length === 0;
 
 /** What a list of clients leaves out. */
 function Gaps({ view: { missing, ownOnly, truncated }, wanted }) {
