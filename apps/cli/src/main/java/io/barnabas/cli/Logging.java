@@ -27,6 +27,8 @@ final class Logging {
             // This package logs the stack trace of each exception that it throws.
             "log.org.apache.kafka.common.security.ssl", "off",
             "log.org.apache.ratis", isNode ? "error" : "off",
+            // The console of dev reports its own defects.
+            "log.io.barnabas.console.web", "info",
             "showDateTime", "true",
             "dateTimeFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX",
             "showThreadName", "false",

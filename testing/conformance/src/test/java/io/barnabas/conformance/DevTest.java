@@ -14,11 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster to try things, as {@code barnabas dev} runs it. */
 class DevTest {
   private static final Pattern PLACE = Pattern.compile("Starting 1 node in (.+)\n");
+  private static final Pattern CONSOLE = Pattern.compile("The console is at (.+)\n");
 
   @TempDir Path directory = Path.of("target");
 
   @Test
-  void nothingIsLeftOfATemporaryClusterThatIsToldToStop() throws Exception {
+  void theConsoleInjectsFaultsAndNothingIsLeftOfAClusterThatIsToldToStop() throws Exception {
     Process cluster = CommandLine.begin(directory, List.of("dev", "--nodes", "1"));
     try {
       Path output = directory.resolve("out");
@@ -29,12 +30,36 @@ class DevTest {
       Matcher place = PLACE.matcher(Files.readString(output));
       assertThat(place.find()).isTrue();
       assertThat(Path.of(place.group(1))).isDirectory();
+      survivesItsNode(output);
       cluster.destroy();
       assertThat(cluster.waitFor(180, TimeUnit.SECONDS)).isTrue();
       assertThat(cluster.exitValue()).isZero();
+      assertThat(output).content().contains("Node 1 was killed by signal 9", "Node 1 has stopped");
       assertThat(Path.of(place.group(1))).doesNotExist();
     } finally {
       cluster.destroyForcibly();
     }
+  }
+
+  /** Leaves the node paused. */
+  private static void survivesItsNode(Path output) throws Exception {
+    Matcher url = CONSOLE.matcher(Files.readString(output));
+    assertThat(url.find()).isTrue();
+    ConsoleClient console = ConsoleClient.of(url.group(1));
+    assertThat(console.get("/session").ok()).contains("\"dev\":true");
+    console.post("/topics", "{'topic':'t'}").ok();
+    assertThat(console.with("X-Forwarded-For", "10.0.0.1").post("/dev/nodes/1/kill", "").status())
+        .isEqualTo(403);
+    assertThat(console.post("/dev/nodes/2/kill", "").status()).isEqualTo(404);
+
+    assertThat(console.post("/dev/nodes/1/kill", "").ok()).contains("stopped");
+    assertThat(console.get("/topics/t/settings").body()).contains("No node is running.");
+    assertThat(console.post("/dev/nodes/1/pause", "").status()).isEqualTo(422);
+    console.post("/dev/nodes/1/restart", "").ok();
+    Await.until("it runs again", 180_000, () -> console.get("/dev/nodes").ok().contains("running"));
+    assertThat(console.post("/dev/nodes/1/pause", "").ok()).contains("paused");
+    assertThat(console.post("/dev/nodes/1/resume", "").ok()).contains("running");
+    console.get("/topics/t/settings").ok();
+    console.post("/dev/nodes/1/pause", "").ok();
   }
 }

@@ -168,15 +168,14 @@ public final class AccessControl implements AutoCloseable {
 
     /** Each attempt is paid for in advance, so that parallel ones cannot pass the limit. */
     private Login check(Authenticator authenticator, Credentials credentials) throws IOException {
+      TokenBucket bucket = attempts.of(peer.host());
+      // An address without attempts must not fill the workers' queue.
+      payForAttempt(bucket);
+      pay(bucket, -1);
       List<Login> accepted = new ArrayList<>();
       onWorker(
           () -> {
-            TokenBucket bucket = attempts.of(peer.host());
-            if (pay(bucket, 1) > 0) {
-              pay(bucket, -1);
-              throw new ApiException(
-                  Code.TOO_MANY_REQUESTS, "Too many sign-ins have failed. Wait a few seconds.");
-            }
+            payForAttempt(bucket);
             authenticator.authenticate(credentials, peer).ifPresent(accepted::add);
             pay(bucket, -accepted.size());
           });
@@ -188,6 +187,14 @@ public final class AccessControl implements AutoCloseable {
                 : "The user name or the password is wrong.");
       }
       return accepted.getFirst();
+    }
+
+    private void payForAttempt(TokenBucket bucket) {
+      if (pay(bucket, 1) > 0) {
+        pay(bucket, -1);
+        throw new ApiException(
+            Code.TOO_MANY_REQUESTS, "Too many sign-ins have failed. Wait a few seconds.");
+      }
     }
 
     private long pay(TokenBucket bucket, int count) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,8 +55,12 @@ final class Schemas {
   private final Map<String, Object> components;
   private final Map<Class<?>, String> names = new HashMap<>();
 
-  /** The keys of one object. */
-  private record Keys(Map<String, Object> schemas, List<String> required) {}
+  /**
+   * The keys of one object.
+   *
+   * @param others the schemas of the values of inline maps, whose keys are not known
+   */
+  private record Keys(Map<String, Object> schemas, List<String> required, Set<Object> others) {}
 
   /**
    * Knows no record yet.
@@ -134,16 +139,21 @@ final class Schemas {
 
   /** An object with these components of a record. */
   Object ofComponents(List<RecordComponent> all) {
-    Keys keys = new Keys(new LinkedHashMap<>(), new ArrayList<>());
+    Keys keys = new Keys(new LinkedHashMap<>(), new ArrayList<>(), new LinkedHashSet<>());
     add(all, true, keys);
-    return object("type", "object", "properties", keys.schemas(), "required", keys.required());
+    Map<String, Object> schema =
+        object("type", "object", "properties", keys.schemas(), "required", keys.required());
+    if (!keys.others().isEmpty()) {
+      schema.put("additionalProperties", Map.of("anyOf", keys.others()));
+    }
+    return schema;
   }
 
   private void add(List<RecordComponent> all, boolean isPresent, Keys keys) {
     for (RecordComponent each : all) {
       Type type = each.getGenericType();
       if (each.isAnnotationPresent(Json.Inline.class)) {
-        addInline(raw(present(type)), isPresent && !isOptional(each.getType()), keys);
+        addInline(present(type), isPresent && !isOptional(each.getType()), keys);
       } else if (!each.isAnnotationPresent(Json.Ignore.class)) {
         boolean isNullable = each.getAnnotatedType().isAnnotationPresent(Nullable.class);
         Object schema = isNullable ? orNull(of(type)) : of(type);
@@ -152,8 +162,12 @@ final class Schemas {
     }
   }
 
-  private void addInline(Class<?> type, boolean isPresent, Keys keys) {
-    if (type == TopicPartition.class) {
+  private void addInline(Type inline, boolean isPresent, Keys keys) {
+    Class<?> type = raw(inline);
+    if (Map.class.isAssignableFrom(type)) {
+      // Java's types do not say whether a map holds null.
+      keys.others().add(orNull(of(argument(inline, 1))));
+    } else if (type == TopicPartition.class) {
       add("topic", of(String.class), isPresent, keys);
       add("partition", of(int.class), isPresent, keys);
     } else if (type.isRecord()) {

@@ -1,5 +1,6 @@
 package io.barnabas.console.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.barnabas.world.Connection;
@@ -22,6 +23,16 @@ public record Page(int status, String body) {
   /** Reads a page as Prometheus does. */
   public static Page get(World world, InetSocketAddress address, String path) throws IOException {
     return parse(exchange(world, address, "GET " + path + " HTTP/1.1\r\nHost: n1\r\n\r\n"));
+  }
+
+  /**
+   * The text of a request that ends its connection.
+   *
+   * @param line the method and the path
+   */
+  public static String request(String line, String body, String... headers) {
+    return "%s HTTP/1.1\r\n%s\r\nConnection: close\r\nContent-Length: %s\r\n\r\n%s"
+        .formatted(line, String.join("\r\n", headers), body.getBytes(UTF_8).length, body);
   }
 
   /** Sends some text, and returns all that comes back until the other side ends. */
@@ -49,14 +60,16 @@ public record Page(int status, String body) {
         head.contains("Transfer-Encoding: chunked") ? joined(body) : body);
   }
 
-  private static String joined(String chunks) {
+  /** The lengths of chunks count bytes. */
+  private static String joined(String text) {
+    String chunks = new String(text.getBytes(UTF_8), ISO_8859_1);
     StringBuilder joined = new StringBuilder();
     int at = 0;
     while (true) {
       int line = chunks.indexOf("\r\n", at);
       int length = Integer.parseInt(chunks.substring(at, line), 16);
       if (length == 0) {
-        return joined.toString();
+        return new String(joined.toString().getBytes(ISO_8859_1), UTF_8);
       }
       joined.append(chunks, line + 2, line + 2 + length);
       at = line + 2 + length + 2;

@@ -62,6 +62,27 @@ class AuthorizerTest {
     return STRICT.decide(rules, ALICE, operation, TOPIC, topic);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "User:alice, ALLOW, *,          10.1.2.3, false",
+    "User:alice, ALLOW, 10.0.0.0/8, 10.1.2.3, false",
+    "User:alice, ALLOW, 10.0.0.1,   10.1.2.3, true",
+    "User:*,     DENY,  10.0.0.0/8, 10.1.2.3, true",
+    "User:alice, DENY,  10.0.0.1,   10.1.2.3, false",
+    "User:alice, DENY,  10.0.0.1,           , true",
+    "User:bob,   DENY,  10.1.2.3,   10.1.2.3, false"
+  })
+  void aHostIsLimitedIfAnotherCouldHaveMoreRights(
+      String principal, AclPermissionType permission, String ofRule, String host, boolean limits) {
+    SecurityImage rules =
+        with(
+            new AclBinding(
+                new ResourcePattern(TOPIC, "t", LITERAL),
+                new AccessControlEntry(principal, ofRule, READ, permission)));
+    assertThat(STRICT.limitsHost(rules, "User:alice", Optional.ofNullable(host))).isEqualTo(limits);
+    assertThat(STRICT.limitsHost(rules, "User:admin", Optional.ofNullable(host))).isFalse();
+  }
+
   @Test
   void aRuleThatDeniesGoesBeforeAllThatAllow() {
     AclBinding denied = rule(PREFIXED, "orders", "User:*", WRITE, DENY);
