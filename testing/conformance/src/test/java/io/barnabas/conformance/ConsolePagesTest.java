@@ -98,6 +98,7 @@ class ConsolePagesTest {
     browser.open(cluster.page(route));
     browser.awaitText(selector, text);
     browser.awaitLoaded();
+    assertThat(browser.text()).doesNotContain("undefined", "NaN", "[object");
     browser.resize(420, 900);
     try {
       browser.await(
@@ -167,6 +168,8 @@ class ConsolePagesTest {
       browser.click(group);
       showsAsText("h1", group);
       showsAsText("[aria-label=Members]", markup("client"));
+      browser.awaitText("[aria-label=Members]", "markup 0");
+      browser.awaitText("[aria-label=Rebalances]", markup("client"));
       browser.click(markup("client"));
       showsAsText("h1", markup("client"));
       browser.open(cluster.page("events?group=" + URLEncoder.encode(group, UTF_8)));

@@ -8,7 +8,12 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -39,10 +44,7 @@ class ConsoleScreenshots {
           "groups",
           "groups/billing",
           "clients",
-          "clients/checkout",
-          "users",
-          "acls",
-          "quotas");
+          "clients/checkout");
 
   @Test
   @Timeout(1800)
@@ -65,6 +67,24 @@ class ConsoleScreenshots {
       browser.awaitText("Has not rejoined");
       camera.shoot("group-rebalancing");
       camera.shoot("events", "events");
+      addUsers(cluster);
+      for (String route : List.of("users", "acls", "quotas")) {
+        camera.shoot(route, route);
+      }
+    }
+  }
+
+  private static void addUsers(DevProcess cluster) throws Exception {
+    ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
+    List<ClientQuotaAlteration.Op> rate =
+        List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 10_485_760.0));
+    try (Admin admin = cluster.clients().admin()) {
+      for (String user : List.of("billing", "checkout")) {
+        var credential = new UserScramCredentialUpsertion(user, scram, "a-secret");
+        var quota = new ClientQuotaAlteration(new ClientQuotaEntity(Map.of("user", user)), rate);
+        admin.alterUserScramCredentials(List.of(credential)).all().get();
+        admin.alterClientQuotas(List.of(quota)).all().get();
+      }
     }
   }
 
@@ -83,7 +103,7 @@ class ConsoleScreenshots {
     browser.open(cluster.page("topics/orders"));
     browser.awaitText(".replicas", "Leader");
     browser.click("Pause node 3");
-    browser.awaitText(".cause", "Out of the ISR");
+    browser.awaitText(".cause", "out of the ISR");
     Thread.sleep(Duration.ofSeconds(12));
     camera.shoot("topic-paused-node");
     camera.shoot("", "cluster-paused-node");

@@ -92,7 +92,7 @@ function options(holder, colours, unit, onPoint) {
     width: holder.clientWidth,
     height: HEIGHT,
     pxAlign: false,
-    padding: [8, 14, 0, 0],
+    padding: [8, 26, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false }, sync: { key: 'time' } },
     hooks: { setCursor: [(plot) => onPoint(plot.cursor.idx ?? null)] },

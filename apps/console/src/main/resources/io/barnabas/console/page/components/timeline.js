@@ -65,7 +65,7 @@ export function Timeline({ events, unknowns = [], cutMs, lines, empty = 'No even
     JSON.stringify([group, sequence, kind, topic, partition, node]);
   return html`<div class="card">
     ${bursts.length === 0 && html`<${Empty}>${empty}<//>`}
-    <ol class="timeline">
+    <ol class="timeline ${lines ? 'brief' : ''}">
       ${bursts.flatMap((burst, index) => [
         days[index + 1] !== days[index] && html`<li key="day ${index}" class="day">${days[index + 1]}</li>`,
         html`<${Burst} key=${keyOf(burst)} events=${burst} mayBeCut=${burst[0].timeMs - cutMs <= BURST_MS} />`,
@@ -113,11 +113,7 @@ function Burst({ events, mayBeCut }) {
       <p class="event">
         <b title=${first.message}>${title}</b>
         ${events.length === 1 ? html`<${Subject} event=${first} />` : unfold}
-        ${
-          first.reason &&
-          first.kind !== 'PARTITION_CREATED' &&
-          html`<span class="reason">because ${first.reason}</span>`
-        }
+        <${Reason} event=${first} />
       </p>
       ${
         isOpen &&
@@ -131,6 +127,12 @@ function Burst({ events, mayBeCut }) {
       }
     </div>
   </li>`;
+}
+
+/** A group's reason is a sentence as in Kafka's log; the others are clauses. */
+function Reason({ event: { kind, group, reason } }) {
+  if (!reason || kind === 'PARTITION_CREATED') return null;
+  return html`<span class="reason" title=${reason}>${group === null && 'because '}${reason}</span>`;
 }
 
 function Subject({ event: { kind, topic, partition, group, node, change } }) {

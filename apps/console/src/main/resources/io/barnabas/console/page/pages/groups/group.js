@@ -125,17 +125,18 @@ function Transactions({ transactions }) {
   <//>`;
 }
 
-/** "orders 0–3, 7; payments 1" */
+/** Shortens names such as orders-0 to "orders 0–3, 7; payments 1". */
 function assignmentOf({ owns }) {
   const ranges = (sorted) =>
     sorted.reduce((text, each, index) => {
       if (sorted[index - 1] !== each - 1) return `${text}${index ? ', ' : ''}${each}`;
       return sorted[index + 1] === each + 1 ? text : `${text}–${each}`;
     }, '');
-  const byTopic = [...Map.groupBy(owns, (each) => each.topic)];
+  const byTopic = [...Map.groupBy(owns, (name) => name.slice(0, name.lastIndexOf('-')))];
   return (
-    byTopic.map(([topic, all]) => `${topic} ${ranges(all.map((each) => each.partition))}`).join('; ') ||
-    html`<span class="muted">None</span>`
+    byTopic
+      .map(([topic, all]) => `${topic} ${ranges(all.map((name) => Number(name.slice(topic.length + 1))))}`)
+      .join('; ') || html`<span class="muted">None</span>`
   );
 }
 
@@ -200,14 +201,15 @@ function Partitions({ group: { partitions, members } }) {
 }
 
 function Rebalances({ group, rebalances }) {
-  const line = ({ timeMs, generation, text, clientReason, durationMs, late }) =>
+  const line = ({ timeMs, generation, cause, text, member, clientReason, durationMs, late }) =>
     html`<li class=${durationMs === null ? 'warn' : 'info'}>
       <time title=${format.exactTime(timeMs)}>
         ${Date.now() - timeMs < 86_400_000 ? format.time(timeMs) : format.day(timeMs).slice(5)}
       </time>
       <${Icon} name="restart" />
       <p class="event">
-        <b>${text}</b>
+        <b title=${text}>${format.words(cause)}</b>
+        ${member && html`<${ClientLink} client=${member.client} />`}
         <span class="change">
           generation ${generation}, ${durationMs === null ? 'still running' : `took ${format.duration(durationMs)}`}
         </span>

@@ -7,8 +7,8 @@ import { big } from '../../core/format.js';
 const STUB = 0.1;
 /** A new window has room for this many seconds of records. */
 const AHEAD_SECONDS = 15;
-/** A window that has become much too wide stays this long, so that the eye can follow a replica that catches up. */
-const SETTLE_MS = 10_000;
+/** A window that has become too wide stays this long, so that the eye can follow a replica that catches up. */
+const SETTLE_MS = 6000;
 
 const min = (values) => values.reduce((a, b) => (b < a ? b : a));
 const max = (values) => values.reduce((a, b) => (b > a ? b : a));
@@ -45,7 +45,7 @@ export function track(last, partition, timeMs, firstRate) {
   const wanted = fit(start, tail, head, rate);
   const kept = last?.scale;
   const fits = kept && tail >= kept.from && head <= kept.from + kept.span;
-  const snugMs = fits && kept.span > 4n * wanted.span ? last.snugMs : timeMs;
+  const snugMs = fits && kept.span > 2n * wanted.span ? last.snugMs : timeMs;
   const scale = { ...(fits && timeMs - snugMs < SETTLE_MS ? kept : wanted), start };
   return { positions, head, rate, scale, snugMs, timeMs };
 }
