@@ -5,9 +5,13 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.NetworkException;
 
 /** Blocks the calling thread, in real time. */
 public final class Blocking {
+  /** How Kafka's admin client fails a request to all brokers if one is fenced meanwhile. */
+  private static final String BROKER_GONE = "Unexpected key set: [BrokerKey(";
+
   private Blocking() {}
 
   /**
@@ -19,6 +23,10 @@ public final class Blocking {
     try {
       return future.get();
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof IllegalArgumentException cause
+          && String.valueOf(cause.getMessage()).startsWith(BROKER_GONE)) {
+        throw new NetworkException("A broker left the cluster during the request.", cause);
+      }
       throw e.getCause() instanceof RuntimeException cause
           ? cause
           : new IllegalStateException(e.getCause());
