@@ -17,6 +17,7 @@ import io.barnabas.net.ApiHandler;
 import io.barnabas.net.Call;
 import io.barnabas.reports.Query;
 import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -195,7 +196,46 @@ class ReportTransportTest {
 
           gate.complete(new Text(""));
           node.world().threads().sleep(TimeUnit.SECONDS.toNanos(1));
+          assertThat(begun).as("nothing is computed for a client that has given up").hasValue(2);
           assertThat(error(fixture.send(new Repeat(1)))).isEqualTo(Errors.NONE);
+        });
+  }
+
+  /** Tells when it is encoded. */
+  private record Large(String text, @Json.Ignore Runnable encoded) {
+    @Override
+    public String text() {
+      encoded.run();
+      return text;
+    }
+  }
+
+  private record LargeQuery() implements Query<Large> {
+    @Override
+    public Class<Large> reportType() {
+      return Large.class;
+    }
+  }
+
+  @Test
+  void reportsDoNotPileUpInTheHeapBehindOtherQueries() {
+    ControlNode.run(
+        node -> {
+          AtomicInteger inHeap = new AtomicInteger();
+          AtomicInteger most = new AtomicInteger();
+          Reporter<?, ?> reporter =
+              Reporter.of(
+                  LargeQuery.class,
+                  (_, _) -> {
+                    most.accumulateAndGet(inHeap.incrementAndGet(), Math::max);
+                    node.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(50));
+                    return new Large("", inHeap::decrementAndGet);
+                  });
+          Fixture fixture = Fixture.of(node, () -> List.of(reporter));
+          List<FakeCall> open =
+              Stream.generate(() -> fixture.send(new LargeQuery())).limit(64).toList();
+          assertThat(open).allMatch(call -> error(call) == Errors.NONE);
+          assertThat(most).hasValue(2);
         });
   }
 

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.ApiException;
@@ -122,15 +123,22 @@ final class ReportService {
   private <Q extends Query<R>, R> CompletableFuture<byte[]> report(
       Reporter<Q, R> reporter, byte[] json, Call call) {
     Executor worker = task -> execute(() -> runCharged(task, call));
+    long deadlineNanos = world.clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIMIT_MS);
     return CompletableFuture.completedFuture(json)
         .thenComposeAsync(
-            query ->
-                Futures.within(
-                    world,
-                    LIMIT_MS,
-                    reporter.answer().apply(decode(query, reporter.queryType()), call)),
-            worker)
-        .thenApplyAsync(ReportService::encode, worker);
+            query -> {
+              if (world.clock().nanoTime() - deadlineNanos >= 0) {
+                return refusal(Errors.REQUEST_TIMED_OUT, "Other queries took too long. Try again.");
+              }
+              CompletableFuture<R> report =
+                  reporter.answer().apply(decode(query, reporter.queryType()), call);
+              // Behind the other queries, the reports of all of them would be in the heap at once.
+              return report.isDone()
+                  ? report.thenApply(ReportService::encode)
+                  : Futures.within(world, LIMIT_MS, report)
+                      .thenApplyAsync(ReportService::encode, worker);
+            },
+            worker);
   }
 
   private static <Q> Q decode(byte[] json, Class<Q> type) {

@@ -61,10 +61,13 @@ public final class LagSampler {
     this.maxBytes = maxBytes;
   }
 
-  /** Samples until the result is closed. */
+  /**
+   * Samples until the result is closed. A sample of many offsets is long work, which would keep a
+   * carrier thread from the connections.
+   */
   public AutoCloseable start() {
     Signal signal = new Signal(world);
-    WorldThread thread = world.threads().startVirtual("lag-sampler", () -> run(signal));
+    WorldThread thread = world.threads().startPlatform("barnabas-lag-samples", () -> run(signal));
     return () -> {
       signal.close();
       thread.join();
