@@ -202,7 +202,7 @@ class ReportTransportTest {
   }
 
   /** Tells when it is encoded. */
-  private record Large(String text, @Json.Ignore Runnable encoded) {
+  record Large(String text, @Json.Ignore Runnable encoded) {
     @Override
     public String text() {
       encoded.run();

@@ -143,9 +143,20 @@ class ArchitectureTest {
           entry("net", Set.of()),
           entry("net.clients", Set.of("net")),
           entry("net.memory", Set.of("net")),
+          entry("net.metrics", Set.of("net", "net.memory")),
           entry("net.peers", Set.of("net.sasl")),
           entry("net.sasl", Set.of()),
-          entry("net.server", Set.of("net", "net.clients", "net.memory", "net.sasl", "net.tls")),
+          entry(
+              "net.server",
+              Set.of(
+                  "net",
+                  "net.clients",
+                  "net.memory",
+                  "net.metrics",
+                  "net.sasl",
+                  "net.throttle",
+                  "net.tls")),
+          entry("net.throttle", Set.of("net", "net.memory", "net.sasl")),
           entry("net.tls", Set.of()));
 
   /** The types of log that other modules use; cli also uses all of log.inspect. */

@@ -7,6 +7,7 @@ import io.barnabas.net.ClientActivity;
 import io.barnabas.net.clients.TrackedClient;
 import io.barnabas.net.memory.HeavyRequests;
 import io.barnabas.net.memory.WaitingMemory;
+import io.barnabas.net.metrics.SampledTimes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

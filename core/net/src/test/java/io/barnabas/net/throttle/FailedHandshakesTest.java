@@ -1,4 +1,4 @@
-package io.barnabas.net.server;
+package io.barnabas.net.throttle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.barnabas.net.server;
+package io.barnabas.net.metrics;
 
 import io.barnabas.net.ClientActivity;
 import io.barnabas.net.RefusedRequest;
