@@ -1,6 +1,8 @@
 package io.barnabas.balancer;
 
 import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.BalancerImage.PartitionId;
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.MetadataRecord.BrokerImage;
 import io.barnabas.metadata.PartitionImage;
@@ -17,14 +19,34 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Since when brokers and log directories with replicas have been away, as far as this controller
- * has seen it in its term. So a new controller takes nothing for lost. For use by one thread.
+ * has seen it in its term. So a new controller takes nothing for lost that its predecessor had not
+ * begun to replace. For use by one thread.
  */
 final class Absences {
   /** A broker's log directory. */
   record Directory(int broker, Uuid id) {}
 
+  /** In place of a time: lost already when this term began. */
+  private static final long LOST_BEFORE = Long.MIN_VALUE;
+
   private final Map<Integer, Long> brokers = new HashMap<>();
   private final Map<Directory, Long> directories = new HashMap<>();
+
+  /** Begins with what the predecessor was replacing. */
+  Absences(ClusterImage image) {
+    image.balancer().queued().forEach((id, move) -> inherit(image, id, move.cause()));
+    image.balancer().running().forEach((id, move) -> inherit(image, id, move.cause()));
+  }
+
+  private void inherit(ClusterImage image, PartitionId id, Cause cause) {
+    if (cause.type() == Cause.Type.BROKER_LOST) {
+      brokers.put(cause.node(), LOST_BEFORE);
+    } else if (cause.type() == Cause.Type.DISK_LOST) {
+      PartitionImage partition = image.partition(id.topicId(), id.partition()).orElseThrow();
+      directories.put(
+          new Directory(cause.node(), partition.directoryOf(cause.node())), LOST_BEFORE);
+    }
+  }
 
   /** Forgets the brokers that are back. Cheap, so that even a short return is seen. */
   void noteReturns(ClusterImage image) {
@@ -72,10 +94,13 @@ final class Absences {
   }
 
   private static <K> Set<K> lost(Map<K, Long> since, long nowNanos, long afterMs) {
-    Set<K> lost = new HashSet<>(since.keySet());
-    lost.removeIf(
-        each ->
-            nowNanos - since.getOrDefault(each, nowNanos) < TimeUnit.MILLISECONDS.toNanos(afterMs));
+    Set<K> lost = new HashSet<>();
+    since.forEach(
+        (each, nanos) -> {
+          if (nanos == LOST_BEFORE || nowNanos - nanos >= TimeUnit.MILLISECONDS.toNanos(afterMs)) {
+            lost.add(each);
+          }
+        });
     return lost;
   }
 }

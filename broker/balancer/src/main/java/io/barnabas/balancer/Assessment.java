@@ -1,6 +1,6 @@
 package io.barnabas.balancer;
 
-import io.barnabas.api.InternalTopic;
+import io.barnabas.metadata.BalancerImage.Mark;
 import io.barnabas.metadata.BalancerImage.PartitionId;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
@@ -16,7 +16,6 @@ import io.barnabas.metadata.moves.DirectBalancer;
 import io.barnabas.metadata.moves.QueuePlan;
 import io.barnabas.metadata.topic.Reassignment;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,21 +24,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Decides what the balancer does next. Pure. Lost replicas come first, and alone. Then come the
- * other goals, of which only full disks are urgent enough while a broker is awaited.
+ * Decides what the balancer does next. Pure. It pursues one goal at a time, so that no move has to
+ * be undone for a more urgent one. While a broker is awaited, only lost replicas and full disks
+ * count.
  *
+ * @param leastReplicas how many replicas a topic should have at least
  * @param mayDrain false while disks may still hold files that the last drain has deleted
  */
 record Assessment(
     ClusterImage image,
     Situation situation,
     BrokerLoads loads,
-    Function<String, Optional<InternalTopic>> internalTopics,
+    ToIntFunction<String> leastReplicas,
     boolean mayDrain) {
   /**
    * The result.
@@ -51,13 +52,61 @@ record Assessment(
   Verdict verdict() {
     Map<TopicPartition, Long> sizes = loads.sizes();
     List<BalancePlan.Broker> brokers = brokers();
-    BalancePlan healing = plan(brokers, sizes, EnumSet.of(Goal.REPLACE));
-    BalancePlan plan = healing.moves().isEmpty() ? plan(brokers, sizes, otherGoals()) : healing;
-    if (plan.moves().isEmpty()) {
-      List<Integer> filled =
-          situation.awaited().isEmpty() && canSeeAll() ? with(Status.NEW) : List.of();
-      return new Verdict(new QueuePlan(new TreeMap<>(), filled), obstacle(healing));
+    List<Set<Goal>> stages = stages();
+    boolean isUnplaced = false;
+    for (Set<Goal> goals : stages) {
+      BalancePlan plan = plan(brokers, sizes, goals);
+      if (!plan.moves().isEmpty()) {
+        return carryOut(plan);
+      }
+      isUnplaced |= goals.contains(Goal.REPLACE) && !plan.unplaced().isEmpty();
     }
+    List<Integer> filled = stages.contains(Set.of(Goal.LEADERS)) ? with(Status.NEW) : List.of();
+    return new Verdict(new QueuePlan(new TreeMap<>(), filled), obstacle(isUnplaced));
+  }
+
+  /** The goals that may be pursued now. Each stage begins when those before have nothing to do. */
+  private List<Set<Goal>> stages() {
+    List<Set<Goal>> stages = new ArrayList<>();
+    boolean isCalm = situation.awaited().isEmpty();
+    if (!with(Status.LEAVING).isEmpty() || !situation.lostDirectories().isEmpty()) {
+      stages.add(Set.of(Goal.REPLACE));
+    }
+    if (isCalm) {
+      stages.add(Set.of(Goal.REPLICATION_FACTOR, Goal.RACKS));
+    }
+    if (!loads.overfull().isEmpty()) {
+      if (!mayDrain) {
+        return stages;
+      }
+      stages.add(Set.of(Goal.DISKS));
+    }
+    if (isCalm && !with(Status.NEW).isEmpty() && knowsAllNewBrokers()) {
+      stages.add(Set.of(Goal.FILL));
+      if (isAtRest()) {
+        stages.add(Set.of(Goal.LEADERS));
+      }
+    }
+    return stages;
+  }
+
+  /** Whether all active brokers have reported, and none of the new ones has only just done so. */
+  private boolean knowsAllNewBrokers() {
+    List<Integer> others = with(Status.ACTIVE);
+    return image.balancer().marked(Mark.Kind.FILLING).stream().noneMatch(others::contains)
+        && image.brokers().values().stream()
+            .filter(BrokerImage::isActive)
+            .allMatch(broker -> loads.byBroker().containsKey(broker.id()));
+  }
+
+  /** A move of a partition without a leader does not count, because it may wait forever. */
+  private boolean isAtRest() {
+    return image.balancer().running().keySet().stream()
+        .map(id -> image.partition(id.topicId(), id.partition()).orElseThrow())
+        .allMatch(partition -> partition.leader() == PartitionImage.NO_LEADER);
+  }
+
+  private Verdict carryOut(BalancePlan plan) {
     if (situation.settings().mode() != BalancerSettings.Mode.ON) {
       return new Verdict(QueuePlan.NOTHING, Optional.of(Cause.of(Cause.Type.ONLY_PROPOSED)));
     }
@@ -66,28 +115,8 @@ record Assessment(
         : new Verdict(new QueuePlan(managed(plan), List.of()), Optional.empty());
   }
 
-  private Set<Goal> otherGoals() {
-    Set<Goal> goals =
-        situation.awaited().isEmpty()
-            ? EnumSet.of(Goal.REPLICATION_FACTOR, Goal.RACKS, Goal.FILL)
-            : EnumSet.noneOf(Goal.class);
-    if (mayDrain) {
-      goals.add(Goal.DISKS);
-    }
-    return goals;
-  }
-
-  /** An empty plan shows that new brokers are full only if it could move all that may move. */
-  private boolean canSeeAll() {
-    return image.balancer().running().isEmpty()
-        && image.balancer().queued().values().stream().noneMatch(ManagedMove::isRequested)
-        && image.brokers().values().stream()
-            .filter(BrokerImage::isActive)
-            .allMatch(broker -> loads.byBroker().containsKey(broker.id()));
-  }
-
-  private Optional<Cause> obstacle(BalancePlan healing) {
-    if (!healing.unplaced().isEmpty()) {
+  private Optional<Cause> obstacle(boolean isUnplaced) {
+    if (isUnplaced) {
       int broker =
           with(Status.LEAVING).stream()
               .findFirst()
@@ -120,37 +149,37 @@ record Assessment(
   private BalancePlan plan(
       List<BalancePlan.Broker> brokers, Map<TopicPartition, Long> sizes, Set<Goal> goals) {
     boolean isHealing = goals.contains(Goal.REPLACE);
-    if (isHealing && with(Status.LEAVING).isEmpty() && situation.lostDirectories().isEmpty()) {
-      return BalancePlan.of(brokers, List.of(), goals, 0);
-    }
     List<BalancePlan.Partition> partitions = new ArrayList<>();
     for (TopicImage topic : image.topics().values()) {
       boolean isExcluded = situation.settings().excludes(topic.name());
-      int leastReplicas =
-          internalTopics
-              .apply(topic.name())
-              .map(internal -> internal.replicationFactor().applyAsInt(image))
-              .orElse(0);
+      int least = leastReplicas.applyAsInt(topic.name());
       for (int number : topic.partitions().keySet()) {
         TopicPartition name = new TopicPartition(topic.name(), number);
         PartitionId id = new PartitionId(topic.id(), number);
-        BalancePlan.Partition partition = partition(name, id, sizes.getOrDefault(name, 0L));
+        BalancePlan.Partition partition =
+            partition(name, id, sizes.getOrDefault(name, 0L), isHealing);
         boolean isPinned = !isHealing && image.balancer().pinned().contains(id);
         partitions.add(
             partition
                 .fixed(partition.isFixed() || isExcluded || isPinned)
-                .withReplicationFactor(Math.max(leastReplicas, partition.replicas().size())));
+                .withReplicationFactor(Math.max(least, partition.replicas().size())));
       }
     }
     return BalancePlan.of(brokers, partitions, goals, DirectBalancer.MOST_TARGETS);
   }
 
   /** Counts a partition that moves, or that an operator has queued, where it is going. */
-  private BalancePlan.Partition partition(TopicPartition name, PartitionId id, long sizeBytes) {
+  private BalancePlan.Partition partition(
+      TopicPartition name, PartitionId id, long sizeBytes, boolean isHealing) {
     PartitionImage now = image.partition(id.topicId(), id.partition()).orElseThrow();
     Optional<ManagedMove> requested =
         Optional.ofNullable(image.balancer().queued().get(id)).filter(ManagedMove::isRequested);
     List<Integer> target = requested.map(ManagedMove::to).orElseGet(() -> Reassignment.wanted(now));
+    // A move that has made its copies, and still runs, waits for a replica that may be lost.
+    boolean isStuck =
+        isHealing
+            && image.balancer().running().containsKey(id)
+            && now.isr().containsAll(now.addingReplicas());
     return new BalancePlan.Partition(
         name,
         target,
@@ -159,7 +188,9 @@ record Assessment(
         0,
         requested.map(ManagedMove::added).orElse(now.addingReplicas()),
         now.replicas().stream().filter(broker -> !target.contains(broker)).toList(),
-        requested.isPresent() || now.isReassigning() || now.leader() == PartitionImage.NO_LEADER);
+        requested.isPresent()
+            || (now.isReassigning() && !isStuck)
+            || now.leader() == PartitionImage.NO_LEADER);
   }
 
   private List<BalancePlan.Broker> brokers() {
@@ -226,8 +257,8 @@ record Assessment(
           case REPLICATION_FACTOR -> Cause.Type.TOO_FEW_REPLICAS;
           case RACKS -> Cause.Type.RACK_SPREAD;
           case DISKS -> Cause.Type.DISK_USAGE;
-          case FILL -> Cause.Type.BROKER_FILL;
-          case REPLICAS, LEADERS, TRAFFIC ->
+          case FILL, LEADERS -> Cause.Type.BROKER_FILL;
+          case REPLICAS, TRAFFIC ->
               throw new IllegalStateException("Only operators ask for " + move.goal());
         };
     return Cause.of(type, move.broker());

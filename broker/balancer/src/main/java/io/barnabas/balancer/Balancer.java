@@ -6,7 +6,6 @@ import io.barnabas.metadata.ManagedMove;
 import io.barnabas.metadata.balance.BrokerLoads;
 import io.barnabas.metadata.moves.AdvanceMoves;
 import io.barnabas.metadata.moves.QueuePlan;
-import io.barnabas.world.Signal;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -18,21 +17,18 @@ import java.util.function.Predicate;
  * plans if they have changed. After each change of the metadata it advances the moves. Plans are
  * queued in the metadata, so its successor needs nothing from it. For the balancer's thread.
  */
-final class Balancer implements AutoCloseable {
+final class Balancer {
   /** Without a change of the brokers, only a new topic can need a plan, and that is not urgent. */
   private static final int CHECKS_PER_PLAN = 20;
 
   /** After a drain, so many checks pass before the disks count again. */
   private static final int CHECKS_AFTER_DRAIN = 8;
 
-  private final BalancerFeature node;
-  private final Decisions decisions;
-  private final LoadReports reports;
-  private final VoterReplacement voters;
-  private final Absences absences = new Absences();
+  private final ManagedCluster cluster;
+  private final Absences absences;
 
   private long lastCheckNanos;
-  private Set<Integer> responding = Set.of();
+  private Set<Integer> responding;
   private Set<Integer> overfull = Set.of();
   private Optional<Situation> planned = Optional.empty();
   private Optional<Cause> obstacle;
@@ -40,13 +36,14 @@ final class Balancer implements AutoCloseable {
   private int checksSinceDrain = CHECKS_AFTER_DRAIN;
   private boolean hasMovedSincePlan;
 
-  Balancer(BalancerFeature node, Signal signal) {
-    this.node = node;
-    decisions = new Decisions(node.world().clock(), node.controller(), signal);
-    reports = new LoadReports(node.client(), signal);
-    voters = new VoterReplacement(node.world().clock(), node.controller(), decisions);
+  Balancer(ManagedCluster cluster) {
+    this.cluster = cluster;
     lastCheckNanos = now();
-    obstacle = node.controller().image().balancer().stall();
+    ClusterImage image = cluster.image();
+    obstacle = image.balancer().stall();
+    absences = new Absences(image);
+    // So that the first plan takes a fill up where the predecessor has left it.
+    responding = image.balancer().hasMoves() ? image.brokers().keySet() : Set.of();
   }
 
   /**
@@ -55,15 +52,14 @@ final class Balancer implements AutoCloseable {
    * @return the time until the next check, in nanoseconds
    */
   long step() {
-    ClusterImage image = node.controller().image();
-    BalancerSettings settings = BalancerSettings.of(node.live().asOf(image), image);
+    ClusterImage image = cluster.image();
+    BalancerSettings settings = cluster.settings(image);
     long intervalNanos = TimeUnit.MILLISECONDS.toNanos(settings.checkIntervalMs());
     absences.noteReturns(image);
     noteMoves(image);
-    boolean plans =
-        settings.mode() != BalancerSettings.Mode.OFF && node.live().atStart().cluster().hasQuorum();
+    boolean plans = settings.mode() != BalancerSettings.Mode.OFF;
     if (settings.mode() != BalancerSettings.Mode.ON) {
-      boolean _ = decisions.make("drop its own moves", QueuePlan.NOTHING);
+      boolean _ = cluster.decide("drop its own moves", QueuePlan.NOTHING);
     }
     if (!plans) {
       obstacle = Optional.empty();
@@ -78,7 +74,7 @@ final class Balancer implements AutoCloseable {
     }
     Set<Integer> lost = absences.lostBrokers(now(), settings.healAfterMs());
     boolean _ =
-        decisions.make(
+        cluster.decide(
             "advance its moves", new AdvanceMoves(lost, settings.movesPerBroker(), obstacle));
     return Math.max(0, lastCheckNanos + intervalNanos - now());
   }
@@ -99,14 +95,14 @@ final class Balancer implements AutoCloseable {
   }
 
   private void check(BalancerSettings settings) {
-    voters.check(settings);
-    BrokerLoads disks = reports.ask(node.controller().image(), false);
+    cluster.checkVoters(settings);
+    BrokerLoads disks = cluster.loads(false);
     Set<Integer> settled = responding;
     responding = disks.byBroker().keySet();
     boolean hasNewOverfull = !overfull.containsAll(disks.overfull());
     boolean hasRelief = disks.overfull().isEmpty() && !overfull.isEmpty() && obstacle.isPresent();
     overfull = disks.overfull();
-    ClusterImage image = node.controller().image();
+    ClusterImage image = cluster.image();
     checksSincePlan++;
     checksSinceDrain = Math.min(checksSinceDrain + 1, CHECKS_AFTER_DRAIN + 1);
     boolean isDue =
@@ -122,15 +118,19 @@ final class Balancer implements AutoCloseable {
   }
 
   private void plan(BalancerSettings settings, Set<Integer> settled) {
-    BrokerLoads loads = reports.ask(node.controller().image(), true);
+    BrokerLoads loads = cluster.loads(true);
     responding = loads.byBroker().keySet();
-    ClusterImage image = node.controller().image();
+    ClusterImage image = cluster.image();
     absences.noteReturns(image);
     Situation situation = situation(image, settings, settled);
-    boolean mayDrain = checksSinceDrain >= CHECKS_AFTER_DRAIN;
+    boolean mayDrain =
+        checksSinceDrain >= CHECKS_AFTER_DRAIN
+            || has(image.balancer().queued().values(), Balancer::isDraining);
     Assessment.Verdict verdict =
-        new Assessment(image, situation, loads, node.internalTopics(), mayDrain).verdict();
-    boolean isQueued = decisions.make("queue its plan", verdict.plan());
+        new Assessment(
+                image, situation, loads, topic -> cluster.leastReplicas(topic, image), mayDrain)
+            .verdict();
+    boolean isQueued = cluster.decide("queue its plan", verdict.plan());
     planned = Optional.of(situation).filter(_ -> isQueued);
     obstacle = verdict.obstacle();
     checksSincePlan = 0;
@@ -148,11 +148,6 @@ final class Balancer implements AutoCloseable {
   }
 
   private long now() {
-    return node.world().clock().nanoTime();
-  }
-
-  @Override
-  public void close() {
-    reports.close();
+    return cluster.nowNanos();
   }
 }

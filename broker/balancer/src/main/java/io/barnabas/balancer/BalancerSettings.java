@@ -93,15 +93,20 @@ public record BalancerSettings(
     excluded = List.copyOf(excluded);
   }
 
-  /** The values in a node's settings, with the default mode of the image's cluster. */
+  /**
+   * The values in a node's settings, with the default mode of the image's cluster. A standalone
+   * node has nothing to balance, so there it is off.
+   */
   public static BalancerSettings of(NodeSettings settings, ClusterImage image) {
     Mode byDefault = image.balancer().marks().contains(Mark.UPGRADED) ? Mode.PROPOSE : Mode.ON;
-    return new BalancerSettings(
+    Mode mode =
         settings
             .values()
             .ifGiven(MODE)
             .map(given -> Mode.valueOf(given.toUpperCase(Locale.ROOT)))
-            .orElse(byDefault),
+            .orElse(byDefault);
+    return new BalancerSettings(
+        settings.cluster().hasQuorum() ? mode : Mode.OFF,
         settings.get(HEAL_AFTER_MS),
         settings.get(CHECK_INTERVAL_MS),
         settings.get(THROTTLE),

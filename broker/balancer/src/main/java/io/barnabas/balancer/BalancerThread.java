@@ -56,9 +56,7 @@ final class BalancerThread implements AutoCloseable {
     }
     return image.balancer().hasMoves()
         || image.balancer().stall().isPresent()
-        || (node.live().atStart().cluster().hasQuorum()
-            && BalancerSettings.of(node.live().asOf(image), image).mode()
-                != BalancerSettings.Mode.OFF);
+        || BalancerSettings.of(node.live().asOf(image), image).mode() != BalancerSettings.Mode.OFF;
   }
 
   private void run() {
@@ -78,7 +76,8 @@ final class BalancerThread implements AutoCloseable {
 
   private void runTerm() {
     int epoch = node.controller().leadership().epoch();
-    try (Balancer balancer = new Balancer(node, signal)) {
+    try (ControllerTerm term = new ControllerTerm(node, signal)) {
+      Balancer balancer = new Balancer(term);
       while (signal.goesOnAfter(LEAST_PAUSE_NANOS)
           && hasWork()
           && node.controller().leadership().epoch() == epoch) {

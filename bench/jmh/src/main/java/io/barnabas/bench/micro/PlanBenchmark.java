@@ -82,10 +82,10 @@ public class PlanBenchmark {
     }
   }
 
-  /** Plans what the balancer does by itself. */
+  /** Plans all that the balancer does by itself, at once. */
   @Benchmark
   public List<BalancePlan.Move> plan() {
-    Set<Goal> goals = EnumSet.of(Goal.REPLACE, Goal.RACKS, Goal.DISKS, Goal.FILL);
+    Set<Goal> goals = EnumSet.complementOf(EnumSet.of(Goal.REPLICAS, Goal.TRAFFIC));
     moves = BalancePlan.of(brokers, partitions, goals, Integer.MAX_VALUE).moves();
     return moves;
   }

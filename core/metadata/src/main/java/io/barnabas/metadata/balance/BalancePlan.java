@@ -50,7 +50,7 @@ public record BalancePlan(
     RACKS,
     /** Brokers whose disks are more than 80 % full come down to 70 %. */
     DISKS,
-    /** If there are new brokers, the next two, except that only these brokers get replicas. */
+    /** Like the next one, but only new brokers get replicas. */
     FILL,
     /** Brokers have equal numbers of each topic's replicas, and then of all replicas. */
     REPLICAS,

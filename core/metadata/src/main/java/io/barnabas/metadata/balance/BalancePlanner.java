@@ -25,12 +25,20 @@ final class BalancePlanner {
 
   private static final double NEVER_FILLED_ABOVE = 0.95;
 
+  /** Not even a replica that must be placed fills a disk beyond this. */
+  private static final double FULL = 0.99;
+
   private final Placement placement;
   private final List<TopicPartition> unplaced = new ArrayList<>();
   private final double fillLimit;
 
+  /** Before any move. */
+  private final List<PlannedBroker> overfull;
+
   BalancePlanner(Placement placement) {
     this.placement = placement;
+    overfull =
+        placement.active().stream().filter(each -> Disk.isOverfull(each.fullnessWith(0))).toList();
     double emptiest =
         placement.active().stream().mapToDouble(each -> each.fullnessWith(0)).min().orElse(0);
     fillLimit =
@@ -45,9 +53,8 @@ final class BalancePlanner {
         case REPLICATION_FACTOR -> placement.movable().forEach(this::resize);
         case RACKS -> placement.movable().forEach(this::spreadOverRacks);
         case DISKS -> placement.active().forEach(this::drain);
-        case FILL -> fill();
-        case REPLICAS -> new ReplicaSpread(placement, goal, fillLimit).run();
-        case LEADERS -> new LeaderSpread(placement, goal).run();
+        case FILL, REPLICAS -> new ReplicaSpread(placement, goal, fillLimit).run();
+        case LEADERS -> new LeaderSpread(placement).run();
         case TRAFFIC -> new TrafficSpread(placement).run();
       }
     }
@@ -57,13 +64,6 @@ final class BalancePlanner {
         placement.loads(),
         unplaced.stream().distinct().toList(),
         placement.isWhole());
-  }
-
-  private void fill() {
-    if (placement.active().stream().anyMatch(each -> each.status() == Status.NEW)) {
-      new ReplicaSpread(placement, Goal.FILL, fillLimit).run();
-      new LeaderSpread(placement, Goal.FILL).run();
-    }
   }
 
   private List<PlannedPartition> mostEndangeredFirst() {
@@ -126,9 +126,16 @@ final class BalancePlanner {
     }
   }
 
-  /** Takes the last replicas first, so that the preferred leader stays. */
+  /**
+   * Takes replicas from full disks first, and from new brokers last. Otherwise it takes the last
+   * ones, so that the preferred leader stays.
+   */
   private void spreadOverRacks(PlannedPartition partition) {
-    for (PlannedBroker from : partition.replicas().reversed()) {
+    List<PlannedBroker> replicas = new ArrayList<>(partition.replicas().reversed());
+    replicas.sort(
+        Comparator.comparing((PlannedBroker on) -> !overfull.contains(on))
+            .thenComparing(on -> on.status() == Status.NEW));
+    for (PlannedBroker from : replicas) {
       int others = partition.inRackOf(from, from);
       if (others == 0 || !hasEmptierRack(partition, from, others)) {
         continue;
@@ -211,7 +218,7 @@ final class BalancePlanner {
       PlannedPartition partition, List<PlannedBroker> taken, ToIntFunction<PlannedBroker> inRack) {
     long bytes = partition.sizeBytes();
     return placement.active().stream()
-        .filter(on -> !taken.contains(on) && on.fullnessWith(bytes) < 1)
+        .filter(on -> !taken.contains(on) && on.fullnessWith(bytes) < FULL)
         .min(
             Comparator.comparingInt(inRack)
                 .thenComparing(on -> on.fullnessWith(bytes) > fillLimit)

@@ -21,11 +21,9 @@ import java.util.function.ToIntFunction;
  */
 final class LeaderSpread {
   private final Placement placement;
-  private final Goal goal;
 
-  LeaderSpread(Placement placement, Goal goal) {
+  LeaderSpread(Placement placement) {
     this.placement = placement;
-    this.goal = goal;
   }
 
   void run() {
@@ -157,7 +155,7 @@ final class LeaderSpread {
       chain.forEach(
           (partition, leader) -> {
             ledBy(partition.replicas().getFirst()).remove(partition);
-            placement.change(partition, partition.ledBy(leader), goal, to.id(), reason);
+            placement.change(partition, partition.ledBy(leader), Goal.LEADERS, to.id(), reason);
             offer(partition);
           });
       return true;

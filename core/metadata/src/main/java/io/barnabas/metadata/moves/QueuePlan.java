@@ -7,6 +7,7 @@ import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Command;
 import io.barnabas.metadata.Decision;
 import io.barnabas.metadata.ManagedMove;
+import io.barnabas.metadata.topic.Reassignment;
 import java.util.List;
 import java.util.SortedMap;
 import org.pcollections.TreePMap;
@@ -45,10 +46,23 @@ public record QueuePlan(SortedMap<PartitionId, ManagedMove> moves, List<Integer>
       if (isAllowed(image, move.getKey(), move.getValue())) {
         steps.put(move.getKey(), move.getValue());
         queued++;
+      } else if (mendsRunning(image, move.getKey(), move.getValue())) {
+        steps.start(move.getKey(), move.getValue(), nowMs);
       }
     }
     filled.forEach(broker -> steps.mark(new Mark(Mark.Kind.FILLING, broker), false));
     return new Decision<>(steps.records(), queued);
+  }
+
+  /** A running move may wait for a replica that is lost. It then gets the new target at once. */
+  private static boolean mendsRunning(ClusterImage image, PartitionId id, ManagedMove move) {
+    return move.isHealing()
+        && !image.balancer().isPaused()
+        && image.balancer().running().containsKey(id)
+        && image
+            .partition(id.topicId(), id.partition())
+            .filter(each -> Reassignment.wanted(each).equals(move.from()))
+            .isPresent();
   }
 
   private static boolean isAllowed(ClusterImage image, PartitionId id, ManagedMove move) {
