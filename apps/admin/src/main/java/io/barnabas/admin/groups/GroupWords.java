@@ -4,14 +4,10 @@ import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.groups.GroupReport;
 import io.barnabas.reports.groups.LagTrend;
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /** Sentences about a group, for its description and its explanation. */
 public final class GroupWords {
-  private static final int MAX_NAMED = 5;
-
   private GroupWords() {}
 
   public static String summary(GroupView group) {
@@ -57,14 +53,11 @@ public final class GroupWords {
   public static String heldUp(TransactionSummary transaction) {
     return "Consumers with isolation.level=read_committed are held up by %s%s: %s."
         .formatted(
-            transaction
-                .transaction()
-                .map(id -> "the transaction " + id)
-                .orElse("a transaction of producer " + transaction.producer()),
+            transaction.inWords(),
             transaction.openForMs().isPresent()
                 ? ", open for " + Amounts.duration(transaction.openForMs().getAsLong())
                 : "",
-            some(
+            Amounts.some(
                 transaction.holdsUp().stream()
                     .map(it -> Amounts.count(it.records(), "record") + " in " + it.id())
                     .toList()));
@@ -99,13 +92,5 @@ public final class GroupWords {
 
   public static String name(GroupView.Member member) {
     return "member %s (client %s at %s)".formatted(member.member(), member.client(), member.host());
-  }
-
-  /** The first few items, and how many more there are. */
-  public static String some(List<?> items) {
-    return items.stream().limit(MAX_NAMED).map(String::valueOf).collect(Collectors.joining(", "))
-        + (items.size() > MAX_NAMED
-            ? " and " + Amounts.count(items.size() - MAX_NAMED) + " more"
-            : "");
   }
 }

@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
@@ -40,7 +39,6 @@ public final class RecordScanner implements Closeable {
   private static final int MIN_BUFFER_BYTES = PartitionScan.MAX_FETCH_BYTES + (256 << 10);
 
   private static final int MAX_BUFFER_BYTES = 64 << 20;
-  private static final int NAMED_PARTITIONS = 5;
 
   /** An export waits for a new leader, or for its quota, this many times in a row. */
   private static final int EXPORT_PAUSES = 40;
@@ -183,13 +181,7 @@ public final class RecordScanner implements Closeable {
   }
 
   private static String named(List<Integer> partitions) {
-    int more = partitions.size() - NAMED_PARTITIONS;
-    return (partitions.size() == 1 ? "Partition " : "Partitions ")
-        + partitions.stream()
-            .limit(NAMED_PARTITIONS)
-            .map(String::valueOf)
-            .collect(Collectors.joining(", "))
-        + (more > 0 ? " and " + Amounts.count(more) + " more" : "");
+    return (partitions.size() == 1 ? "Partition " : "Partitions ") + Amounts.some(partitions);
   }
 
   /**

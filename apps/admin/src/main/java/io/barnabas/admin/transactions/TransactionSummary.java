@@ -2,6 +2,7 @@ package io.barnabas.admin.transactions;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.reports.json.Json;
+import io.barnabas.world.Printable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /**
@@ -38,6 +40,8 @@ public record TransactionSummary(
     List<HeldUpPartition> holdsUp) {
   /** The state of a transaction that is open in partitions and unknown to all coordinators. */
   static final String HANGING = "Hanging";
+
+  private static final int MAX_SHOWN_ID_LENGTH = 200;
 
   private static final Set<TransactionState> ENDED =
       Set.of(
@@ -68,7 +72,7 @@ public record TransactionSummary(
                 List.of()));
       }
     }
-    all.addAll(unclaimed(admin, unknown, HANGING));
+    all.addAll(byProducer(HeldUpPartition.stillHeld(admin, unknown), HANGING));
     all.sort(
         Comparator.comparingLong(
             (TransactionSummary each) -> each.sinceMs().orElse(Long.MAX_VALUE)));
@@ -77,23 +81,40 @@ public record TransactionSummary(
 
   /**
    * The transactions that hold up any of these partitions. One that no coordinator shows to this
-   * user has the state Unknown: it hangs, or the user may not describe its id.
+   * user has the state Unknown: it hangs, the user may not describe its id, or a coordinator does
+   * not respond.
    */
   public static List<TransactionSummary> holdingUp(Admin admin, Set<TopicPartition> partitions) {
-    List<HeldUpPartition> unknown =
-        new ArrayList<>(partitions.isEmpty() ? List.of() : HeldUpPartition.of(admin, partitions));
-    if (unknown.isEmpty()) {
+    return partitions.isEmpty() ? List.of() : behind(admin, HeldUpPartition.of(admin, partitions));
+  }
+
+  /** As {@link #holdingUp}, for partitions that are known to be held up. */
+  static List<TransactionSummary> behind(Admin admin, List<HeldUpPartition> held) {
+    if (held.isEmpty()) {
       return List.of();
     }
     ListTransactionsOptions options =
         new ListTransactionsOptions()
-            .filterProducerIds(unknown.stream().map(each -> each.producer().producerId()).toList());
+            .filterProducerIds(held.stream().map(each -> each.producer().producerId()).toList());
+    List<HeldUpPartition> unknown = new ArrayList<>(held);
     List<TransactionSummary> all = new ArrayList<>();
-    for (TransactionListing listing : Blocking.await(admin.listTransactions(options).all())) {
-      claim(admin, listing, unknown).filter(each -> !each.holdsUp().isEmpty()).ifPresent(all::add);
+    try {
+      for (TransactionListing listing : Blocking.await(admin.listTransactions(options).all())) {
+        claim(admin, listing, unknown).filter(it -> !it.holdsUp().isEmpty()).ifPresent(all::add);
+      }
+      unknown = HeldUpPartition.stillHeld(admin, unknown);
+    } catch (ApiException e) {
+      // The list needs every broker. Without it, the producers' ids name the transactions.
     }
-    all.addAll(unclaimed(admin, unknown, TransactionState.UNKNOWN.toString()));
+    all.addAll(byProducer(unknown, TransactionState.UNKNOWN.toString()));
     return all;
+  }
+
+  /** Such as {@code the transaction billing-1}, to go on in a sentence. */
+  public String inWords() {
+    return transaction
+        .map(id -> "the transaction " + Printable.shortened(id, MAX_SHOWN_ID_LENGTH))
+        .orElse("a transaction of producer " + producer);
   }
 
   /** Describes a transaction, and takes its partitions out of the unknown ones. */
@@ -109,9 +130,8 @@ public record TransactionSummary(
             });
   }
 
-  private static List<TransactionSummary> unclaimed(
-      Admin admin, List<HeldUpPartition> unknown, String state) {
-    return HeldUpPartition.stillHeld(admin, unknown).stream()
+  private static List<TransactionSummary> byProducer(List<HeldUpPartition> held, String state) {
+    return held.stream()
         .collect(Collectors.groupingBy(each -> each.producer().producerId()))
         .entrySet()
         .stream()

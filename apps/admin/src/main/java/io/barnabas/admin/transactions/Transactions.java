@@ -89,7 +89,7 @@ public final class Transactions {
   }
 
   /** The transactional id, if its coordinator has the partition in the present transaction. */
-  static Optional<String> knownTo(Admin admin, HeldUpPartition held) {
+  private static Optional<String> knownTo(Admin admin, HeldUpPartition held) {
     long producerId = held.producer().producerId();
     return Blocking.await(
             admin

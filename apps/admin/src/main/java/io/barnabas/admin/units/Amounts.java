@@ -4,10 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Amounts as people read them. */
 public final class Amounts {
   private static final String[] BYTE_UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
+
+  private static final int MAX_NAMED = 5;
 
   private Amounts() {}
 
@@ -37,6 +40,13 @@ public final class Amounts {
     return texts.size() == 1
         ? texts.getFirst()
         : String.join(", ", texts.subList(0, texts.size() - 1)) + " and " + texts.getLast();
+  }
+
+  /** The first few items, and how many more there are. */
+  public static String some(List<?> items) {
+    int more = items.size() - MAX_NAMED;
+    return items.stream().limit(MAX_NAMED).map(String::valueOf).collect(Collectors.joining(", "))
+        + (more > 0 ? " and " + count(more) + " more" : "");
   }
 
   /** A size such as {@code 17 B} or {@code 3.2 MiB}. */

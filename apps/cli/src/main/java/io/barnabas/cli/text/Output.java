@@ -72,9 +72,9 @@ public final class Output {
     }
   }
 
-  /** Prints a warning to standard error, as JSON if the output is. */
+  /** Prints a warning to standard error, as JSON if the output is. It is escaped as a line is. */
   public void warn(String sentence) {
-    System.err.println(isJson ? Json.of(Map.of("warning", sentence)) : sentence);
+    System.err.println(Printable.line(isJson ? Json.of(Map.of("warning", sentence)) : sentence));
   }
 
   /** Clears the screen, if the output is a terminal. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.admin.ErrorMessages;
 import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,19 @@ class TerminalTextTest {
         .isEqualTo("Deleted a\\nb.\n");
     assertThat(printed(out -> out.json(NAME))).asString(UTF_8).isEqualTo("\"" + ESCAPED + "\"\n");
     assertThat(ErrorMessages.of(new InvalidGroupIdException(NAME))).startsWith(ESCAPED);
+  }
+
+  @Test
+  void warningsAreEscaped() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream before = System.err;
+    System.setErr(new PrintStream(bytes, true, UTF_8));
+    try {
+      assertThat(printed(out -> out.warn(NAME))).isEmpty();
+    } finally {
+      System.setErr(before);
+    }
+    assertThat(bytes.toString(UTF_8).lines()).contains(ESCAPED);
   }
 
   @Test

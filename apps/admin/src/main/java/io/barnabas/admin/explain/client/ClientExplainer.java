@@ -22,8 +22,6 @@ public final class ClientExplainer {
   /** Many instances of a program may share a client id. */
   private static final int MAX_INSTANCES = 5;
 
-  private static final int MAX_TOPICS = 5;
-
   private ClientExplainer() {}
 
   /**
@@ -125,18 +123,11 @@ public final class ClientExplainer {
   }
 
   private static String topics(String beginning, List<TopicTraffic> topics) {
-    if (topics.isEmpty()) {
-      return "";
-    }
-    String end =
-        topics.size() > MAX_TOPICS ? " and %s more.".formatted(topics.size() - MAX_TOPICS) : ".";
-    return topics.stream()
-        .sorted(Comparator.comparingDouble(TopicTraffic::bytesPerSecond).reversed())
-        .limit(MAX_TOPICS)
-        .map(
-            each ->
-                "%s (%s/s)"
-                    .formatted(each.topic(), Amounts.bytes(Math.round(each.bytesPerSecond()))))
-        .collect(Collectors.joining(", ", beginning, end));
+    List<String> busiestFirst =
+        topics.stream()
+            .sorted(Comparator.comparingDouble(TopicTraffic::bytesPerSecond).reversed())
+            .map(each -> "%s (%s)".formatted(each.topic(), Amounts.rate(each.bytesPerSecond())))
+            .toList();
+    return topics.isEmpty() ? "" : beginning + Amounts.some(busiestFirst) + ".";
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.kafka.common.resource.ResourcePattern;
 
 /** Says which ACL denied a request, and how to allow it. */
 final class DenialTexts {
@@ -57,6 +58,10 @@ final class DenialTexts {
 
   /** Producers and consumers fail at Describe first, which Write and Read include. */
   private static List<Step> toAllow(ClientKey client, String operation, Resource resource) {
+    // The client chose the name, and must not get an ACL for all resources suggested by it.
+    if (resource.name().equals(ResourcePattern.WILDCARD_RESOURCE)) {
+      return List.of(Step.of("Give the client another name to use: in an ACL, * means all."));
+    }
     Function<String, ShellCommand> allow =
         what ->
             on(ShellCommand.of("acls create", what).option("--user", client.principal()), resource);

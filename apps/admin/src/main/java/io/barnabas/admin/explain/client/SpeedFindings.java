@@ -96,7 +96,7 @@ final class SpeedFindings {
   private static Finding throttled(ClientOnNode client, Throttling pauses) {
     String limit =
         pauses.quota().endsWith("_byte_rate")
-            ? Amounts.bytes(Math.round(pauses.limit())) + "/s"
+            ? Amounts.rate(pauses.limit())
             : String.valueOf(pauses.limit());
     boolean isOver =
         !client.isRecent(pauses.lastMs())

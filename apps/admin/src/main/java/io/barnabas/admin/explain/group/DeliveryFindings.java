@@ -110,7 +110,7 @@ final class DeliveryFindings {
                         GroupProblem.PARTITION_UNAVAILABLE,
                         "No leader responds for %s."
                             .formatted(
-                                GroupWords.some(
+                                Amounts.some(
                                     offline.stream().map(GroupView.Partition::id).toList())))
                     .step(
                         "See why.",
@@ -166,7 +166,7 @@ final class DeliveryFindings {
                 GroupProblem.PENDING_OFFSETS,
                 "An open transaction has committed offsets for %s."
                     .formatted(
-                        GroupWords.some(
+                        Amounts.some(
                             pending.stream()
                                 .map(it -> it.topic() + "-" + it.partition())
                                 .toList())))
@@ -213,7 +213,7 @@ final class DeliveryFindings {
           Finding.of(
                   GroupProblem.TOPIC_MISSING,
                   "The group subscribes to topics that do not exist: %s."
-                      .formatted(GroupWords.some(List.copyOf(missingTopics(group)))))
+                      .formatted(Amounts.some(List.copyOf(missingTopics(group)))))
               .step("Check the names, or create the topics.", ShellCommand.of("topics list")));
     }
     if (group.state() == GroupState.STABLE && !group.partitions().isEmpty()) {
@@ -233,7 +233,7 @@ final class DeliveryFindings {
     Finding finding =
         Finding.of(
             GroupProblem.IDLE_MEMBERS,
-            "No partition is assigned to %s.".formatted(GroupWords.some(idle)));
+            "No partition is assigned to %s.".formatted(Amounts.some(idle)));
     return Optional.of(
         owned < group.members().size()
             ? finding
@@ -265,8 +265,7 @@ final class DeliveryFindings {
                   GroupProblem.STARTED_AT_END,
                   "The group has no committed offset for %s, and its members wait at the end."
                       .formatted(
-                          GroupWords.some(
-                              uncommitted.stream().map(GroupView.Partition::id).toList())))
+                          Amounts.some(uncommitted.stream().map(GroupView.Partition::id).toList())))
               .because(
                   "With auto.offset.reset=latest, the default, a consumer without a committed"
                       + " offset gets only records that arrive after its start.")

@@ -64,7 +64,7 @@ final class LagFindings {
                             ? ""
                             : " Also stuck: %s."
                                 .formatted(
-                                    GroupWords.some(
+                                    Amounts.some(
                                         stuck.stream()
                                             .skip(1)
                                             .map(GroupView.Partition::id)

@@ -4,7 +4,6 @@ import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.groups.GroupView;
-import io.barnabas.admin.groups.GroupWords;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.reports.clients.Refusal;
 import io.barnabas.reports.groups.GroupCause;
@@ -90,7 +89,7 @@ final class OffsetFindings {
           Finding.of(
                   GroupProblem.OFFSET_OUT_OF_RANGE,
                   "Records were deleted before the group read them: %s."
-                      .formatted(GroupWords.some(overtaken)))
+                      .formatted(Amounts.some(overtaken)))
               .because(
                   "Retention or a trim moved the log start past the committed offset. "
                       + AUTO_RESET)
@@ -102,7 +101,7 @@ final class OffsetFindings {
           Finding.of(
                   GroupProblem.OFFSET_OUT_OF_RANGE,
                   "Committed offsets are past the end of the log: %s."
-                      .formatted(GroupWords.some(ahead)))
+                      .formatted(Amounts.some(ahead)))
               .because("They were set too high, or the log has lost records since. " + AUTO_RESET)
               .step(
                   "Stop the members, and look at a reset to the end.",

@@ -134,8 +134,8 @@ public final class ClientFindings {
             () ->
                 rated
                     .because(
-                        ("The producer %s has an open transaction. It hangs, or this user"
-                                + " may not describe its transactional id.")
+                        ("The producer %s has an open transaction. It hangs, this user may not"
+                             + " describe its transactional id, or a coordinator does not respond.")
                             .formatted(transaction.producer()))
                     .step("See the transactions.", ShellCommand.of("transactions list")));
   }

@@ -167,7 +167,9 @@ record RetentionFindings(
   private Finding wholeSegment(Finding finding, PartitionRetention log) {
     Settings settings = log.settings();
     List<Object> smaller = new ArrayList<>();
-    long segmentMs = Math.max(MIN_SEGMENT_MS, settings.retentionMs() / SEGMENTS_PER_LIMIT);
+    // In whole seconds, because the commands take no unit for milliseconds.
+    long segmentMs =
+        Math.max(MIN_SEGMENT_MS, settings.retentionMs() / SEGMENTS_PER_LIMIT / 1_000 * 1_000);
     if (isTooOld(log) && settings.segmentMs() > segmentMs) {
       smaller.add("segment.ms=" + Times.format(segmentMs));
     }

@@ -94,6 +94,32 @@ class ClientExplainerTest {
         .containsExactly("NOTE RECORD_TOO_LARGE");
   }
 
+  private static List<String> commandsToAllow(String group) {
+    Refusal refusal =
+        new Refusal(
+            "JoinGroup",
+            "GROUP_AUTHORIZATION_FAILED",
+            Optional.of(new Refusal.Resource("GROUP", group)),
+            OptionalInt.empty(),
+            OptionalLong.empty(),
+            Optional.empty(),
+            Optional.of(new Refusal.Denial("READ", Refusal.Reason.NO_ACL_ALLOWS, Optional.empty())),
+            1,
+            NOW_MS,
+            NOW_MS);
+    ClientKey key = new ClientKey("app", "User:bob", "10.0.0.5", "CLIENTS");
+    return DenialTexts.describe(key, refusal).steps().stream()
+        .flatMap(step -> step.command().stream())
+        .toList();
+  }
+
+  @Test
+  void noAclForAllGroupsIsSuggested() {
+    assertThat(commandsToAllow("billing"))
+        .containsExactly("barnabas acls create read --user User:bob --group billing");
+    assertThat(commandsToAllow("*")).isEmpty();
+  }
+
   @Test
   void aShortElectionIsNoFinding() {
     assertThat(findings(refused("NOT_LEADER_OR_FOLLOWER", "", 2, 1))).isEmpty();
