@@ -51,11 +51,14 @@ record Assessment(
 
   Verdict verdict() {
     Map<TopicPartition, Long> sizes = loads.sizes();
-    List<BalancePlan.Broker> brokers = brokers();
     List<Set<Goal>> stages = stages();
     boolean isUnplaced = false;
     for (Set<Goal> goals : stages) {
-      BalancePlan plan = plan(brokers, sizes, goals);
+      BalancePlan plan = plan(brokers(goals, Set.of()), sizes, goals);
+      if (goals.contains(Goal.REPLACE) && plan.moves().isEmpty() && !situation.silent().isEmpty()) {
+        // A replica on a disk of unknown size is better than none.
+        plan = plan(brokers(goals, situation.silent()), sizes, goals);
+      }
       if (!plan.moves().isEmpty()) {
         return carryOut(plan);
       }
@@ -193,7 +196,12 @@ record Assessment(
             || now.leader() == PartitionImage.NO_LEADER);
   }
 
-  private List<BalancePlan.Broker> brokers() {
+  /**
+   * The brokers for one stage.
+   *
+   * @param trusted the silent brokers that take replicas all the same
+   */
+  private List<BalancePlan.Broker> brokers(Set<Goal> goals, Set<Integer> trusted) {
     Map<Integer, Set<TopicPartition>> lost = onLostDirectories();
     List<BalancePlan.Broker> brokers = new ArrayList<>();
     situation
@@ -204,10 +212,21 @@ record Assessment(
                     new BalancePlan.Broker(
                         id,
                         image.broker(id).flatMap(BrokerImage::rack),
-                        status,
+                        statusFor(goals, id, trusted.contains(id) ? Status.ACTIVE : status),
                         loads.disk(id),
                         lost.getOrDefault(id, Set.of()))));
     return brokers;
+  }
+
+  /**
+   * A replica that must be placed goes to any disk that is not quite full. But the executor drops a
+   * move to a broker that has declared itself full, and the next plan would be the same.
+   */
+  private Status statusFor(Set<Goal> goals, int id, Status status) {
+    boolean mustPlace = goals.contains(Goal.REPLACE) || goals.contains(Goal.REPLICATION_FACTOR);
+    boolean isFull =
+        image.broker(id).filter(broker -> !broker.hasRoomIn(PartitionImage.UNASSIGNED)).isPresent();
+    return mustPlace && isFull && status != Status.LEAVING ? Status.AWAY : status;
   }
 
   private Map<Integer, Set<TopicPartition>> onLostDirectories() {

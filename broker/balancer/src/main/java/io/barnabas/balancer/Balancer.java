@@ -110,9 +110,13 @@ final class Balancer {
             || hasRelief
             || checksSinceDrain == CHECKS_AFTER_DRAIN
             || (hasMovedSincePlan && !image.balancer().hasMoves());
+    // A queue that waits, perhaps for ever, must not keep the rest from being planned.
+    boolean isBusy =
+        image.balancer().stall().isEmpty()
+            && has(image.balancer().queued().values(), move -> !move.isRequested());
     if (hasNewOverfull
         || !planned.equals(Optional.of(situation(image, settings, settled)))
-        || (isDue && !has(image.balancer().queued().values(), move -> !move.isRequested()))) {
+        || (isDue && !isBusy)) {
       plan(settings, settled);
     }
   }

@@ -18,14 +18,19 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks the active brokers for their disks, with DescribeLogDirs. For the balancer's thread. */
 final class LoadReports implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LoadReports.class);
   private static final short VERSION = 5;
   private static final int TIMEOUT_MS = 5_000;
 
   private final InternalClient.Brokers brokers;
   private final Signal signal;
+  private boolean hasWarned;
 
   LoadReports(InternalClient client, Signal signal) {
     brokers = client.toBrokers("barnabas-balancer-", PeerLimits.forControl());
@@ -56,9 +61,20 @@ final class LoadReports implements AutoCloseable {
             signal
                 .await(answer, TimeUnit.MILLISECONDS.toNanos(2L * TIMEOUT_MS))
                 .map(DescribeLogDirsResponseData.class::cast)
-                .filter(response -> response.errorCode() == 0)
+                .filter(response -> isGranted(id, response))
                 .ifPresent(response -> answers.put(id, directories(response))));
     return new BrokerLoads(answers);
+  }
+
+  private boolean isGranted(int broker, DescribeLogDirsResponseData response) {
+    if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code() && !hasWarned) {
+      hasWarned = true;
+      LOG.warn(
+          "Broker {} does not let this node describe its log directories, so the balancer can only"
+              + " replace lost replicas. Add the principals of all nodes to super.users.",
+          broker);
+    }
+    return response.errorCode() == 0;
   }
 
   private static List<BrokerLoads.Directory> directories(DescribeLogDirsResponseData response) {

@@ -17,12 +17,14 @@ import java.util.stream.Stream;
  * The state of the brokers that a plan rests on. When it changes, the balancer plans again.
  *
  * @param brokers the members, and those that are none but have replicas
+ * @param silent those that count as away only because they have not reported their disks
  * @param awaited a broker with replicas that is away or in maintenance, but not lost. Moves that
  *     are not urgent wait for it
  */
 record Situation(
     BalancerSettings settings,
     Map<Integer, Status> brokers,
+    Set<Integer> silent,
     Set<Absences.Directory> lostDirectories,
     Optional<Integer> awaited,
     Optional<Cause> hold) {
@@ -44,23 +46,27 @@ record Situation(
     Set<Integer> absent = Holds.absentWithReplicas(image);
     absent.forEach(id -> brokers.put(id, Status.AWAY));
     Set<Integer> emptied = beingEmptied(image);
+    Set<Integer> silent = new HashSet<>();
     for (BrokerImage broker : image.brokers().values()) {
       int id = broker.id();
       boolean takes =
           broker.isActive()
               && broker.hasOpenDirectory()
-              && responding.contains(id)
               && !emptied.contains(id)
               && !image.balancer().has(Mark.Kind.MAINTENANCE, id);
       boolean isNew = settled.contains(id) && image.balancer().has(Mark.Kind.FILLING, id);
-      brokers.put(id, !takes ? Status.AWAY : isNew ? Status.NEW : Status.ACTIVE);
+      if (takes && !responding.contains(id)) {
+        silent.add(id);
+      }
+      boolean isAway = !takes || silent.contains(id);
+      brokers.put(id, isAway ? Status.AWAY : isNew ? Status.NEW : Status.ACTIVE);
     }
     lost.forEach(id -> brokers.put(id, Status.LEAVING));
     Optional<Integer> awaited =
         Stream.concat(absent.stream(), image.balancer().marked(Mark.Kind.MAINTENANCE).stream())
             .filter(id -> !lost.contains(id))
             .findFirst();
-    return new Situation(settings, brokers, lostDirectories, awaited, Holds.of(image));
+    return new Situation(settings, brokers, silent, lostDirectories, awaited, Holds.of(image));
   }
 
   /** The brokers that an operator is removing. */

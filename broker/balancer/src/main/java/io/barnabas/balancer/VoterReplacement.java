@@ -54,9 +54,14 @@ final class VoterReplacement {
     silentSinceNanos.keySet().retainAll(silent);
     silent.forEach(id -> silentSinceNanos.putIfAbsent(id, clock.nanoTime()));
     List<Integer> marked = image.balancer().marked(Mark.Kind.VOTER_LOST);
+    // Absent brokers are no reason to wait: nothing is copied, and one lost of three is a third.
+    boolean mayRemove =
+        settings.mode() == BalancerSettings.Mode.ON
+            && !image.balancer().isPaused()
+            && !Holds.runsSeveralReleases(image);
     if (!marked.isEmpty()) {
-      goOn(marked.getFirst(), image, status);
-    } else if (settings.mode() == BalancerSettings.Mode.ON && Holds.of(image).isEmpty()) {
+      goOn(marked.getFirst(), image, status, mayRemove && silent.contains(marked.getFirst()));
+    } else if (mayRemove) {
       Optional<Integer> lost = silent.stream().filter(id -> isLost(id, settings)).findFirst();
       Optional<QuorumMember> spare = spare(image, status);
       if (lost.isPresent() && spare.isPresent()) {
@@ -71,12 +76,13 @@ final class VoterReplacement {
         >= TimeUnit.MILLISECONDS.toNanos(settings.healAfterMs());
   }
 
-  private void goOn(int lost, ClusterImage image, QuorumStatus status) {
+  /** Until the old voter is removed, the replacement can be called off. */
+  private void goOn(int lost, ClusterImage image, QuorumStatus status, boolean mayRemove) {
     List<Integer> chosen = image.balancer().marked(Mark.Kind.VOTER_CHOSEN);
     Optional<Progress> old = find(status.voters(), List.of(lost));
     Optional<QuorumMember> spare = spare(image, status);
     if (find(status.voters(), chosen).isPresent()
-        || (old.isPresent() && (isThere(old.get()) || spare.isEmpty()))) {
+        || (old.isPresent() && (!mayRemove || spare.isEmpty()))) {
       mark(Optional.empty(), Optional.empty());
     } else if (old.isPresent()) {
       QuorumMember member = old.get().member();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class BalancerTest {
   private static final long RATE = 500_000;
   private static final int BATCH_BYTES = 100_000;
-  private static final Map<String, String> QUICK =
+  static final Map<String, String> QUICK =
       Map.of(
           "balancer.check.interval.ms", "200",
           "balancer.heal.after.ms", "3000",
@@ -35,7 +35,7 @@ class BalancerTest {
     return cluster.newest().topicById(topic).orElseThrow().partitions().values();
   }
 
-  private static long count(SimulatedCluster cluster, Uuid topic, Predicate<PartitionImage> which) {
+  static long count(SimulatedCluster cluster, Uuid topic, Predicate<PartitionImage> which) {
     return partitions(cluster, topic).stream().filter(which).count();
   }
 
@@ -54,7 +54,11 @@ class BalancerTest {
   }
 
   private static void ask(SimulatedCluster cluster, BalancerRequest request) throws IOException {
-    try (TestClient client = cluster.client(cluster.other())) {
+    ask(cluster, cluster.other(), request);
+  }
+
+  static void ask(SimulatedCluster cluster, int node, BalancerRequest request) throws IOException {
+    try (TestClient client = cluster.client(node)) {
       AlterPartitionReassignmentsResponseData response =
           client.call(
               ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
@@ -65,7 +69,7 @@ class BalancerTest {
     }
   }
 
-  private static void sleep(SimulatedCluster cluster, long ms) {
+  static void sleep(SimulatedCluster cluster, long ms) {
     cluster.world().threads().sleep(TimeUnit.MILLISECONDS.toNanos(ms));
   }
 

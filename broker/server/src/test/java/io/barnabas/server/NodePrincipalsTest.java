@@ -54,8 +54,7 @@ class NodePrincipalsTest {
     return new CreateAclsRequestData().setCreations(List.of(acl));
   }
 
-  private static void allow(TestClient admin, String principal, AclOperation operation)
-      throws IOException {
+  static void allow(TestClient admin, String principal, AclOperation operation) throws IOException {
     CreateAclsResponseData response =
         admin.call(
             ApiKeys.CREATE_ACLS, 3, allowing(principal, operation), CreateAclsResponseData.class);

@@ -170,7 +170,9 @@ final class SimulatedCluster {
       settings.put("process.roles", "broker");
       // Voters would connect to this address, if the quorum were not in memory.
       settings.put(
-          "listeners", "PLAINTEXT://:%s,CONTROLLER://127.0.0.1:%s".formatted(PORT, QUORUM_PORT));
+          "listeners",
+          "PLAINTEXT://:%s,CONTROLLER://127.0.0.1:%s%s"
+              .formatted(PORT, QUORUM_PORT, own.formatted("")));
     }
     settings.put(
         "controller.quorum.voters",

@@ -58,7 +58,7 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
       return;
     }
     List<Integer> hopeless =
-        copying(partition).stream()
+        dispensable(partition).stream()
             .filter(broker -> isHopeless(steps.image(), broker, partition.directoryOf(broker)))
             .toList();
     if (!hopeless.isEmpty()) {
@@ -67,8 +67,22 @@ public record AdvanceMoves(Set<Integer> lost, int perBroker, Optional<Cause> obs
   }
 
   /** The new replicas that are not in sync yet. */
-  static List<Integer> copying(PartitionImage partition) {
+  private static List<Integer> copying(PartitionImage partition) {
     return partition.addingReplicas().stream().filter(id -> !partition.isr().contains(id)).toList();
+  }
+
+  /**
+   * The copies that may be given up. None while there is no leader, or while a new replica is an
+   * eligible leader: it may be the last one with all acknowledged records.
+   */
+  static List<Integer> dispensable(PartitionImage partition) {
+    return mayTurn(partition) ? copying(partition) : List.of();
+  }
+
+  /** Whether a running move may get another target, which drops its copies that are not in sync. */
+  static boolean mayTurn(PartitionImage partition) {
+    return partition.leader() != PartitionImage.NO_LEADER
+        && partition.addingReplicas().stream().noneMatch(partition.elr()::contains);
   }
 
   private boolean isHopeless(ClusterImage image, int id, Uuid directory) {

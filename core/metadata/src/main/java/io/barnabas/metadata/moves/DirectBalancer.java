@@ -26,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.ReassignmentInProgressException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -40,6 +41,9 @@ public record DirectBalancer(BalancerRequest request, List<Target> targets)
     implements Command<List<Result>> {
   /** Of one request. */
   public static final int MOST_TARGETS = 10_000;
+
+  /** In the cluster. One decision can drop so many, as a cancellation does. */
+  static final int MOST_QUEUED = 100_000;
 
   public DirectBalancer {
     targets = List.copyOf(targets);
@@ -82,6 +86,11 @@ public record DirectBalancer(BalancerRequest request, List<Target> targets)
           "The request has %s partitions, for %s sizes; the limit is %s."
               .formatted(targets.size(), expected, MOST_TARGETS));
     }
+    if (expected > 0 && image.balancer().queued().size() + expected > MOST_QUEUED) {
+      throw new PolicyViolationException(
+          "At most %s moves can be queued. Ask again when the queued ones are made."
+              .formatted(MOST_QUEUED));
+    }
   }
 
   private Result queue(MoveSteps steps, BalancerRequest.Queue queue, int rank, long nowMs) {
@@ -92,7 +101,7 @@ public record DirectBalancer(BalancerRequest request, List<Target> targets)
       List<Integer> to = target.replicas().orElse(List.of());
       ManualAssignment.check(steps.image(), to, partition.replicas(), -1);
       boolean isRunning = steps.image().balancer().running().containsKey(id);
-      if (partition.isReassigning() && !isRunning) {
+      if (partition.isReassigning() && !(isRunning && AdvanceMoves.mayTurn(partition))) {
         throw new ReassignmentInProgressException("The partition is already being reassigned.");
       }
       List<Integer> from = Reassignment.original(partition);
@@ -141,7 +150,7 @@ public record DirectBalancer(BalancerRequest request, List<Target> targets)
         .running()
         .forEach(
             (id, move) -> {
-              List<Integer> copying = AdvanceMoves.copying(steps.partition(id));
+              List<Integer> copying = AdvanceMoves.dispensable(steps.partition(id));
               if (!copying.isEmpty()) {
                 steps.giveUp(id, move, copying, Cause.of(Cause.Type.MOVES_CANCELLED));
               }

@@ -43,7 +43,7 @@ public final class Holds {
   }
 
   /** A fenced broker does not count: one that is lost for good would hold the balancer forever. */
-  private static boolean runsSeveralReleases(ClusterImage image) {
+  public static boolean runsSeveralReleases(ClusterImage image) {
     return image.brokers().values().stream()
         .filter(broker -> !broker.fenced())
         .flatMap(broker -> Features.find(broker.features(), Features.RELEASE).stream())

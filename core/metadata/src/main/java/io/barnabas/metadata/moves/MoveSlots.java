@@ -14,6 +14,9 @@ final class MoveSlots {
   /** So many small copies share the place of a large one. */
   private static final int SMALL_PER_LARGE = 10;
 
+  /** Whatever an operator asks for, so that one decision can undo them all. */
+  private static final int MOST_REQUESTED = 5_000;
+
   private final long capacity;
   private final Map<Integer, Integer> taken = new HashMap<>();
   private int requested;
@@ -29,7 +32,7 @@ final class MoveSlots {
 
   boolean fits(ManagedMove move, int leader) {
     if (move.isRequested()) {
-      return requested < move.pace().atOnce();
+      return requested < Math.min(move.pace().atOnce(), MOST_REQUESTED);
     }
     return busy(move, leader).stream()
         .allMatch(broker -> taken.getOrDefault(broker, 0) + weight(move) <= capacity);

@@ -110,7 +110,7 @@ final class MoveSteps {
         to.add(staying.next());
       }
     }
-    boolean isUndone = to.size() == move.from().size() && to.containsAll(move.from());
+    boolean isUndone = move.from().containsAll(to) && partition.replicas().containsAll(move.from());
     reassign(id, isUndone ? move.from() : to, cause);
     if (!partition(id).isReassigning()) {
       drop(id);

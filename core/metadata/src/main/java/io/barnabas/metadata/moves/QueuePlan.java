@@ -61,6 +61,7 @@ public record QueuePlan(SortedMap<PartitionId, ManagedMove> moves, List<Integer>
         && image.balancer().running().containsKey(id)
         && image
             .partition(id.topicId(), id.partition())
+            .filter(AdvanceMoves::mayTurn)
             .filter(each -> Reassignment.wanted(each).equals(move.from()))
             .isPresent();
   }

@@ -43,7 +43,7 @@ import org.apache.kafka.common.Uuid;
  *       and leads nothing, not even uncleanly.
  *   <li>A reassignment is complete when all added replicas are in sync, and as many of those that
  *       stay as {@code min.insync.replicas} asks for. If there will be fewer replicas than before,
- *       all that stay must be.
+ *       all that stay must be. A replica in doubt does not count, as all are after a restore.
  * </ul>
  *
  * <p>For one use by one thread.
@@ -333,7 +333,7 @@ public final class PartitionChange {
       return;
     }
     List<Integer> target = those(replicas, broker -> !removing.contains(broker));
-    List<Integer> inSync = those(isr, target::contains);
+    List<Integer> inSync = those(isr, broker -> target.contains(broker) && !isDoubtful(broker));
     // With fewer replicas than before, a replica that is down would leave too few in sync.
     boolean fewer = target.size() < replicas.size() - adding.size();
     List<Integer> awaited = fewer ? target : those(target, adding::contains);
