@@ -125,6 +125,21 @@ class RemoteAccessTest {
   }
 
   @Test
+  void aBrowserAtAContainersPublishedPortIsToldTheVariableToSet() {
+    run(
+        Map.of(),
+        "console.anonymous.access",
+        "none",
+        node ->
+            assertThat(
+                    Page.exchange(
+                        node.world(),
+                        ADDRESS,
+                        Page.request("GET /api/v1/session", "", "Host: localhost:9404")))
+                .contains("\"state\":false", "KAFKA_CONSOLE_ANONYMOUS_ACCESS=changes"));
+  }
+
+  @Test
   void passwordsAreNotTakenInClearTextAndAnonymousAccessDoesNotReplaceThem() {
     run(
         SASL,

@@ -185,6 +185,24 @@ class ChangesApiTest {
   }
 
   @Test
+  void aNameThatKafkasProtocolCannotCarryLeavesTheUsersClientsWorking() throws Exception {
+    String name = "x".repeat(40_000);
+    api.expect(413, "POST", "topics", Map.of("topic", name));
+    api.expect(413, "POST", "offset-resets/preview", Map.of("group", name, "to", "end"));
+    api.expect(200, "POST", "topics", Map.of("topic", "afterwards"));
+    api.expect(413, "POST", "topics/afterwards/settings/preview", Map.of("set", Map.of(name, "")));
+    api.expect(200, "POST", "topics/afterwards/records", Map.of("record", Map.of("value", name)));
+  }
+
+  @Test
+  void aResetOfAGroupWithoutCommitsNamesNoOptionOfTheCommandLine() throws Exception {
+    assertThat(
+            api.expect(422, "POST", "offset-resets/preview", Map.of("group", "new", "to", "end")))
+        .contains("has committed nothing: say which topics with the field 'topics'.")
+        .doesNotContain("--");
+  }
+
+  @Test
   void aResetShowsSkippedAndRepeatedRecordsAndCommitsOnlyWhatItShowed() throws Exception {
     create("billed");
     commit("billing", "billed", 4);

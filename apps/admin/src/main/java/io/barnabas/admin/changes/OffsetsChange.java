@@ -39,7 +39,8 @@ public record OffsetsChange(String group, List<Move> partitions) {
   /** Commits nothing. The arguments are those of {@link GroupReset#plan}. */
   public static OffsetsChange plan(
       Admin admin, String group, List<String> choices, OffsetReset reset) {
-    List<GroupReset.Partition> planned = GroupReset.plan(admin, group, choices, reset).partitions();
+    List<GroupReset.Partition> planned =
+        GroupReset.plan(admin, group, choices, "the field 'topics'", reset).partitions();
     Map<TopicPartition, Long> starts =
         PartitionOffsets.read(
             admin,

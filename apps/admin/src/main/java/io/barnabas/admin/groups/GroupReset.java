@@ -28,15 +28,17 @@ public record GroupReset(String group, boolean isExecuted, List<Partition> parti
    * Finds the new offsets. Commits nothing.
    *
    * @param choices as {@link PartitionChoice} parses them; empty for all with a committed offset
+   * @param choicesName where the user gives them, for an error message
    * @throws AdminException if the group has members
    */
   public static GroupReset plan(
-      Admin admin, String group, List<String> choices, OffsetReset reset) {
+      Admin admin, String group, List<String> choices, String choicesName, OffsetReset reset) {
     refuseMembers(admin, group);
     Map<TopicPartition, Long> committed = GroupView.committed(admin, group);
     if (choices.isEmpty() && committed.isEmpty()) {
       throw new AdminException(
-          "The group %s has committed nothing: say which topics with --topic.".formatted(group));
+          "The group %s has committed nothing: say which topics with %s."
+              .formatted(group, choicesName));
     }
     Set<TopicPartition> wanted =
         choices.isEmpty() ? committed.keySet() : PartitionChoice.read(admin, choices);

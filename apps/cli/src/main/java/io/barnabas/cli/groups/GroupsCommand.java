@@ -181,7 +181,7 @@ public final class GroupsCommand extends CommandGroup {
           where == null
               ? new OffsetReset.By(Objects.requireNonNull(shift))
               : new OffsetReset.To(LogPosition.parse(where));
-      GroupReset plan = GroupReset.plan(admin, group, topics, reset);
+      GroupReset plan = GroupReset.plan(admin, group, topics, "--topic", reset);
       out.show(execute ? plan.execute(admin) : plan, () -> print(out, plan.partitions()));
     }
 

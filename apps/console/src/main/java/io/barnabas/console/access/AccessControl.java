@@ -94,7 +94,7 @@ public final class AccessControl implements AutoCloseable {
     private Visit(Request request, Reply reply) {
       this.request = request;
       this.reply = reply;
-      peer = Peer.of(request.peer(), request.head(), policy.hasTls());
+      peer = Peer.of(request.peer(), request.localAddress(), request.head(), policy.hasTls());
     }
 
     /** How a user can sign in; empty if the cluster has no authentication. */
@@ -223,15 +223,28 @@ public final class AccessControl implements AutoCloseable {
         throw new ApiException(Code.SIGN_IN_REQUIRED, "Sign in with a user of the cluster.");
       }
       if (!peer.isLocal() && !policy.anonymousKinds().contains(kind)) {
-        throw new ApiException(
-            Code.FORBIDDEN,
-            ("This cluster has no authentication, so the console serves %s only to a browser on the"
-                    + " node's own machine, at localhost. Enable authentication, or set"
-                    + " console.anonymous.access=%s to open this to everyone on the network.")
-                .formatted(
-                    kind == Kind.STATE ? "its pages" : kind.name().toLowerCase(Locale.ROOT),
-                    kind.name().toLowerCase(Locale.ROOT)));
+        throw new ApiException(Code.FORBIDDEN, anonymousRefusal(kind));
       }
+    }
+
+    private String anonymousRefusal(Kind kind) {
+      String value = kind.name().toLowerCase(Locale.ROOT);
+      boolean isPublishedPort =
+          !peer.address().isLoopbackAddress() && Peer.isLoopbackName(request.head().hostName());
+      String rule =
+          "This cluster has no authentication, so the console serves "
+              + (kind == Kind.STATE ? "its pages" : value)
+              + " only to a browser on the node's own machine";
+      if (isPublishedPort) {
+        return rule
+            + ". A container's host does not count. Start the container with --env"
+            + " KAFKA_CONSOLE_ANONYMOUS_ACCESS=changes to allow everything to everyone that"
+            + " reaches its port, or with =records to allow only reading.";
+      }
+      return rule
+          + ", at localhost. Enable authentication, or set console.anonymous.access="
+          + value
+          + " to open this to everyone on the network.";
     }
 
     /** Clients for a request that {@link #require} has admitted, to be closed by the caller. */

@@ -15,14 +15,16 @@ import java.util.Set;
 public record Peer(InetAddress address, boolean isProxied, boolean isEncrypted) {
   private static final Set<String> PROXY_HEADERS = Set.of("forwarded", "via", "x-real-ip");
 
-  static Peer of(InetAddress address, RequestHead head, boolean hasTls) {
+  static Peer of(InetAddress address, InetAddress localAddress, RequestHead head, boolean hasTls) {
     boolean isLoopback = address.isLoopbackAddress();
-    // By default nginx adds no header and replaces Host, but it speaks HTTP 1.0.
+    // By default nginx adds no header and replaces Host, but it speaks HTTP 1.0. The sidecar of a
+    // service mesh passes connections on from a loopback address to the pod's own.
     boolean isProxied =
         head.headers().keySet().stream()
                 .anyMatch(name -> PROXY_HEADERS.contains(name) || name.startsWith("x-forwarded-"))
             || !head.isModern()
-            || (isLoopback && !isLoopbackName(head.hostName()));
+            || (isLoopback
+                && !(isLoopbackName(head.hostName()) && localAddress.isLoopbackAddress()));
     boolean isBehindTls =
         isLoopback && head.header("x-forwarded-proto").equals(Optional.of("https"));
     return new Peer(address, isProxied, hasTls || isBehindTls);

@@ -7,6 +7,7 @@ import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.console.endpoint.Caller;
 import io.barnabas.world.HeapShare;
 import io.barnabas.world.World;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,10 @@ public final class RequestCaller implements Caller, AutoCloseable {
 
   private static final long MAX_MEMORY_BYTES = 64L << 20;
 
+  /** Both end before the browser gives up. */
+  private static final Map<String, String> PATIENCE =
+      Map.of("request.timeout.ms", "25000", "default.api.timeout.ms", "55000");
+
   private final World world;
   private final ClientPool pool;
   private final Optional<String> user;
@@ -32,6 +37,7 @@ public final class RequestCaller implements Caller, AutoCloseable {
   private final Deadline deadline;
   private @Nullable Route route;
   private @Nullable UserClients clients;
+  private @Nullable UserClients patientClients;
   private @Nullable NodeProbe probe;
 
   RequestCaller(World world, ClientPool pool, Optional<String> user, Supplier<Route> routes) {
@@ -58,6 +64,14 @@ public final class RequestCaller implements Caller, AutoCloseable {
   @Override
   public Admin admin() {
     return clients().admin();
+  }
+
+  @Override
+  public Admin patientAdmin() {
+    if (patientClients == null) {
+      patientClients = pool.borrow(route().with(PATIENCE));
+    }
+    return patientClients.admin();
   }
 
   @Override
@@ -112,6 +126,9 @@ public final class RequestCaller implements Caller, AutoCloseable {
   public void close() {
     if (clients != null) {
       pool.giveBack(route());
+    }
+    if (patientClients != null) {
+      pool.giveBack(route().with(PATIENCE));
     }
     if (probe != null) {
       probe.close();

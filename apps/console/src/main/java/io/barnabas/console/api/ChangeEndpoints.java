@@ -66,7 +66,8 @@ final class ChangeEndpoints {
             "Adds partitions, up to this total.",
             Growth.class,
             Topics.Grown.class,
-            (caller, in) -> Topics.addPartitions(caller.admin(), in.topic(), in.partitions())),
+            (caller, in) ->
+                Topics.addPartitions(caller.patientAdmin(), in.topic(), in.partitions())),
         Endpoint.state(
             "/topics/{topic}/deletion",
             "What is lost if the topic is deleted, and the id that its deletion needs.",
@@ -79,7 +80,7 @@ final class ChangeEndpoints {
             Deletion.class,
             Deletion.class,
             (caller, in) -> {
-              TopicDeletion.confirm(caller.admin(), in.topic(), in.id());
+              TopicDeletion.confirm(caller.patientAdmin(), in.topic(), in.id());
               return in;
             }));
   }
@@ -131,7 +132,11 @@ final class ChangeEndpoints {
   private static CreatedTopic create(Caller caller, NewTopic in) {
     Topics.Created topic =
         Topics.create(
-                caller.admin(), List.of(in.topic()), in.partitions(), in.replicas(), in.settings())
+                caller.patientAdmin(),
+                List.of(in.topic()),
+                in.partitions(),
+                in.replicas(),
+                in.settings())
             .await(in.topic());
     List<String> warnings = ResourceSettings.retentionWarnings(in.settings());
     return new CreatedTopic(in.topic(), topic.id(), topic.partitions(), topic.replicas(), warnings);

@@ -37,7 +37,7 @@ final class RecordEndpoints {
       List<String> contains,
       List<String> field,
       Optional<Order> order,
-      Optional<String> cursor,
+      @Endpoint.LongText Optional<String> cursor,
       OptionalInt max,
       OptionalInt maxFieldBytes,
       OptionalLong maxScanBytes) {}
@@ -64,7 +64,7 @@ final class RecordEndpoints {
     }
   }
 
-  record Produce(String topic, NewRecord record) {}
+  record Produce(String topic, @Endpoint.LongText NewRecord record) {}
 
   private RecordEndpoints() {}
 

@@ -22,6 +22,12 @@ public interface Caller {
   /** Shared by the user's requests. */
   Admin admin();
 
+  /**
+   * Shared too. Waits long for a response, which a change of many partitions needs, and so also for
+   * a silent node.
+   */
+  Admin patientAdmin();
+
   /** Shared by the user's requests. */
   Reports reports();
 

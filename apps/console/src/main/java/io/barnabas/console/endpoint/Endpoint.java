@@ -1,6 +1,10 @@
 package io.barnabas.console.endpoint;
 
 import java.io.IOException;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 
 /**
  * One operation of the JSON API. Routing, the reading of its input, access checks and the OpenAPI
@@ -41,6 +45,11 @@ public record Endpoint<I extends Record, R extends Record>(
     /** Changes the cluster, or writes records. */
     CHANGES
   }
+
+  /** Marks a component of an input whose texts may fill the body. They must not be names. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.RECORD_COMPONENT)
+  public @interface LongText {}
 
   /** The input of an endpoint that needs none. */
   public record NoInput() {}

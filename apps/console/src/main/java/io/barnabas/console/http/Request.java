@@ -40,6 +40,11 @@ public final class Request {
     return connection.remoteAddress().getAddress();
   }
 
+  /** This end of the connection. */
+  public InetAddress localAddress() {
+    return connection.localAddress().getAddress();
+  }
+
   /**
    * Reads the body, once. It is empty if the request has none.
    *

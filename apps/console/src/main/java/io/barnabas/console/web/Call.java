@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 record Call(Router.Match match, Request request, Reply reply) {
   static final String JSON_LINES = "application/jsonl";
 
+  private static final int MAX_NEEDLESS_BODY_BYTES = 4 << 10;
   private static final long HANDLER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(90);
   private static final long EXPORT_SILENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -35,7 +36,7 @@ record Call(Router.Match match, Request request, Reply reply) {
   private <I extends Record, R extends Record> void run(
       Endpoint<I, R> endpoint, Caller caller, int maxBodyBytes) throws IOException {
     String query = request.head().query();
-    byte[] body = request.body(maxBodyBytes);
+    byte[] body = request.body(endpoint.hasBody() ? maxBodyBytes : MAX_NEEDLESS_BODY_BYTES);
     if (endpoint.hasBody() ? !query.isEmpty() : body.length > 0) {
       throw new ApiException(
           Code.BAD_REQUEST,

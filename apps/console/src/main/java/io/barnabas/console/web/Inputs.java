@@ -7,8 +7,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import io.barnabas.console.endpoint.ApiException;
 import io.barnabas.console.endpoint.ApiException.Code;
+import io.barnabas.console.endpoint.Endpoint;
 import io.barnabas.reports.json.Json;
 import io.barnabas.world.Printable;
 import java.io.ByteArrayOutputStream;
@@ -32,9 +35,18 @@ final class Inputs {
   /** A short token can become an object of many times its size. */
   private static final int MAX_TOKENS = 100_000;
 
+  /**
+   * A string of Kafka's protocol has at most 32,767 bytes. A longer one ends the thread of the
+   * admin client, which all requests of the user share.
+   */
+  private static final int MAX_TEXT_LENGTH = 10_000;
+
+  /** Keeps no buffers, and writes no character longer than it came. */
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+          .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
           .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
           .build();
 
@@ -62,6 +74,7 @@ final class Inputs {
       for (RecordComponent component : type.getRecordComponents()) {
         String key = Json.keyOf(component);
         if (variables.containsKey(key)) {
+          requireShort(key, variables.get(key).length());
           out.writeStringField(key, variables.get(key));
         } else {
           inputs.open.put(key, component);
@@ -100,6 +113,7 @@ final class Inputs {
         out.writeStartArray();
       }
       for (String value : each.getValue()) {
+        requireShort(each.getKey(), value.length());
         if (isBoolean(component.getGenericType()) && value.matches("true|false")) {
           out.writeBoolean(value.equals("true"));
         } else {
@@ -125,13 +139,32 @@ final class Inputs {
     try (JsonParser in = FACTORY.createParser(body)) {
       boolean isObject = in.nextToken() == JsonToken.START_OBJECT;
       while (isObject && in.nextToken() == JsonToken.FIELD_NAME) {
-        out.writeFieldName(Json.keyOf(component(in.currentName())));
-        in.nextToken();
-        out.copyCurrentStructure(in);
+        copyValue(component(in.currentName()), in);
       }
       if (!isObject || in.nextToken() != null) {
         throw new ApiException(Code.BAD_REQUEST, "The body must be one JSON object.");
       }
+    }
+  }
+
+  private void copyValue(RecordComponent component, JsonParser in) throws IOException {
+    String key = Json.keyOf(component);
+    boolean mayBeLong = component.isAnnotationPresent(Endpoint.LongText.class);
+    out.writeFieldName(key);
+    do {
+      in.nextToken();
+      if (!mayBeLong) {
+        requireShort(key, in.getTextLength());
+      }
+      out.copyCurrentEvent(in);
+    } while (in.getParsingContext().getNestingDepth() > 1);
+  }
+
+  private static void requireShort(String key, int length) {
+    if (length > MAX_TEXT_LENGTH) {
+      throw new ApiException(
+          Code.TOO_LARGE,
+          "A text in \"%s\" may have at most %s characters.".formatted(key, MAX_TEXT_LENGTH));
     }
   }
 

@@ -22,7 +22,8 @@ record SessionEndpoints(Cluster cluster, Visit visit) {
   static final String PATH = "/session";
 
   /** A user and a password, or a token. */
-  record SignIn(Optional<String> user, Optional<String> password, Optional<String> token) {
+  record SignIn(
+      Optional<String> user, Optional<String> password, @Endpoint.LongText Optional<String> token) {
     Credentials credentials() {
       return token.isPresent()
           ? new Credentials.Token(new Password(token.get()))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.barnabas.console.http.RequestHead;
 import java.net.InetAddress;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,8 +34,17 @@ class PeerTest {
       boolean isEncrypted) {
     RequestHead head =
         new RequestHead("GET", "/", "", isModern, Map.of("host", host, header, value), false);
-    Peer peer = Peer.of(InetAddress.ofLiteral(address), head, false);
+    Peer peer =
+        Peer.of(InetAddress.ofLiteral(address), InetAddress.getLoopbackAddress(), head, false);
     assertThat(peer.isLocal()).isEqualTo(isLocal);
     assertThat(peer.isEncrypted()).isEqualTo(isEncrypted);
+  }
+
+  @Test
+  void aConnectionThatASidecarPassesOnToThePodsAddressIsNotLocal() {
+    RequestHead head = new RequestHead("GET", "/", "", true, Map.of("host", "localhost"), false);
+    InetAddress sidecar = InetAddress.ofLiteral("127.0.0.6");
+    assertThat(Peer.of(sidecar, InetAddress.ofLiteral("10.0.0.1"), head, false).isLocal())
+        .isFalse();
   }
 }

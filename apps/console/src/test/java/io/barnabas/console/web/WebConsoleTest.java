@@ -227,6 +227,13 @@ class WebConsoleTest {
           assertThat(post(world, " ".repeat(2 << 20) + "{}").status()).isEqualTo(413);
           assertThat(post(world, "{\"tag\":[" + "\"\",".repeat(200_000) + "\"\"]}").status())
               .isEqualTo(413);
+          assertThat(raw(world, "GET /api/v1/echo/a", " ".repeat(5_000), HOST))
+              .startsWith("HTTP/1.1 413");
+          assertThat(raw(world, "GET /api/v1/echo/a?tag=" + "x".repeat(10_001), "", HOST))
+              .startsWith("HTTP/1.1 413");
+          assertThat(post(world, "{\"tag\":[\"" + "x".repeat(10_001) + "\"]}").status())
+              .isEqualTo(413);
+          assertThat(post(world, "{\"tag\":[\"x\"").status()).isEqualTo(400);
           assertThat(raw(world, "PUT /api/v1/echo/a", "", HOST, CHANGE)).startsWith("HTTP/1.1 405");
           assertThat(raw(world, "POST /api/v1/echo/a?exact", "", HOST, CHANGE))
               .startsWith("HTTP/1.1 400");
