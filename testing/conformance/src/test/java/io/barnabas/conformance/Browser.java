@@ -38,8 +38,7 @@ final class Browser implements AutoCloseable {
 
   /** Responses that the page expects and shows. Chromium logs them as errors all the same. */
   private static final Pattern REFUSAL =
-      Pattern.compile(
-          "/api/v1/\\S* - Failed to load resource: .* status of (40[13]|42[29]|50[34])");
+      Pattern.compile("/api/v1/\\S* - Failed to load resource: .* status of (401|403|429|50[34])");
 
   /** Finds what is enabled and has a label or a text; in the open dialog, if there is one. */
   private static final String FIND =

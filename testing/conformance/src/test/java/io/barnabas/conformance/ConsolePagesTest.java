@@ -73,6 +73,12 @@ class ConsolePagesTest {
     assertThat(browser.errors()).isEmpty();
   }
 
+  /** While a node fails, the API may refuse a poll. The page says so, and polls again. */
+  private void onlyPollsWereRefused() {
+    browser.open("about:blank");
+    assertThat(browser.errors()).allMatch(error -> error.contains("status of 422"));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "'', .stats, Nodes running 3 of 3",
@@ -134,6 +140,7 @@ class ConsolePagesTest {
     browser.awaitText(first, "0 40 40");
     browser.await("the gap has closed", () -> widthOf(first + ".missing") == 0);
     browser.awaitText(".timeline", "ISR expanded");
+    onlyPollsWereRefused();
   }
 
   @Test
@@ -147,6 +154,7 @@ class ConsolePagesTest {
     browser.press(Keys.ENTER);
     browser.awaitText(".stats", "Nodes running 3 of 3");
     browser.awaitText(".stats", "Under-replicated 0");
+    onlyPollsWereRefused();
   }
 
   @Test
