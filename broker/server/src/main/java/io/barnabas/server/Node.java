@@ -12,6 +12,7 @@ import io.barnabas.api.pipeline.RequestPipeline;
 import io.barnabas.api.quotas.Quotas;
 import io.barnabas.api.verification.TransactionVerifier;
 import io.barnabas.balancer.BalancerFeature;
+import io.barnabas.balancer.BalancerReports;
 import io.barnabas.cluster.configs.ConfigsFeature;
 import io.barnabas.cluster.discovery.DiscoveryFeature;
 import io.barnabas.cluster.partitions.LogDirsFeature;
@@ -219,6 +220,7 @@ public final class Node implements AutoCloseable {
             new HistoryFeature(controller::history),
             new ClientsFeature(world.clock(), nodeId(), images, server.table()),
             new BalancerFeature(world, live, controller, client, pipeline::topic),
+            new BalancerReports(world.clock(), nodeId(), live, controller, replicas::sizeBytes),
             new AuditFeature(world, settings, images, client, trail));
     pipeline.install(features);
     features.forEach(feature -> feature.start(lifecycle));

@@ -107,7 +107,8 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
     /** A disk cannot be drained, because no other has space. */
     NO_DISK_SPACE,
     /** A voter has been away for too long, and another controller takes its place. */
-    VOTER_LOST
+    VOTER_LOST,
+    STALL_ENDED
   }
 
   public Cause {
@@ -230,6 +231,7 @@ public record Cause(Type type, int node, int durationMs, int lagOffsets) {
       case NO_TARGET -> "no other broker can take the replicas of " + broker;
       case NO_DISK_SPACE -> "no other broker has the disk space to relieve " + broker;
       case VOTER_LOST -> "voter " + node + " was away for longer than balancer.heal.after.ms";
+      case STALL_ENDED -> "nothing holds it up any more";
       default -> throw new IllegalStateException("No words for " + type);
     };
   }

@@ -15,11 +15,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 
-/** Carries out a plan, a few partitions at a time, and reports the progress. */
-public final class BalanceExecution {
-  /** The usual number of partitions that move at a time. */
-  public static final int AT_ONCE = 10;
-
+/** Carries out a plan in a cluster without a balancer, a few partitions at a time. */
+final class BalanceExecution {
   /** The copied bytes are reported after this many checks. */
   private static final int LOOKS = 8;
 
@@ -48,15 +45,9 @@ public final class BalanceExecution {
    *
    * @param bytesPerSecond the most that each node copies; 0 for no limit
    */
-  public static BalanceExecution of(Admin admin, long bytesPerSecond, Consumer<String> progress) {
+  static BalanceExecution of(Admin admin, long bytesPerSecond, Consumer<String> progress) {
     ReassignmentClient cluster = new AdminReassignmentClient(admin);
     return new BalanceExecution(cluster, new Throttle(cluster, bytesPerSecond), progress);
-  }
-
-  /** Carries out the plan of a balance, as {@link #move}. */
-  void run(List<Move> moves, Map<TopicPartition, PartitionReassignment> moving, int atOnce) {
-    move(moves, moving, atOnce);
-    progress.accept("The cluster is balanced.");
   }
 
   /**

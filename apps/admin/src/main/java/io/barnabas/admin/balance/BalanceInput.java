@@ -1,16 +1,21 @@
 package io.barnabas.admin.balance;
 
 import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.topics.Topics;
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.balance.BalancePlan;
 import io.barnabas.metadata.balance.BrokerLoads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
@@ -23,7 +28,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 /**
  * The input of a plan. Any client can ask the cluster for it.
  *
- * @param moving the partitions that are being moved
+ * @param moving the partitions that are being moved, or have a move in the controller's queue
  */
 record BalanceInput(
     List<BalancePlan.Broker> brokers,
@@ -35,13 +40,19 @@ record BalanceInput(
     moving = Map.copyOf(moving);
   }
 
-  static BalanceInput read(Admin admin) {
+  /** Reads a move's stages in their order, so that one that advances meanwhile is not missed. */
+  static BalanceInput read(Admin admin, Reports reports) {
     DescribeClusterOptions all = new DescribeClusterOptions().includeFencedBrokers(true);
     Collection<Node> nodes = Blocking.await(admin.describeCluster(all).nodes());
-    BrokerLoads loads = loads(admin, nodes);
+    List<Integer> running = nodes.stream().filter(node -> !node.isFenced()).map(Node::id).toList();
+    Map<Integer, Map<String, LogDirDescription>> directories =
+        Blocking.await(admin.describeLogDirs(running).allDescriptions());
+    BrokerLoads loads = loads(directories);
     Map<TopicPartition, Long> sizes = loads.sizes();
-    Map<TopicPartition, PartitionReassignment> moving =
-        Blocking.await(admin.listPartitionReassignments().reassignments());
+    Optional<BalancerView> balancer = BalancerView.readAll(reports);
+    Map<TopicPartition, PartitionReassignment> moving = new HashMap<>();
+    balancer.ifPresent(view -> view.moves().forEach(move -> moving.put(move.id(), way(move))));
+    moving.putAll(Blocking.await(admin.listPartitionReassignments().reassignments()));
 
     List<BalancePlan.Partition> partitions = new ArrayList<>();
     for (TopicDescription topic : Topics.describeAll(admin, true)) {
@@ -50,15 +61,60 @@ record BalanceInput(
         partitions.add(partition(id, partition, sizes.getOrDefault(id, 0L), moving));
       }
     }
+    Set<Integer> closed = closed(directories, balancer);
     return new BalanceInput(
-        nodes.stream().map(node -> broker(node, loads)).toList(), partitions, moving);
+        nodes.stream().map(node -> broker(node, loads, closed)).toList(), partitions, moving);
   }
 
-  private static BalancePlan.Broker broker(Node node, BrokerLoads loads) {
+  /** With the traffic of the partitions that may move. */
+  BalanceInput withTraffic(Admin admin, Reports reports) {
+    Map<TopicPartition, Long> traffic =
+        PartitionTraffic.read(
+            admin,
+            reports,
+            reports.brokers().stream().filter(node -> !node.isFenced()).map(Node::id).toList(),
+            partitions.stream().filter(it -> !it.isFixed()).map(BalancePlan.Partition::id).toList());
+    return new BalanceInput(
+        brokers,
+        partitions.stream().map(it -> it.withTraffic(traffic.getOrDefault(it.id(), 0L))).toList(),
+        moving);
+  }
+
+  private static PartitionReassignment way(BalancerView.Move move) {
+    List<Integer> removing = move.from().stream().filter(id -> !move.to().contains(id)).toList();
+    return new PartitionReassignment(
+        Stream.concat(move.to().stream(), removing.stream()).toList(),
+        move.to().stream().filter(id -> !move.from().contains(id)).toList(),
+        removing);
+  }
+
+  /** The running brokers that are to get no replicas. */
+  private static Set<Integer> closed(
+      Map<Integer, Map<String, LogDirDescription>> directories, Optional<BalancerView> balancer) {
+    Set<Integer> closed = new HashSet<>();
+    directories.forEach(
+        (id, its) -> {
+          if (its.values().stream().allMatch(each -> each.error() != null || each.isCordoned())) {
+            closed.add(id);
+          }
+        });
+    balancer.ifPresent(
+        view -> {
+          view.maintenance().forEach(each -> closed.add(each.node()));
+          view.moves().stream()
+              .map(BalancerView.Move::reason)
+              .filter(reason -> reason.cause().equals(Cause.Type.REMOVAL_REQUESTED.name()))
+              .forEach(reason -> reason.node().ifPresent(closed::add));
+        });
+    return closed;
+  }
+
+  private static BalancePlan.Broker broker(Node node, BrokerLoads loads, Set<Integer> closed) {
+    boolean isAway = node.isFenced() || closed.contains(node.id());
     return new BalancePlan.Broker(
         node.id(),
         Optional.ofNullable(node.rack()),
-        node.isFenced() ? BalancePlan.Status.AWAY : BalancePlan.Status.ACTIVE,
+        isAway ? BalancePlan.Status.AWAY : BalancePlan.Status.ACTIVE,
         loads.disk(node.id()),
         Set.of());
   }
@@ -71,7 +127,7 @@ record BalanceInput(
     PartitionReassignment way = moving.get(id);
     if (way == null) {
       List<Integer> replicas = partition.replicas().stream().map(Node::id).toList();
-      return BalancePlan.Partition.settled(id, replicas, sizeBytes);
+      return BalancePlan.Partition.settled(id, replicas, sizeBytes).fixed(!Topics.hasLeader(partition));
     }
     List<Integer> target = BalanceExecution.target(way);
     return new BalancePlan.Partition(
@@ -85,10 +141,9 @@ record BalanceInput(
         true);
   }
 
-  private static BrokerLoads loads(Admin admin, Collection<Node> nodes) {
-    List<Integer> running = nodes.stream().filter(node -> !node.isFenced()).map(Node::id).toList();
+  private static BrokerLoads loads(Map<Integer, Map<String, LogDirDescription>> byBroker) {
     Map<Integer, List<BrokerLoads.Directory>> loads = new HashMap<>();
-    Blocking.await(admin.describeLogDirs(running).allDescriptions())
+    byBroker
         .forEach(
             (id, directories) ->
                 loads.put(

@@ -5,9 +5,11 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Brokers;
 import io.barnabas.admin.cluster.Voters;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.balance.BalancePlan.Move;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 
 /** A broker that was removed from the cluster. */
@@ -18,19 +20,28 @@ public record BrokerRemoval(int node, int movedPartitions) {
    * Moves a broker's replicas down, removes it from the voters, waits until it is stopped, and
    * unregisters it. May be repeated after an interruption.
    */
-  public static BrokerRemoval run(
-      Admin admin, int id, long bytesPerSecond, Consumer<String> progress) {
+  public static BrokerRemoval run(MoveExecutor executor, int id) {
+    Admin admin = executor.admin();
+    Consumer<String> progress = executor.progress();
     boolean isRegistered = Brokers.find(admin, id).isPresent();
-    BalanceInput input = BalanceInput.read(admin);
-    List<Move> moves = new ReplicaPlan(input.brokers(), input.partitions()).without(id);
+    Function<BalanceInput, List<Move>> planner =
+        now -> new ReplicaPlan(now.brokers(), now.partitions()).without(id);
+    BalanceInput input = executor.input();
+    List<Move> moves = planner.apply(input);
+    boolean isBeingEmptied =
+        input.moving().values().stream().anyMatch(way -> way.replicas().contains(id));
     // Partitions stay assigned to a broker that was unregistered.
-    if (!isRegistered && moves.isEmpty()) {
+    if (!isRegistered && moves.isEmpty() && !isBeingEmptied) {
       throw new AdminException("The cluster has no broker %s.".formatted(id));
     }
     progress.accept(
         "%s to be copied to other brokers.".formatted(Amounts.countIs(moves.size(), "partition")));
-    BalanceExecution.of(admin, bytesPerSecond, progress)
-        .move(moves, input.moving(), BalanceExecution.AT_ONCE);
+    executor.run(
+        new MoveExecutor.Task(
+            Cause.of(Cause.Type.REMOVAL_REQUESTED, id),
+            planner,
+            (_, way) -> way.replicas().contains(id)),
+        new MoveExecutor.Round(moves, input.moving()));
     if (Voters.remove(admin, id).isChanged()) {
       progress.accept("Node %s is not a voter any more.".formatted(id));
       progress.accept(Voters.tolerance(Voters.countWithout(admin, id)));

@@ -1,28 +1,26 @@
 package io.barnabas.admin.balance;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.balance.BalancePlan;
 import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * A plan that evens out replicas and preferred leaders, before or after its execution.
  *
  * @param isWhole false if the plan ends at its limit of partitions
- * @param underWay the reassignments that had begun before
+ * @param planned the same moves, and those that were under way before
  */
 public record Rebalance(
     boolean isExecuted,
     boolean isWhole,
     List<Load> nodes,
     List<Move> moves,
-    @Json.Ignore Map<TopicPartition, PartitionReassignment> underWay) {
+    @Json.Ignore MoveExecutor.Round planned) {
   /** The load of a broker, now and after the moves. */
   public record Load(
       int node,
@@ -41,11 +39,9 @@ public record Rebalance(
       List<String> reasons) {}
 
   /** Plans the moves of at most this many partitions. Changes nothing. */
-  public static Rebalance plan(Admin admin, int most) {
-    BalanceInput input = BalanceInput.read(admin);
-    BalancePlan plan =
-        BalancePlan.of(
-            input.brokers(), input.partitions(), EnumSet.allOf(BalancePlan.Goal.class), most);
+  public static Rebalance plan(MoveExecutor executor, int most) {
+    BalanceInput input = executor.input();
+    BalancePlan plan = plan(executor, input, most);
     List<Load> nodes = new ArrayList<>();
     for (int i = 0; i < plan.before().size(); i++) {
       BalancePlan.Load before = plan.before().get(i);
@@ -63,26 +59,34 @@ public record Rebalance(
     for (BalancePlan.Move move : plan.moves()) {
       moves.add(new Move(move.id(), move.from(), move.to(), move.bytes(), move.reasons()));
     }
-    return new Rebalance(false, plan.isWhole(), nodes, moves, input.moving());
+    return new Rebalance(
+        false, plan.isWhole(), nodes, moves, new MoveExecutor.Round(plan.moves(), input.moving()));
   }
 
-  /** Executes the plan, this many partitions at a time, and waits for its end. */
-  public Rebalance execute(BalanceExecution execution, int atOnce) {
-    execution.run(
-        moves.stream()
-            .map(
-                it ->
-                    new BalancePlan.Move(
-                        it.id(),
-                        it.from(),
-                        it.to(),
-                        BalancePlan.Goal.REPLICAS,
-                        -1,
-                        it.reasons(),
-                        it.bytes()))
-            .toList(),
-        underWay,
-        atOnce);
-    return new Rebalance(true, isWhole, nodes, moves, underWay);
+  private static BalancePlan plan(MoveExecutor executor, BalanceInput input, int most) {
+    return BalancePlan.of(
+        input.brokers(),
+        input.withTraffic(executor.admin(), executor.reports()).partitions(),
+        EnumSet.allOf(BalancePlan.Goal.class),
+        most);
+  }
+
+  /** The number of moves that had begun or were queued before. */
+  public int underWay() {
+    return planned.underWay().size();
+  }
+
+  /** Executes the plan, and waits for its end. A new plan has the same limit of partitions. */
+  public Rebalance execute(MoveExecutor executor, int most) {
+    executor.run(
+        new MoveExecutor.Task(
+            Cause.of(Cause.Type.BALANCE_REQUESTED),
+            input -> plan(executor, input, most).moves(),
+            (_, _) -> true),
+        planned);
+    executor
+        .progress()
+        .accept(isWhole ? "The cluster is balanced." : "The plan is carried out. More could be changed.");
+    return new Rebalance(true, isWhole, nodes, moves, planned);
   }
 }

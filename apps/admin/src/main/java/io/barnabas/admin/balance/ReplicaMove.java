@@ -2,22 +2,34 @@ package io.barnabas.admin.balance;
 
 import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Brokers;
+import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.topics.PartitionOffsets;
 import io.barnabas.reports.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 
-/** A move of a partition's replicas that is under way. */
+/** A move of a partition's replicas that is under way, or queued. */
 public sealed interface ReplicaMove {
   TopicPartition id();
 
-  /** A reassignment to other brokers. */
-  record ToNodes(@Json.Inline TopicPartition id, List<Integer> from, List<Integer> to)
+  /**
+   * A reassignment to other brokers.
+   *
+   * @param balancer its cause and progress, if the active controller carries it out
+   */
+  record ToNodes(
+      @Json.Inline TopicPartition id,
+      List<Integer> from,
+      List<Integer> to,
+      @Json.OmitEmpty Optional<BalancerView.Move> balancer)
       implements ReplicaMove {}
 
   /** A move to another data directory of the same broker. Its lag counts records. */
@@ -25,10 +37,12 @@ public sealed interface ReplicaMove {
       implements ReplicaMove {}
 
   /** All moves, by topic and partition. */
-  static List<ReplicaMove> list(Admin admin) {
-    List<ReplicaMove> moves = new ArrayList<>();
+  static List<ReplicaMove> list(Admin admin, List<BalancerView.Move> managed) {
+    Map<TopicPartition, ReplicaMove> toNodes = new HashMap<>();
     Blocking.await(admin.listPartitionReassignments().reassignments())
-        .forEach((id, move) -> moves.add(toNodes(id, move)));
+        .forEach((id, move) -> toNodes.put(id, toNodes(id, move)));
+    managed.forEach(it -> toNodes.put(it.id(), new ToNodes(it.id(), it.from(), it.to(), Optional.of(it))));
+    List<ReplicaMove> moves = new ArrayList<>(toNodes.values());
     Brokers.logDirs(admin)
         .forEach(
             (node, directories) ->
@@ -42,7 +56,7 @@ public sealed interface ReplicaMove {
     return new ToNodes(
         id,
         move.replicas().stream().filter(node -> !move.addingReplicas().contains(node)).toList(),
-        move.replicas().stream().filter(node -> !move.removingReplicas().contains(node)).toList());
+        move.replicas().stream().filter(node -> !move.removingReplicas().contains(node)).toList(), Optional.empty());
   }
 
   private static List<ToDisk> toDisk(int node, String path, LogDirDescription directory) {

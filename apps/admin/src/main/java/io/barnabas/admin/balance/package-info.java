@@ -1,6 +1,6 @@
 /**
  * The placement of replicas and leaders: reassignments, their throttle, and leader elections. Start
- * at {@link io.barnabas.admin.balance.BalanceExecution}.
+ * at {@link io.barnabas.admin.balance.MoveExecutor}.
  */
 @NullMarked
 package io.barnabas.admin.balance;

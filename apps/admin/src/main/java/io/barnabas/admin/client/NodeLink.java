@@ -51,7 +51,7 @@ final class NodeLink implements AutoCloseable {
   }
 
   /**
-   * Sends a request. It may be sent twice, so it must change nothing.
+   * Sends a request. It may be sent twice, so a repetition must do no harm.
    *
    * @param silenceLimitMs how long to wait for a sign of life
    * @return empty if the node is silent

@@ -130,8 +130,7 @@ public final class Reports implements AutoCloseable {
   }
 
   /**
-   * Sends one of Kafka's own requests, which must change nothing, to a broker that has just
-   * responded.
+   * Sends one of Kafka's own requests to a broker that has just responded. It may arrive twice.
    *
    * @return empty if the response takes longer than the limit
    */

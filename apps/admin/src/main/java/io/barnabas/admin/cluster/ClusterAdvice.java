@@ -3,6 +3,7 @@ package io.barnabas.admin.cluster;
 import io.barnabas.admin.cluster.Advice.Problem;
 import io.barnabas.admin.cluster.ClusterView.Member;
 import io.barnabas.admin.cluster.QuorumView.Controller;
+import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.metadata.cluster.IntendedVoters;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
 /** Advice on the state of a cluster: one or two sentences for each problem. */
 final class ClusterAdvice {
   private static final int MOST_NAMED = 3;
+  private static final int USUAL_REPLICAS = 3;
 
   private ClusterAdvice() {}
 
@@ -69,7 +71,8 @@ final class ClusterAdvice {
               ids(fenced),
               Advice.toStart(ids(fenced))
                   + " A node that lost its disk starts with an empty directory; for one that will"
-                  + " not return, run 'barnabas cluster remove-broker NODE'."));
+                  + " not return, run 'barnabas cluster remove-broker NODE'."
+ + healing(view, fenced)));
     } else if (view.withoutLeader() > 0 || view.underReplicated() > 0) {
       advice.add(
           new Advice(
@@ -96,6 +99,14 @@ final class ClusterAdvice {
     }
     advice.addAll(aboutReplicas(view));
     return advice;
+  }
+
+  private static String healing(ClusterView view, List<Member> fenced) {
+    return fenced.stream()
+        .limit(MOST_NAMED)
+        .flatMap(it -> view.balancer().flatMap(its -> BalancerText.healing(its, it.id())).stream())
+        .map(sentence -> " " + sentence)
+        .collect(Collectors.joining());
   }
 
   private static List<Advice> aboutVoters(ClusterView view) {
@@ -204,8 +215,11 @@ final class ClusterAdvice {
   /** A cluster that has grown from one node may still have topics with one replica. */
   private static List<Advice> aboutReplicas(ClusterView view) {
     long brokers = view.members().stream().filter(Member::isBroker).count();
+    boolean raisesInternal =
+        view.balancer().filter(it -> it.mode().equals("on") && !it.isPaused()).isPresent();
     List<String> single =
         view.topics().stream()
+            .filter(topic -> !raisesInternal || !topic.isInternal())
             .filter(
                 topic -> topic.partitions().stream().anyMatch(each -> each.replicas().size() == 1))
             .map(ClusterView.Topic::name)
@@ -217,13 +231,15 @@ final class ClusterAdvice {
     String named = single.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
     String more =
         single.size() > MOST_NAMED ? " and %s more".formatted(single.size() - MOST_NAMED) : "";
+    ShellCommand command = ShellCommand.of("topics replicas", single.getFirst(), USUAL_REPLICAS);
     return List.of(
         new Advice(
             Problem.SINGLE_REPLICA,
             List.of(),
             "Give %s a second replica, with 'barnabas topics replicas': a single replica"
                     .formatted(Amounts.count(single.size(), "topic"))
-                + " is lost with its disk (%s%s).".formatted(named, more)));
+                + " is lost with its disk (%s%s).".formatted(named, more)
+                + (brokers < USUAL_REPLICAS ? "" : " Begin with '%s'.".formatted(command))));
   }
 
   static String nodes(List<Member> members) {

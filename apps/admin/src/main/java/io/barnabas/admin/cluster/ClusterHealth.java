@@ -29,7 +29,8 @@ public record ClusterHealth(
     List<NodeHealth> nodes,
     String quorum,
     List<Voter> controllers,
-    List<String> toDo) {
+    List<String> toDo,
+    Optional<BalancerView> balancer) {
   /** A broker or a voter; see {@link ClusterView.Member}. */
   record NodeHealth(
       int node,
@@ -83,6 +84,7 @@ public record ClusterHealth(
         quorum.voters().stream()
             .map(it -> new Voter(it.id(), it.address(), !it.isSilent()))
             .toList(),
-        view.map(ClusterAdvice::of).orElseGet(() -> ClusterAdvice.of(quorum)));
+        view.map(ClusterAdvice::of).orElseGet(() -> ClusterAdvice.of(quorum)),
+        view.flatMap(ClusterView::balancer));
   }
 }

@@ -3,6 +3,7 @@ package io.barnabas.admin.cluster;
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.MissingNode;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.events.Event;
 import io.barnabas.reports.events.EventKind;
 import io.barnabas.reports.events.EventsQuery;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.requests.DescribeQuorumResponse;
  * cost hardly grows with the partitions, and it needs no active controller.
  *
  * @param rates of the nodes that have reported
+ * @param balancer with its next moves; empty if the cluster has none
  */
 public record ClusterOverview(
     long timeMs,
@@ -39,7 +41,9 @@ public record ClusterOverview(
     PartitionCounts partitions,
     Rates rates,
     List<NodeView> nodes,
-    List<MissingNode> missing) {
+    List<MissingNode> missing,
+    Optional<BalancerView> balancer) {
+  private static final int MOST_MOVES = 50;
   private static final int QUORUM_LIMIT_MS = 3_000;
 
   /** For an active controller that may be gone. A view that has waited already takes a quarter. */
@@ -176,7 +180,9 @@ public record ClusterOverview(
             .sorted()
             .map(sources::node)
             .toList(),
-        answers.missing());
+        answers.missing(),
+        BalancerView.of(
+            reports.ask(answers.byNode().keySet(), BalancerQuery.page(0, MOST_MOVES)).byNode()));
   }
 
   private static QuorumView quorum(

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.requests.MetadataResponse;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  *
  * @param reassigning how many partitions are on their way to other nodes; empty if no active
  *     controller has said so
+ * @param copying how many partitions have only new replicas outside their ISR
  */
 public record ClusterView(
     String clusterId,
@@ -31,7 +33,9 @@ public record ClusterView(
     OptionalInt reassigning,
     QuorumView quorum,
     OptionalInt activeController,
-    List<Member> members) {
+    List<Member> members,
+    long copying,
+    Optional<BalancerView> balancer) {
   public ClusterView {
     topics = List.copyOf(topics);
     members = List.copyOf(members);
@@ -110,16 +114,35 @@ public record ClusterView(
     }
     boolean isTold = quorum.state() != QuorumView.State.UNTOLD || cluster.controllerId() < 0;
     OptionalInt active = isTold ? quorum.leader() : OptionalInt.of(cluster.controllerId());
-    OptionalInt reassigning = active.isPresent() ? node.reassigning() : OptionalInt.empty();
-    // This request comes last, because a silent broker uses up the time until the deadline.
+    Optional<Map<TopicPartition, List<Integer>>> adding =
+        active.isPresent() ? node.adding() : Optional.empty();
+    // This request comes late, because a silent broker uses up the time until the deadline.
     Map<Integer, BrokerDisks> disks = node.disks(worthAsking(brokers.values(), quorum));
+    List<Node> responding = brokers.values().stream().filter(it -> disks.containsKey(it.id())).toList();
     return new ClusterView(
         cluster.clusterId(),
         topics,
-        reassigning,
+        adding.stream().mapToInt(Map::size).findFirst(),
         quorum,
         active,
-        members(brokers, quorum, active, topics, disks));
+        members(brokers, quorum, active, topics, disks),
+        copying(topics, adding.orElse(Map.of())),
+        active.isPresent() ? node.balancer(responding) : Optional.empty());
+  }
+
+  private static long copying(List<Topic> topics, Map<TopicPartition, List<Integer>> adding) {
+    long copying = 0;
+    for (Topic topic : adding.isEmpty() ? List.<Topic>of() : topics) {
+      for (TopicPartitionInfo each : topic.partitions()) {
+        List<Integer> outside =
+            each.replicas().stream().filter(it -> !each.isr().contains(it)).map(Node::id).toList();
+        TopicPartition id = new TopicPartition(topic.name(), each.partition());
+        if (!outside.isEmpty() && adding.getOrDefault(id, List.of()).containsAll(outside)) {
+          copying++;
+        }
+      }
+    }
+    return copying;
   }
 
   /**
@@ -208,8 +231,9 @@ public record ClusterView(
     return TopicSummary.withoutLeader(partitions());
   }
 
+  /** As in Kafka, a new replica that is being copied does not count. */
   public long underReplicated() {
-    return TopicSummary.underReplicated(partitions());
+    return TopicSummary.underReplicated(partitions()) - copying;
   }
 
   /**

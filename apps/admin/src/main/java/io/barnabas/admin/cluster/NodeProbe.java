@@ -7,6 +7,9 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Deadline;
 import io.barnabas.admin.client.NodeClient;
 import io.barnabas.admin.client.PortProtocol;
+import io.barnabas.reports.ReportFields;
+import io.barnabas.reports.balancer.BalancerQuery;
+import io.barnabas.reports.balancer.BalancerReport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,10 +19,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -53,6 +56,7 @@ public final class NodeProbe implements Closeable {
   private static final long ELECTION_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private static final long PAUSE_MS = 100;
+  private static final int MOST_MOVES = 10;
 
   private final Node node;
   private final Properties config;
@@ -174,22 +178,50 @@ public final class NodeProbe implements Closeable {
             + " If it is a node's port, the node is starting or hangs: see its log output.");
   }
 
-  /** How many partitions are on their way to other nodes; empty if the node cannot tell. */
-  OptionalInt reassigning() {
+  /** The new replicas of each partition that is reassigned; empty if the node cannot tell. */
+  Optional<Map<TopicPartition, List<Integer>>> adding() {
+    var all = new ListPartitionReassignmentsRequestData().setTopics(null);
     try {
-      return OptionalInt.of(
-          ((ListPartitionReassignmentsResponse)
-                  client.ask(
-                      node,
-                      new ListPartitionReassignmentsRequest.Builder(
-                          new ListPartitionReassignmentsRequestData().setTopics(null)),
-                      deadline.beginWait()))
-              .data().topics().stream().mapToInt(topic -> topic.partitions().size()).sum());
+      var response =
+          (ListPartitionReassignmentsResponse)
+              client.ask(
+                  node, new ListPartitionReassignmentsRequest.Builder(all), deadline.beginWait());
+      Map<TopicPartition, List<Integer>> adding = new HashMap<>();
+      for (var topic : response.data().topics()) {
+        for (var each : topic.partitions()) {
+          adding.put(new TopicPartition(topic.name(), each.partitionIndex()), each.addingReplicas());
+        }
+      }
+      return Optional.of(adding);
     } catch (IOException e) {
       // Only the active controller knows the number, and it does not respond.
       deadline.waitRanOut();
-      return OptionalInt.empty();
+      return Optional.empty();
     }
+  }
+
+  /**
+   * The balancer with its next moves; empty if the cluster has none, or the node does not tell.
+   *
+   * @param brokers these are asked for the progress of running moves
+   */
+  Optional<BalancerView> balancer(Collection<Node> brokers) {
+    Optional<BalancerView> view = askForBalancer(List.of(node));
+    return view.filter(it -> it.running() > 0).flatMap(_ -> askForBalancer(brokers)).or(() -> view);
+  }
+
+  private Optional<BalancerView> askForBalancer(Collection<Node> nodes) {
+    BalancerQuery query = BalancerQuery.page(0, MOST_MOVES);
+    DescribeClusterRequestData request = new DescribeClusterRequestData();
+    ReportFields.addQuery(request, query);
+    Map<Integer, BalancerReport> reports = new HashMap<>();
+    client
+        .askAll(nodes, () -> new DescribeClusterRequest.Builder(request), deadline.beginWait())
+        .forEach(
+            (id, response) ->
+                ReportFields.report(((DescribeClusterResponse) response).data(), query)
+                    .ifPresent(report -> reports.put(id, report)));
+    return BalancerView.of(reports);
   }
 
   /** The disks of each broker; leaves out brokers that are silent until the deadline. */

@@ -100,7 +100,7 @@ class BalanceExecutionTest {
   private void run(
       long rate, int atOnce, Map<TopicPartition, PartitionReassignment> moving, Move... moves) {
     new BalanceExecution(cluster, new Throttle(cluster, rate), told::add)
-        .run(List.of(moves), moving, atOnce);
+        .move(List.of(moves), moving, atOnce);
   }
 
   private static Move move(TopicPartition id, List<Integer> from, List<Integer> to) {
@@ -138,7 +138,7 @@ class BalanceExecutionTest {
     assertThat(cluster.settings).isEmpty();
     assertThat(told)
         .containsExactly(
-            "t-0 is reassigned (1 of 2)", "t-1 is reassigned (2 of 2)", "The cluster is balanced.");
+            "t-0 is reassigned (1 of 2)", "t-1 is reassigned (2 of 2)");
   }
 
   @Test
@@ -185,7 +185,6 @@ class BalanceExecutionTest {
             "1.0 MiB of 6.0 MiB copied, 2 partitions under way",
             "1.0 MiB of 6.0 MiB copied, 2 partitions under way",
             "t-0 is reassigned (1 of 2)",
-            "t-1 is reassigned (2 of 2)",
-            "The cluster is balanced.");
+            "t-1 is reassigned (2 of 2)");
   }
 }

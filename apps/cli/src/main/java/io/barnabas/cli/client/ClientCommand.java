@@ -2,6 +2,7 @@ package io.barnabas.cli.client;
 
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.cli.text.Output;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,19 @@ public abstract class ClientCommand implements Callable<Integer> {
     List<T> all = new ArrayList<>();
     Consumer<T> show = out.isJson() ? all::add : forPeople;
     PerName.run(names, name -> show.accept(views.await(name)), () -> out.show(all, () -> {}));
+  }
+
+  /** A command that also asks the nodes for reports. */
+  public abstract static class WithReports extends ClientCommand {
+    protected abstract void run(Admin admin, Reports reports, Output out);
+
+    @Override
+    protected final void run(ClientFactory cluster, Output out) {
+      try (Admin admin = cluster.admin();
+          Reports reports = cluster.reports()) {
+        run(admin, reports, out);
+      }
+    }
   }
 
   public abstract static class WithAdmin extends ClientCommand {

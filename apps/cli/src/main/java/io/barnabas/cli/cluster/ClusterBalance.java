@@ -1,8 +1,9 @@
 package io.barnabas.cli.cluster;
 
 import io.barnabas.admin.InvalidArgumentException;
-import io.barnabas.admin.balance.BalanceExecution;
+import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.balance.Rebalance;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
 import io.barnabas.cli.options.ThrottleOption;
@@ -18,10 +19,12 @@ import picocli.CommandLine.Option;
     name = "balance",
     description = {
       "Show which partitions should move to other nodes, and why. The plan evens out"
-          + " replicas and leaders among the nodes, and spreads replicas over racks.",
-      "--execute runs the plan."
-    })
-final class ClusterBalance extends ClientCommand.WithAdmin {
+          + " replicas and leaders within each topic, and spreads replicas over racks.",
+      "--execute hands the plan to the active controller, which goes on if the command is"
+ + " interrupted."
+    },
+ subcommands = {BalancerCommands.Pause.class, BalancerCommands.Resume.class, BalancerCommands.Cancel.class})
+final class ClusterBalance extends ClientCommand.WithReports {
   @Option(names = "--execute", description = "Run the plan, and wait until it has finished.")
   private boolean execute;
 
@@ -31,7 +34,7 @@ final class ClusterBalance extends ClientCommand.WithAdmin {
       names = "--at-once",
       paramLabel = "COUNT",
       description = "How many partitions are moved at a time; default: 10.")
-  private int atOnce = BalanceExecution.AT_ONCE;
+  private int atOnce = MoveExecutor.AT_ONCE;
 
   @Option(
       names = "--most",
@@ -40,25 +43,25 @@ final class ClusterBalance extends ClientCommand.WithAdmin {
   private int most = 10_000;
 
   @Override
-  protected void run(Admin admin, Output out) {
+  protected void run(Admin admin, Reports reports, Output out) {
     if (atOnce < 1 || most < 1) {
       throw new InvalidArgumentException("The options --at-once and --most must be 1 or more.");
     }
-    BalanceExecution execution =
-        BalanceExecution.of(admin, throttle.bytesPerSecond(), out::progress);
-    Rebalance plan = Rebalance.plan(admin, most);
+    MoveExecutor executor =
+        new MoveExecutor(admin, reports, throttle.bytesPerSecond(), atOnce, out::progress);
+    Rebalance plan = Rebalance.plan(executor, most);
     if (!out.isJson()) {
       print(out, plan);
       out.flush();
     }
-    out.show(execute ? plan.execute(execution, atOnce) : plan, () -> {});
+    out.show(execute ? plan.execute(executor, most) : plan, () -> {});
   }
 
   private void print(Output out, Rebalance plan) {
-    if (!plan.underWay().isEmpty()) {
+    if (plan.underWay() > 0) {
       out.line(
           "%s already being reassigned."
-              .formatted(Amounts.countIs(plan.underWay().size(), "partition")));
+              .formatted(Amounts.countIs(plan.underWay(), "partition")));
     }
     Table loads = new Table(">NODE", "RACK", ">REPLICAS", ">THEN", ">PREFERRED LEADER OF", ">THEN");
     for (Rebalance.Load each : plan.nodes()) {

@@ -1,5 +1,6 @@
 package io.barnabas.cli.cluster;
 
+import io.barnabas.admin.cluster.BalancerText;
 import io.barnabas.admin.cluster.ClusterHealth;
 import io.barnabas.admin.cluster.ClusterView;
 import io.barnabas.admin.cluster.ClusterView.Member;
@@ -77,6 +78,7 @@ final class ClusterStatus extends ClientCommand {
     if (reassigning > 0) {
       out.line(Amounts.countIs(reassigning, "partition") + " being reassigned.");
     }
+    view.balancer().map(BalancerText::lines).orElse(List.of()).forEach(out::line);
     out.line(controller(view));
     view.quorum().upgrade().map(UpgradeStatus::sentence).ifPresent(out::line);
     out.line(nodes(view));

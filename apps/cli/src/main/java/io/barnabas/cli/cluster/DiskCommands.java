@@ -3,6 +3,9 @@ package io.barnabas.cli.cluster;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.balance.DiskMove;
 import io.barnabas.admin.balance.ReplicaMove;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.BalancerText;
+import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.cluster.LogDirView;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.cli.client.ClientCommand;
@@ -114,15 +117,33 @@ final class DiskCommands {
     }
   }
 
-  @Command(name = "moves", description = "Show the ongoing reassignments and moves between disks.")
-  static final class Moves extends ClientCommand.WithAdmin {
+  @Command(
+      name = "moves",
+      description =
+          "Show the running and queued reassignments with their causes and progress, and the moves"
+              + " between disks.")
+  static final class Moves extends ClientCommand.WithReports {
 
     @Override
-    protected void run(Admin admin, Output out) {
-      List<ReplicaMove> moves = ReplicaMove.list(admin);
-      Table table = new Table("TOPIC", ">PARTITION", "MOVES");
-      moves.forEach(move -> table.add(move.id().topic(), move.id().partition(), text(move)));
+    protected void run(Admin admin, Reports reports, Output out) {
+      Optional<BalancerView> balancer = BalancerView.readAll(reports);
+      List<ReplicaMove> moves =
+          ReplicaMove.list(admin, balancer.map(BalancerView::moves).orElse(List.of()));
+      Table table = new Table("TOPIC", ">PARTITION", "MOVES", "PROGRESS", "BECAUSE");
+      for (ReplicaMove move : moves) {
+        Optional<BalancerView.Move> managed =
+            move instanceof ReplicaMove.ToNodes nodes ? nodes.balancer() : Optional.empty();
+        table.add(
+            move.id().topic(),
+            move.id().partition(),
+            text(move),
+            managed.map(BalancerText::progress),
+            managed.map(it -> it.reason().text()));
+      }
       out.show(moves, table, "No replica is being moved.");
+      balancer
+          .filter(BalancerView::hasMoves)
+          .ifPresent(view -> BalancerText.lines(view).forEach(out::progress));
     }
 
     private static String text(ReplicaMove move) {

@@ -1,6 +1,8 @@
 package io.barnabas.cli.cluster;
 
 import io.barnabas.admin.balance.BrokerRemoval;
+import io.barnabas.admin.balance.MoveExecutor;
+import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.NodeProbe;
 import io.barnabas.admin.cluster.StopCheck;
 import io.barnabas.admin.cluster.Voters;
@@ -98,7 +100,7 @@ final class MembershipCommands {
             + " if it is a controller, wait until it is stopped, and unregister it.",
         "The command can be repeated if it was interrupted."
       })
-  static final class RemoveBroker extends ClientCommand.WithAdmin {
+  static final class RemoveBroker extends ClientCommand.WithReports {
 
     @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
     private int id;
@@ -106,9 +108,12 @@ final class MembershipCommands {
     @Mixin private ThrottleOption throttle = new ThrottleOption();
 
     @Override
-    protected void run(Admin admin, Output out) {
+    protected void run(Admin admin, Reports reports, Output out) {
+      MoveExecutor executor =
+          new MoveExecutor(
+              admin, reports, throttle.bytesPerSecond(), MoveExecutor.AT_ONCE, out::progress);
       out.show(
-          BrokerRemoval.run(admin, id, throttle.bytesPerSecond(), out::progress),
+          BrokerRemoval.run(executor, id),
           "Node %s is unregistered.".formatted(id));
     }
   }

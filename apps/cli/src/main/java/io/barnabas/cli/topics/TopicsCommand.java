@@ -4,7 +4,7 @@ import io.barnabas.admin.AdminException;
 import io.barnabas.admin.InvalidArgumentException;
 import io.barnabas.admin.Outcomes;
 import io.barnabas.admin.PerName;
-import io.barnabas.admin.balance.BalanceExecution;
+import io.barnabas.admin.balance.MoveExecutor;
 import io.barnabas.admin.balance.ReplicationChange;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.explain.topic.LeaderChanges;
@@ -244,7 +244,7 @@ public final class TopicsCommand extends CommandGroup {
       name = "replicas",
       description =
           "Change a topic's replication factor, and wait until the new replicas are in sync.")
-  static final class Replicas extends ClientCommand.WithAdmin {
+  static final class Replicas extends ClientCommand.WithReports {
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
     private String name = "";
@@ -255,14 +255,15 @@ public final class TopicsCommand extends CommandGroup {
     @Mixin private ThrottleOption throttle = new ThrottleOption();
 
     @Override
-    protected void run(Admin admin, Output out) {
+    protected void run(Admin admin, Reports reports, Output out) {
       if (count < 1) {
         throw new InvalidArgumentException("COUNT must be 1 or more.");
       }
-      BalanceExecution execution =
-          BalanceExecution.of(admin, throttle.bytesPerSecond(), out::progress);
+      MoveExecutor executor =
+          new MoveExecutor(
+              admin, reports, throttle.bytesPerSecond(), MoveExecutor.AT_ONCE, out::progress);
       out.show(
-          ReplicationChange.run(admin, name, count, execution),
+          ReplicationChange.run(executor, name, count),
           "%s has %s now.".formatted(name, Amounts.count(count, "replica")));
     }
   }

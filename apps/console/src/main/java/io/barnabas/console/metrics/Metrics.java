@@ -88,6 +88,7 @@ public final class Metrics {
     if (cluster.isActive()) {
       cluster(cluster, text);
     }
+    BalancerMetrics.write(parts, settings.nodeId(), world.clock().wallTimeMillis(), text);
     GroupMetrics.write(parts, text);
     partitions.write(text);
   }

@@ -21,7 +21,15 @@ public sealed interface ClusterEvent {
     BROKER_UNREGISTERED,
     DISK_IMPAIRED,
     DISK_RECOVERED,
-    CONTROLLER_CHANGED
+    CONTROLLER_CHANGED,
+    BALANCER_STALLED,
+    BALANCER_STALL_ENDED,
+    BALANCER_PAUSED,
+    BALANCER_RESUMED,
+    MAINTENANCE_BEGAN,
+    MAINTENANCE_ENDED,
+    VOTER_REPLACEMENT_BEGAN,
+    VOTER_REPLACEMENT_ENDED
   }
 
   /** By the clock of the controller that decided. */
@@ -34,7 +42,7 @@ public sealed interface ClusterEvent {
 
   Cause cause();
 
-  /** An event of a broker, or a new active controller. */
+  /** An event of a broker, a controller or the balancer. */
   record OfNode(long timeMs, Kind kind, int node, Cause cause) implements ClusterEvent {}
 
   /**

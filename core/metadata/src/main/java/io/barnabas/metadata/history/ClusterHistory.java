@@ -1,5 +1,6 @@
 package io.barnabas.metadata.history;
 
+import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.ClusterImage;
 import io.barnabas.metadata.Features;
 import io.barnabas.metadata.RecordInput;
@@ -45,8 +46,8 @@ public final class ClusterHistory {
   /** So many nodes are remembered after they have left the cluster. */
   static final int MAX_FORMER_NODES = 32;
 
-  /** In place of a node, for the timeline of the active controller. */
-  private static final int ACTIVE_CONTROLLER = -1;
+  /** In place of a node, for the timeline of the active controller and its balancer. */
+  private static final int ACTIVE_CONTROLLER = Cause.NO_NODE;
 
   private record Topic(String name, List<Timeline> partitions) {
     Topic within(int shareBytes) {

@@ -24,6 +24,7 @@ public record DecisionEvents(long timeMs, List<ClusterEvent> events, List<Uuid> 
     List<Uuid> deleted = new ArrayList<>();
     PartitionEvents partitions = new PartitionEvents(before, timeMs, events::add);
     NodeEvents nodes = new NodeEvents(before, timeMs, events::add);
+    BalancerEvents balancer = new BalancerEvents(before.balancer(), records, timeMs, events::add);
     for (MetadataRecord record : records) {
       switch (record) {
         case MetadataRecord.TopicCreated created -> partitions.take(created);
@@ -35,6 +36,7 @@ public record DecisionEvents(long timeMs, List<ClusterEvent> events, List<Uuid> 
         case MetadataRecord.BrokerChanged changed -> nodes.take(changed);
         case MetadataRecord.BrokerUnregistered unregistered -> nodes.take(unregistered);
         case MetadataRecord.ControllerActivated activated -> nodes.take(activated);
+        case MetadataRecord.BalancerChanged changed -> balancer.take(changed.change());
         default -> {}
       }
     }

@@ -3,10 +3,21 @@ package io.barnabas.metadata.history;
 import io.barnabas.metadata.Cause;
 import io.barnabas.metadata.history.Transition.State;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Events as lines, with the phrases that Kafka logs for the same changes. */
 public final class EventText {
+  /** The causes of these would only repeat them. */
+  private static final Set<ClusterEvent.Kind> SELF_EXPLAINING =
+      Set.of(
+          ClusterEvent.Kind.PARTITION_CREATED,
+          ClusterEvent.Kind.BALANCER_STALL_ENDED,
+          ClusterEvent.Kind.BALANCER_RESUMED,
+          ClusterEvent.Kind.MAINTENANCE_BEGAN,
+          ClusterEvent.Kind.MAINTENANCE_ENDED,
+          ClusterEvent.Kind.VOTER_REPLACEMENT_ENDED);
+
   private EventText() {}
 
   /** The whole event in one line. */
@@ -29,7 +40,7 @@ public final class EventText {
     Cause cause = event.cause();
     boolean isTold =
         cause.type() != Cause.Type.UNRECORDED
-            && event.kind() != ClusterEvent.Kind.PARTITION_CREATED;
+            && !SELF_EXPLAINING.contains(event.kind());
     String why = isTold ? ", because " + cause.inWords() : "";
     return switch (event) {
       case ClusterEvent.OfNode each -> what(each) + why;
@@ -48,6 +59,14 @@ public final class EventText {
       case DISK_IMPAIRED -> broker + " cannot use all its log directories";
       case DISK_RECOVERED -> broker + " can use a log directory again";
       case CONTROLLER_CHANGED -> "Node " + event.node() + " is the new active controller";
+      case BALANCER_STALLED -> "The balancer holds still";
+      case BALANCER_STALL_ENDED -> "Nothing holds the balancer up any more";
+      case BALANCER_PAUSED -> "No move begins any more";
+      case BALANCER_RESUMED -> "An operator resumed the balancer";
+      case MAINTENANCE_BEGAN -> "An operator put broker " + event.node() + " into maintenance";
+      case MAINTENANCE_ENDED -> broker + " is not in maintenance any more";
+      case VOTER_REPLACEMENT_BEGAN -> "Node " + event.node() + " is to become a voter";
+      case VOTER_REPLACEMENT_ENDED -> "The replacement of voter " + event.node() + " has ended";
       default -> throw new IllegalArgumentException("No event of a node: " + event);
     };
   }

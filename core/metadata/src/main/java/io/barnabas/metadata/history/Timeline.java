@@ -26,7 +26,8 @@ final class Timeline {
     START,
     FENCING,
     DISK,
-    CONTROLLER;
+    CONTROLLER,
+ STALL, PAUSE, MAINTENANCE, VOTER;
 
     static Sort of(Kind kind) {
       return switch (kind) {
@@ -37,6 +38,10 @@ final class Timeline {
         case BROKER_UNFENCED, BROKER_FENCED, BROKER_SHUTTING_DOWN, BROKER_UNREGISTERED -> FENCING;
         case DISK_IMPAIRED, DISK_RECOVERED -> DISK;
         case CONTROLLER_CHANGED -> CONTROLLER;
+        case BALANCER_STALLED, BALANCER_STALL_ENDED -> STALL;
+        case BALANCER_PAUSED, BALANCER_RESUMED -> PAUSE;
+        case MAINTENANCE_BEGAN, MAINTENANCE_ENDED -> MAINTENANCE;
+        case VOTER_REPLACEMENT_BEGAN, VOTER_REPLACEMENT_ENDED -> VOTER;
       };
     }
   }

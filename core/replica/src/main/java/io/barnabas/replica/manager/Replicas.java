@@ -256,6 +256,11 @@ public final class Replicas implements AutoCloseable {
     return traffic;
   }
 
+  /** The size of a replica; 0 if it is not open here. */
+  public long sizeBytes(TopicIdPartition id) {
+    return get(id).map(replica -> replica.log().sizeBytes()).orElse(0L);
+  }
+
   public List<Replica> all() {
     return List.copyOf(roles.replicas());
   }

@@ -27,6 +27,18 @@ public enum EventKind {
   DISK_RECOVERED,
   /** A node has become the active controller. */
   CONTROLLER_CHANGED,
+  /** The balancer holds still, although something is left to do. */
+  BALANCER_STALLED,
+  BALANCER_STALL_ENDED,
+  /** An operator has paused the balancer, or has cancelled its moves. */
+  BALANCER_PAUSED,
+  BALANCER_RESUMED,
+  MAINTENANCE_BEGAN,
+  MAINTENANCE_ENDED,
+  /** A controller is chosen to take the place of a lost voter. */
+  VOTER_REPLACEMENT_BEGAN,
+  /** The lost voter is replaced, or has come back. */
+  VOTER_REPLACEMENT_ENDED,
   /** A group has begun to rebalance. */
   GROUP_REBALANCING,
   /** A group has a new generation or epoch. */

@@ -5,6 +5,7 @@ import io.barnabas.admin.Blocking;
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
 import io.barnabas.admin.cluster.Advice;
+import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.cluster.ClusterHealth;
 import io.barnabas.admin.cluster.ClusterView;
 import io.barnabas.admin.cluster.ClusterView.Member;
@@ -16,6 +17,7 @@ import io.barnabas.admin.explain.Finding;
 import io.barnabas.admin.explain.Severity;
 import io.barnabas.admin.explain.ShellCommand;
 import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupExplainer;
 import io.barnabas.admin.explain.topic.BrokerStates;
 import io.barnabas.admin.explain.topic.ClientFindings;
@@ -25,6 +27,7 @@ import io.barnabas.admin.explain.topic.TopicCause;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.units.Amounts;
 import io.barnabas.admin.units.Times;
+import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.clients.ClientsReport;
 import io.barnabas.reports.events.EventsQuery;
@@ -110,6 +113,7 @@ public final class ClusterExplainer {
       out.finding(isOnlySilent ? each.finding().as(Severity.NOTE) : each.finding());
     }
     List<Finding> notes = new ArrayList<>();
+    health.balancer().map(BalancerFindings::ofCluster).ifPresent(notes::addAll);
     nodes
         .byNode()
         .forEach(
@@ -195,6 +199,9 @@ public final class ClusterExplainer {
               : Finding.of(ClusterCause.NODE_SILENT, "Node %s does not respond.".formatted(id))
                   .step(Advice.toStart(List.of(id))));
     }
+    BalancerQuery moves = BalancerQuery.page(0, BalancerQuery.MAX_LIMIT);
+    BalancerView.of(reports.ask(nodes.byNode().keySet(), moves).byNode())
+        .ifPresent(view -> out.findings(BalancerFindings.ofNode(view, id)));
     Optional<NodeReport> report = Optional.ofNullable(nodes.byNode().get(id));
     report.ifPresent(it -> addUsage(id, it));
     out.fact(

@@ -3,6 +3,7 @@ package io.barnabas.admin.explain.cluster;
 import io.barnabas.admin.ErrorMessages;
 import io.barnabas.admin.cluster.Advice;
 import io.barnabas.admin.cluster.Advice.Problem;
+import io.barnabas.admin.cluster.BalancerText;
 import io.barnabas.admin.cluster.ClusterHealth;
 import io.barnabas.admin.explain.Cause;
 import io.barnabas.admin.explain.Finding;
@@ -51,14 +52,9 @@ record HealthFindings(
       rest.removeAll(effects);
       all.add(new AtNode(cause.node(), withEffects(cause.finding(), effects)));
     }
-    rest.forEach(each -> all.add(new AtNode(each.node(), asStatusRatesIt(each.finding()))));
+    all.addAll(rest);
     unexplained(all).ifPresent(finding -> all.add(new AtNode(OptionalInt.empty(), finding)));
     return all;
-  }
-
-  /** {@code cluster status} counts a partition with a new replica as under-replicated. */
-  private static Finding asStatusRatesIt(Finding finding) {
-    return finding.is(TopicCause.REASSIGNING) ? finding.as(Severity.WARNING) : finding;
   }
 
   private static boolean isEffect(AtNode effect, AtNode cause) {
@@ -106,7 +102,7 @@ record HealthFindings(
   private List<AtNode> findings(Advice advice) {
     return switch (advice.problem()) {
       case NO_ACTIVE_CONTROLLER, PARTITIONS -> List.of();
-      case BROKER_FENCED -> advice.nodes().stream().map(id -> at(id, brokers.fenced(id))).toList();
+      case BROKER_FENCED -> advice.nodes().stream().map(id -> at(id, fenced(id))).toList();
       case VOTER_SILENT ->
           each(
               advice,
@@ -131,6 +127,12 @@ record HealthFindings(
       case SINGLE_REPLICA ->
           general(advice, ClusterCause.SINGLE_REPLICA, "Some topics have only one replica.");
     };
+  }
+
+  private Finding fenced(int node) {
+    return brokers
+        .fenced(node)
+        .details(health.balancer().flatMap(it -> BalancerText.healing(it, node)).stream().toList());
   }
 
   private static List<AtNode> each(Advice advice, Cause cause, String what) {

@@ -2,15 +2,18 @@ package io.barnabas.admin.explain.topic;
 
 import io.barnabas.admin.client.Answers;
 import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.BalancerView;
 import io.barnabas.admin.events.ClusterHistory;
 import io.barnabas.admin.explain.Explanation;
 import io.barnabas.admin.explain.Unknown;
+import io.barnabas.admin.explain.balancer.BalancerFindings;
 import io.barnabas.admin.explain.group.GroupExplainer;
 import io.barnabas.admin.topics.PartitionPage;
 import io.barnabas.admin.topics.PartitionView;
 import io.barnabas.admin.topics.PartitionView.ReplicaPosition;
 import io.barnabas.admin.transactions.TransactionSummary;
 import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.balancer.BalancerQuery;
 import io.barnabas.reports.clients.ClientsQuery;
 import io.barnabas.reports.clients.ClientsReport;
 import io.barnabas.reports.events.EventsQuery;
@@ -97,6 +100,7 @@ public final class TopicExplainer {
       Explanation.Builder out, PartitionPage page, PartitionPage problems, BrokerStates brokers) {
     ReplicaFindings.of(problems, brokers).forEach(each -> out.finding(each.finding()));
     out.unknowns(brokers.gaps(page.missing()));
+    addMoves(out, page);
     addRefusedWrites(out, brokers);
     addTransactions(out, page, brokers);
     out.findings(GroupExplainer.rebalancing(reports, Optional.of(topic)));
@@ -106,6 +110,19 @@ public final class TopicExplainer {
         ClusterHistory.read(
             reports, EventsQuery.latest(Explanation.MAX_EVENTS).ofTopic(topic, partition));
     return out.events(history.events()).unknowns(history.unknowns()).build();
+  }
+
+  /** A user who may not describe the cluster learns only of reassignments that have begun. */
+  private void addMoves(Explanation.Builder out, PartitionPage page) {
+    Set<Integer> nodes =
+        page.partitions().stream()
+            .flatMap(each -> each.replicas().stream())
+            .map(ReplicaPosition::node)
+            .collect(Collectors.toSet());
+    BalancerQuery query =
+        new BalancerQuery(Optional.of(topic), partition, 0, PartitionsQuery.MAX_LIMIT, List.of());
+    BalancerView.of(reports.askAll(query).byNode())
+        .ifPresent(view -> out.findings(BalancerFindings.ofPartitions(view, nodes)));
   }
 
   private void addRefusedWrites(Explanation.Builder out, BrokerStates brokers) {

@@ -15,8 +15,9 @@ import {
   useApi,
 } from '../../kit.js';
 import { Faults } from '../dev/faults.js';
+import { Balancer } from './balancer.js';
 import { LastHour } from './last-hour.js';
-import { DiskUse, NodeState, rateStats, rolesOf } from './parts.js';
+import { DiskUse, Maintenance, NodeState, rateStats, rolesOf } from './parts.js';
 
 export function ClusterPage() {
   const cluster = useApi('cluster', {}, { everyMs: 2000 });
@@ -33,6 +34,7 @@ export function ClusterPage() {
           <${Section} title="Nodes" note=${html`<${MissingNodes} nodes=${data.missing} inline />`}>
             <${Nodes} cluster=${data} />
           <//>
+          <${Balancer} balancer=${data.balancer} />
           <${LastHour} />
           <${RecentEvents} lines=${10} />`}
     <//>
@@ -68,7 +70,7 @@ function Summary({ cluster: { nodes, activeController, quorum, topics, partition
   />`;
 }
 
-function Nodes({ cluster: { nodes, activeController } }) {
+function Nodes({ cluster: { nodes, activeController, balancer } }) {
   const numeric = (key, title, valueOf, write = format.number) => ({
     key,
     title,
@@ -78,7 +80,12 @@ function Nodes({ cluster: { nodes, activeController } }) {
   });
   const columns = [
     { key: 'node', title: 'Node', sort: true, cell: ({ node }) => html`<${NodeLink} node=${node} />` },
-    { key: 'state', title: 'State', sort: true, cell: (node) => html`<${NodeState} node=${node} />` },
+    {
+      key: 'state',
+      title: 'State',
+      sort: true,
+      cell: (node) => html`<${NodeState} node=${node} /> <${Maintenance} node=${node} balancer=${balancer} />`,
+    },
     {
       key: 'roles',
       title: 'Roles',

@@ -20,7 +20,7 @@ import {
 } from '../../kit.js';
 import { Faults } from '../dev/faults.js';
 import { LastHour } from './last-hour.js';
-import { DiskUse, NodeState, rateStats, rolesOf } from './parts.js';
+import { DiskUse, Maintenance, NodeState, rateStats, rolesOf } from './parts.js';
 
 const numeric = (title, cell) => ({ key: title, title, numeric: true, cell });
 const TRAFFIC = [
@@ -38,7 +38,10 @@ export function NodePage({ node: id }) {
   return html`<${Page}
     title="Node ${id}"
     crumbs=${[{ label: 'Cluster', href: href([]) }]}
-    badges=${node && html`<${NodeState} node=${node} as=${Badge} />`}
+    badges=${
+      node &&
+      html`<${NodeState} node=${node} as=${Badge} /> <${Maintenance} node=${node} balancer=${cluster.data.balancer} />`
+    }
     note=${notes?.filter(Boolean).join(' · ')}
   >
     <${Faults} />

@@ -1,5 +1,5 @@
 // What the pages of the cluster and of a node have in common.
-import { Meter, Status, format, html } from '../../kit.js';
+import { Badge, Meter, Status, format, html } from '../../kit.js';
 
 const STATES = {
   OK: { tone: 'ok', name: 'Running' },
@@ -13,6 +13,9 @@ export function NodeState({ node: { state }, as = Status }) {
   const { tone, name } = STATES[state] ?? { name: format.words(state) };
   return html`<${as} tone=${tone}>${name}<//>`;
 }
+
+export const Maintenance = ({ node: { node }, balancer }) =>
+  balancer?.maintenance.some((each) => each.node === node) && html`<${Badge} tone="info">Maintenance<//>`;
 
 export function rolesOf({ node, broker, voter }, activeController) {
   const roles = [broker && 'broker', node === activeController ? 'active controller' : voter && 'voter'];

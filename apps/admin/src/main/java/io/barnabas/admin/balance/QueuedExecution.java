@@ -1,0 +1,189 @@
+package io.barnabas.admin.balance;
+
+import io.barnabas.admin.AdminException;
+import io.barnabas.admin.balance.BalancerClient.Look;
+import io.barnabas.admin.balance.MoveExecutor.Round;
+import io.barnabas.admin.balance.MoveExecutor.Task;
+import io.barnabas.admin.cluster.BalancerText;
+import io.barnabas.admin.cluster.BalancerView;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.metadata.balance.BalancePlan.Move;
+import io.barnabas.reports.balancer.BalancerQuery;
+import io.barnabas.reports.balancer.BalancerReport.Reason;
+import io.barnabas.reports.balancer.BalancerReport.Watched;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Hands moves to the active controller, and only watches them. So nothing is lost or left behind if
+ * this process ends. For one use by one thread.
+ */
+final class QueuedExecution {
+  static final int MOST_ROUNDS = 5;
+
+  /** A stall, or the silence of all brokers, may last this long. A restart takes less. */
+  static final long PATIENT_LOOKS = 60_000 / BalancerClient.PAUSE_MS;
+
+  /** For so long the brokers' metadata may not show a move that the controller has queued. */
+  private static final long LAGGING_LOOKS = 5_000 / BalancerClient.PAUSE_MS;
+
+  /** The bytes that are left are reported after this many looks. */
+  private static final int LOOKS_PER_LINE = 8;
+
+  private final BalancerClient balancer;
+  private final Consumer<String> progress;
+
+  /** The replicas that each awaited partition is to have, in the order of the moves. */
+  private final Map<TopicPartition, List<Integer>> awaited = new LinkedHashMap<>();
+
+  /** The moves that this process has queued, and that no broker has shown yet. */
+  private final Set<TopicPartition> unseen = new HashSet<>();
+
+  private long beganMs;
+  private int done;
+  private boolean isPlanOutdated;
+  private int stalledLooks;
+
+  QueuedExecution(BalancerClient balancer, Consumer<String> progress) {
+    this.balancer = balancer;
+    this.progress = progress;
+  }
+
+  /**
+   * Returns when the moves are made. Plans again if the controller has dropped some.
+   *
+   * @throws AdminException if the balancer is paused or stays stalled, or an operator has cancelled
+   */
+  void run(Task task, Round first, Supplier<Round> planAgain) {
+    Round round = first;
+    for (int rounds = 1; ; rounds++) {
+      begin(task, round);
+      watch();
+      if (!isPlanOutdated) {
+        return;
+      } else if (rounds == MOST_ROUNDS) {
+        throw new AdminException(
+            "The controller has dropped moves of %s plans in a row. See 'barnabas explain cluster'."
+                .formatted(MOST_ROUNDS));
+      }
+      progress.accept("The cluster has changed since the plan was made. Planning again.");
+      round = planAgain.get();
+    }
+  }
+
+  /** A partition that is under way keeps its move, and gets its new one in the next round. */
+  private void begin(Task task, Round round) {
+    round.underWay().forEach((id, way) -> {
+      if (task.concerns().test(id, way)) {
+        awaited.put(id, BalanceExecution.target(way));
+      }
+    });
+    List<Move> moves = round.moves().stream().filter(it -> !awaited.containsKey(it.id())).toList();
+    isPlanOutdated = moves.size() < round.moves().size();
+    BalancerView before = look(List.of()).balancer();
+    beganMs = before.timeMs();
+    if (moves.isEmpty()) {
+      return;
+    } else if (before.isPaused()) {
+      throw new AdminException(
+          "The balancer is paused, so no move was queued. "
+              + BalancerText.sentence(BalancerText.resume()));
+    }
+    Set<TopicPartition> refused = balancer.queue(task.cause(), moves);
+    isPlanOutdated |= !refused.isEmpty();
+    for (Move move : moves) {
+      if (!refused.contains(move.id())) {
+        awaited.put(move.id(), move.to());
+        unseen.add(move.id());
+      }
+    }
+    progress.accept(
+        "%s queued. The controller goes on if this command is interrupted."
+            .formatted(Amounts.countIs(unseen.size(), "move")));
+  }
+
+  private void watch() {
+    for (int looks = 1; !awaited.isEmpty(); looks++) {
+      List<TopicPartition> next =
+          awaited.keySet().stream().limit(BalancerQuery.MAX_WATCHED).toList();
+      Look look = look(next);
+      for (TopicPartition id : next) {
+        follow(id, Optional.ofNullable(look.watched().get(id)), looks <= LAGGING_LOOKS);
+      }
+      if (next.stream().anyMatch(awaited::containsKey)) {
+        requireProgress(look.balancer());
+        if (looks % LOOKS_PER_LINE == 0 && stalledLooks == 0) {
+          progress.accept(
+              BalancerText.progress(look.balancer())
+                  .orElse(Amounts.countIs(awaited.size(), "partition") + " being reassigned."));
+        }
+        balancer.pause();
+      }
+    }
+  }
+
+  private Look look(List<TopicPartition> partitions) {
+    for (int looks = 0; looks < PATIENT_LOOKS; looks++) {
+      Optional<Look> look = balancer.look(partitions);
+      if (look.isPresent()) {
+        return look.get();
+      }
+      balancer.pause();
+    }
+    throw new AdminException("No broker responds. Queued moves go on when the cluster is back.");
+  }
+
+  private void follow(TopicPartition id, Optional<Watched> now, boolean mayLag) {
+    if (now.filter(Watched::isMoving).isPresent()) {
+      unseen.remove(id);
+    } else if (now.isEmpty()) {
+      forget(id);
+      progress.accept("%s does not exist any more.".formatted(id));
+    } else if (now.get().replicas().equals(awaited.get(id))) {
+      forget(id);
+      done++;
+      progress.accept("%s is reassigned (%s of %s)".formatted(id, done, done + awaited.size()));
+    } else if (now.get().overruledMs().orElse(Long.MIN_VALUE) >= beganMs) {
+      throw new AdminException(
+          "An operator has cancelled or replaced the move of %s. 'barnabas cluster moves' shows what still moves."
+              .formatted(id));
+    } else if (!mayLag || !unseen.contains(id)) {
+      forget(id);
+      isPlanOutdated = true;
+    }
+  }
+
+  private void forget(TopicPartition id) {
+    awaited.remove(id);
+    unseen.remove(id);
+  }
+
+  /** Running moves end although the balancer is paused, so only queued ones wait for a resume. */
+  private void requireProgress(BalancerView view) {
+    if (view.isPaused() && view.queued() > 0) {
+      throw new AdminException(
+          "The balancer is paused, with %s queued. %s"
+              .formatted(
+                  Amounts.count(view.queued(), "move"),
+                  BalancerText.sentence(BalancerText.resume())));
+    }
+    Optional<Reason> stall = BalancerText.stall(view).filter(_ -> view.hasMoves());
+    stalledLooks = stall.isPresent() ? stalledLooks + 1 : 0;
+    if (stalledLooks == LOOKS_PER_LINE) {
+      progress.accept(BalancerText.stalled(stall.orElseThrow()));
+    } else if (stalledLooks > PATIENT_LOOKS) {
+      throw new AdminException(
+          "%s The moves stay queued. %s"
+              .formatted(
+                  BalancerText.stalled(stall.orElseThrow()),
+                  BalancerText.sentence(BalancerText.remedy(stall.orElseThrow()))));
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.barnabas.admin.balance;
+
+import io.barnabas.admin.Blocking;
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.BalancerView;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.ManagedMove.Pace;
+import io.barnabas.metadata.balance.BalancePlan.Move;
+import io.barnabas.metadata.moves.BalancerRequest;
+import io.barnabas.metadata.moves.DirectBalancer;
+import io.barnabas.reports.balancer.BalancerQuery;
+import io.barnabas.reports.balancer.BalancerReport;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The balancer of a real cluster. For use by one thread. */
+final class RemoteBalancer implements BalancerClient {
+  /** The refusals that a new plan avoids. */
+  private static final Set<Errors> OUTDATED =
+      EnumSet.of(Errors.REASSIGNMENT_IN_PROGRESS, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+
+  private final Reports reports;
+  private final Pace pace;
+  private long seenVersion;
+
+  RemoteBalancer(Reports reports, Pace pace) {
+    this.reports = reports;
+    this.pace = pace;
+  }
+
+  @Override
+  public Set<TopicPartition> queue(Cause cause, List<Move> moves) {
+    Set<TopicPartition> refused = new HashSet<>();
+    for (int from = 0; from < moves.size(); from += DirectBalancer.MOST_TARGETS) {
+      int to = Math.min(moves.size(), from + DirectBalancer.MOST_TARGETS);
+      var response = new BalancerControl(reports).send(request(cause, moves.subList(from, to)));
+      for (var topic : response.responses()) {
+        for (var partition : topic.partitions()) {
+          Errors error = Errors.forCode(partition.errorCode());
+          if (OUTDATED.contains(error)) {
+            refused.add(new TopicPartition(topic.name(), partition.partitionIndex()));
+          } else if (error != Errors.NONE) {
+            throw error.exception(partition.errorMessage());
+          }
+        }
+      }
+    }
+    return refused;
+  }
+
+  /** Moves begin in the order of the request, so a topic may be named several times. */
+  private AlterPartitionReassignmentsRequestData request(Cause cause, List<Move> moves) {
+    AlterPartitionReassignmentsRequestData request = new AlterPartitionReassignmentsRequestData();
+    List<ReassignableTopic> topics = request.topics();
+    for (Move move : moves) {
+      if (topics.isEmpty() || !topics.getLast().name().equals(move.id().topic())) {
+        topics.add(new ReassignableTopic().setName(move.id().topic()));
+      }
+      topics
+          .getLast()
+          .partitions()
+          .add(
+              new ReassignablePartition()
+                  .setPartitionIndex(move.id().partition())
+                  .setReplicas(move.to()));
+    }
+    return new BalancerRequest.Queue(cause, pace, moves.stream().map(Move::bytes).toList())
+        .addTo(request);
+  }
+
+  @Override
+  public Optional<Look> look(List<TopicPartition> partitions) {
+    Answers<BalancerReport> answers =
+        reports.askAll(
+            BalancerQuery.watching(
+                partitions.stream()
+                    .map(id -> new BalancerQuery.Name(id.topic(), id.partition()))
+                    .toList()));
+    if (answers.byNode().isEmpty() && answers.missing().stream().allMatch(MissingNode::isSilent)) {
+      return Optional.empty();
+    }
+    BalancerReport newest = answers.highest(BalancerReport::metadataVersion).getValue();
+    if (newest.metadataVersion() < seenVersion) {
+      return Optional.empty();
+    }
+    seenVersion = newest.metadataVersion();
+    Map<TopicPartition, BalancerReport.Watched> watched = new HashMap<>();
+    newest.watched().forEach(it -> watched.put(new TopicPartition(it.topic(), it.partition()), it));
+    return BalancerView.of(answers.byNode()).map(view -> new Look(view, watched));
+  }
+
+  @Override
+  public void pause() {
+    Blocking.sleep(PAUSE_MS);
+  }
+}

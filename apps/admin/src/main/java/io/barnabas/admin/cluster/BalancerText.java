@@ -1,0 +1,157 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.explain.ShellCommand;
+import io.barnabas.admin.explain.Step;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.reports.balancer.BalancerReport.Absence;
+import io.barnabas.reports.balancer.BalancerReport.Maintenance;
+import io.barnabas.reports.balancer.BalancerReport.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/** The sentences about the balancer, which all commands and pages share. */
+public final class BalancerText {
+  private static final String PAUSED = "BALANCER_PAUSED";
+
+  private BalancerText() {}
+
+  /** All that there is to say; nothing if the balancer is idle. */
+  public static List<String> lines(BalancerView view) {
+    List<String> lines = new ArrayList<>();
+    progress(view).ifPresent(lines::add);
+    if (view.isPaused()) {
+      lines.add("The balancer is paused. " + sentence(resume()));
+    }
+    stall(view).ifPresent(it -> lines.add(stalled(it) + " " + sentence(remedy(it))));
+    voter(view).ifPresent(lines::add);
+    view.maintenance().forEach(each -> lines.add(maintenance(each)));
+    return lines;
+  }
+
+  /** The stall, unless it only repeats that the balancer is paused. */
+  public static Optional<Reason> stall(BalancerView view) {
+    return view.stall().filter(it -> !it.cause().equals(PAUSED));
+  }
+
+  public static Optional<String> progress(BalancerView view) {
+    return Optional.of(
+            "The balancer has %s running and %s queued: %s left to copy%s."
+                .formatted(
+                    Amounts.count(view.running(), "move"),
+                    Amounts.count(view.queued()),
+                    Amounts.bytes(view.leftBytes()),
+                    timeLeft(view.leftMs())))
+        .filter(_ -> view.hasMoves());
+  }
+
+  /** Such as {@code 2.0 MiB of 8.0 MiB copied, about 6 s}. */
+  public static String progress(BalancerView.Move move) {
+    return move.isRunning()
+        ? "%s of %s copied%s"
+            .formatted(
+                Amounts.bytes(move.copiedBytes()),
+                Amounts.bytes(move.bytes()),
+                timeLeft(move.leftMs()))
+        : "queued, %s to copy".formatted(Amounts.bytes(move.bytes()));
+  }
+
+  public static String describe(BalancerView.Move move) {
+    return "%s moves from %s to %s, because %s: %s."
+        .formatted(move.id(), ids(move.from()), ids(move.to()), move.reason().text(), progress(move));
+  }
+
+  private static String ids(List<Integer> nodes) {
+    return nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
+  }
+
+  private static String timeLeft(OptionalLong leftMs) {
+    return leftMs.isPresent() ? ", about " + Amounts.duration(leftMs.getAsLong()) : "";
+  }
+
+  public static String stalled(Reason stall) {
+    return "The balancer holds still, because %s.".formatted(stall.text());
+  }
+
+  public static Optional<String> voter(BalancerView view) {
+    return view.voterReplacement()
+        .map(it -> "Node %s replaces the lost voter %s.".formatted(it.chosen(), it.lost()));
+  }
+
+  public static String maintenance(Maintenance broker) {
+    String state = "Node %s is in maintenance".formatted(broker.node());
+    if (broker.leads() == 0) {
+      return state + ", and leads no partition.";
+    }
+    String more = broker.leads() > broker.examples().size() ? ", such as " : ": ";
+    return "%s, but still leads %s with no other in-sync replica%s."
+        .formatted(
+            state,
+            Amounts.count(broker.leads(), "partition"),
+            broker.examples().isEmpty() ? "" : more + String.join(", ", broker.examples()));
+  }
+
+  /** What the balancer does about a broker that is away; empty if it does nothing. */
+  public static Optional<String> healing(BalancerView view, int node) {
+    if (view.maintenanceOf(node).isPresent()) {
+      return Optional.of("Node %s is in maintenance, so it keeps its replicas.".formatted(node));
+    }
+    return view.absent().stream()
+        .filter(each -> each.node() == node)
+        .findFirst()
+        .flatMap(each -> healing(view, each));
+  }
+
+  private static Optional<String> healing(BalancerView view, Absence absence) {
+    if (absence.replicas() == 0) {
+      return Optional.of("Node %s has no replicas any more.".formatted(absence.node()));
+    } else if (absence.replaceAtMs().isEmpty() || view.isPaused()) {
+      return Optional.empty();
+    }
+    String replicas =
+        "the %s of node %s".formatted(Amounts.count(absence.replicas(), "replica"), absence.node());
+    long inMs = absence.replaceAtMs().getAsLong() - view.timeMs();
+    if (inMs > 0) {
+      return Optional.of(
+          "The balancer begins to replace %s in about %s."
+              .formatted(replicas, Amounts.duration(inMs)));
+    }
+    return Optional.of("The balancer is replacing %s.".formatted(replicas))
+        .filter(_ -> view.stall().isEmpty());
+  }
+
+  public static Step resume() {
+    return Step.of("Resume it.", ShellCommand.of("cluster balance resume"));
+  }
+
+  /** What ends a stall. */
+  public static Step remedy(Reason stall) {
+    return switch (stall.cause()) {
+      case PAUSED -> resume();
+      case "ONLY_PROPOSED" ->
+          Step.of("Let it act.", ShellCommand.of("cluster config set", "balancer.mode=on"));
+      case "BROKERS_AWAY" ->
+          Step.of(
+              "Start them, or remove each that is lost for good.",
+              ShellCommand.of("cluster remove-broker", "NODE"));
+      case "UPGRADE_UNDER_WAY" -> Step.of("Finish the rolling upgrade.");
+      case "BROKER_AWAITED" ->
+          Step.of("See its state.", ShellCommand.of("explain node", stall.node().orElse(0)));
+      case "NO_TARGET" -> Step.of("Start it, or add a broker.");
+      case "NO_DISK_SPACE" ->
+          Step.of(
+              "Add a broker, or shorten the retention of the largest topics.",
+              ShellCommand.of("cluster disks").flag("--topics"));
+      default -> Step.of("See what is wrong.", ShellCommand.of("explain cluster"));
+    };
+  }
+
+  /** A step within running text. */
+  public static String sentence(Step step) {
+    return step.command()
+        .map(command -> "%s: '%s'.".formatted(step.text().replaceFirst("\\.$", ""), command))
+        .orElse(step.text());
+  }
+}

@@ -1,0 +1,194 @@
+package io.barnabas.admin.cluster;
+
+import io.barnabas.admin.client.Answers;
+import io.barnabas.admin.client.MissingNode;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.metadata.moves.CopyProgress;
+import io.barnabas.reports.balancer.BalancerQuery;
+import io.barnabas.reports.balancer.BalancerReport;
+import io.barnabas.reports.balancer.BalancerReport.Absence;
+import io.barnabas.reports.balancer.BalancerReport.Maintenance;
+import io.barnabas.reports.balancer.BalancerReport.Reason;
+import io.barnabas.reports.json.Json;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The balancer and the progress of its moves. See {@link BalancerReport.State} for its state.
+ *
+ * @param leftBytes what the running and the queued moves have still to copy
+ * @param leftMs at the present rate; empty if nothing is being copied
+ * @param selected the moves that the query selects, on all pages
+ * @param moves the running ones first, then the queued ones in their turn
+ */
+public record BalancerView(
+    long timeMs,
+    String mode,
+    boolean isPaused,
+    Optional<Reason> stall,
+    List<Maintenance> maintenance,
+    List<Integer> filling,
+    List<Absence> absent,
+    Optional<BalancerReport.VoterReplacement> voterReplacement,
+    int running,
+    int queued,
+    long leftBytes,
+    OptionalLong leftMs,
+    @Json.Ignore int selected,
+    List<Move> moves) {
+  /**
+   * A running or queued move.
+   *
+   * @param isRequested whether an operator has asked for it
+   * @param startedMs empty while it is queued
+   * @param bytes what it copies in all
+   */
+  public record Move(
+      String topic,
+      int partition,
+      List<Integer> from,
+      List<Integer> to,
+      Reason reason,
+      boolean isRequested,
+      OptionalLong startedMs,
+      long bytes,
+      long copiedBytes,
+      OptionalLong leftMs) {
+    public TopicPartition id() {
+      return new TopicPartition(topic, partition);
+    }
+
+    public boolean isRunning() {
+      return startedMs.isPresent();
+    }
+  }
+
+  /**
+   * Asks all brokers.
+   *
+   * @return empty if the cluster has no balancer, as before an upgrade or with Apache Kafka
+   * @throws RuntimeException as {@link Answers#orThrow}, if none responds or all refuse
+   */
+  public static Optional<BalancerView> read(Reports reports, BalancerQuery query) {
+    Answers<BalancerReport> answers = reports.askAll(query);
+    if (answers.byNode().isEmpty()
+        && answers.missing().stream().anyMatch(it -> it.reason() == MissingNode.Reason.TOO_OLD)) {
+      return Optional.empty();
+    }
+    BalancerReport _ = answers.orThrow();
+    return of(answers.byNode());
+  }
+
+  /** As {@link #read}, with the moves of all pages. */
+  public static Optional<BalancerView> readAll(Reports reports) {
+    Optional<BalancerView> page = read(reports, BalancerQuery.page(0, BalancerQuery.MAX_LIMIT));
+    Map<TopicPartition, Move> all = new LinkedHashMap<>();
+    for (int from = 0; page.isPresent(); ) {
+      BalancerView view = page.get();
+      view.moves().forEach(move -> all.put(move.id(), move));
+      from += view.moves().size();
+      if (view.moves().isEmpty() || from >= view.selected()) {
+        return Optional.of(view.with(List.copyOf(all.values())));
+      }
+      page = read(reports, BalancerQuery.page(from, BalancerQuery.MAX_LIMIT));
+    }
+    return page;
+  }
+
+  private BalancerView with(List<Move> all) {
+    return new BalancerView(
+        timeMs, mode, isPaused, stall, maintenance, filling, absent, voterReplacement, running,
+        queued, leftBytes, leftMs, all.size(), all);
+  }
+
+  /** Takes the state from the newest metadata, and each replica's size from its own node. */
+  public static Optional<BalancerView> of(Map<Integer, BalancerReport> byNode) {
+    return byNode.values().stream()
+        .max(Comparator.comparingLong(BalancerReport::metadataVersion))
+        .flatMap(newest -> newest.state().map(state -> of(newest, state, byNode)));
+  }
+
+  private static BalancerView of(
+      BalancerReport newest, BalancerReport.State state, Map<Integer, BalancerReport> byNode) {
+    Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
+    long copied = 0;
+    long rate = 0;
+    for (Map.Entry<Integer, BalancerReport> node : byNode.entrySet()) {
+      copied += node.getValue().copies().copiedBytes();
+      rate += node.getValue().copies().bytesPerSecond();
+      for (BalancerReport.Move move : node.getValue().moves()) {
+        if (move.localBytes() > 0) {
+          sizes
+              .computeIfAbsent(id(move), _ -> new HashMap<>())
+              .put(node.getKey(), move.localBytes());
+        }
+      }
+    }
+    List<Move> moves = new ArrayList<>();
+    for (BalancerReport.Move move : newest.moves()) {
+      moves.add(move(move, sizes.getOrDefault(id(move), Map.of()), newest.timeMs()));
+    }
+    long left = Math.max(0, state.plannedBytes() - copied);
+    return new BalancerView(
+        newest.timeMs(),
+        state.mode(),
+        state.isPaused(),
+        state.stall(),
+        state.maintenance(),
+        state.filling(),
+        state.absent(),
+        state.voterReplacement(),
+        state.running(),
+        state.queued(),
+        left,
+        state.stall().isPresent() || (state.isPaused() && state.queued() > 0)
+            ? OptionalLong.empty()
+            : leftMs(left, rate),
+        newest.selected(),
+        moves);
+  }
+
+  private static TopicPartition id(BalancerReport.Move move) {
+    return new TopicPartition(move.topic(), move.partition());
+  }
+
+  /** The largest old replica shows how large a new one will be. */
+  private static Move move(BalancerReport.Move move, Map<Integer, Long> sizes, long nowMs) {
+    List<Integer> added = move.to().stream().filter(id -> !move.from().contains(id)).toList();
+    long whole = move.from().stream().mapToLong(id -> sizes.getOrDefault(id, 0L)).max().orElse(0);
+    long bytes = whole > 0 ? whole * added.size() : move.plannedBytes();
+    long copied = Math.min(bytes, added.stream().mapToLong(id -> sizes.getOrDefault(id, 0L)).sum());
+    return new Move(
+        move.topic(),
+        move.partition(),
+        move.from(),
+        move.to(),
+        move.reason(),
+        move.isRequested(),
+        move.startedMs(),
+        bytes,
+        copied,
+        leftMs(bytes - copied, CopyProgress.rate(copied, nowMs - move.startedMs().orElse(nowMs))));
+  }
+
+  private static OptionalLong leftMs(long leftBytes, long bytesPerSecond) {
+    return bytesPerSecond > 0
+        ? OptionalLong.of(1_000 * Math.ceilDiv(leftBytes, bytesPerSecond))
+        : OptionalLong.empty();
+  }
+
+  public boolean hasMoves() {
+    return running + queued > 0;
+  }
+
+  public Optional<Maintenance> maintenanceOf(int node) {
+    return maintenance.stream().filter(each -> each.node() == node).findFirst();
+  }
+}

@@ -1,0 +1,123 @@
+package io.barnabas.cli.cluster;
+
+import io.barnabas.admin.InvalidArgumentException;
+import io.barnabas.admin.balance.BalancerControl;
+import io.barnabas.admin.client.Reports;
+import io.barnabas.admin.cluster.BalancerText;
+import io.barnabas.admin.cluster.BalancerView;
+import io.barnabas.admin.units.Amounts;
+import io.barnabas.cli.client.ClientCommand;
+import io.barnabas.cli.client.ClientFactory;
+import io.barnabas.cli.text.Output;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The commands that direct the cluster's balancer. */
+final class BalancerCommands {
+  private BalancerCommands() {}
+
+  private abstract static class Request extends ClientCommand {
+    @Spec private @Nullable CommandSpec spec;
+
+    abstract BalancerView send(BalancerControl balancer);
+
+    abstract String outcome(BalancerView after);
+
+    @Override
+    protected final void run(ClientFactory cluster, Output out) {
+      // With a misplaced --bootstrap, the request would go to another cluster.
+      if (spec != null
+          && !spec.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
+        throw new InvalidArgumentException("Give the options after '%s'.".formatted(spec.name()));
+      }
+      try (Reports reports = cluster.reports()) {
+        BalancerView after = send(new BalancerControl(reports));
+        out.show(after, outcome(after));
+      }
+    }
+
+    static String stillRunning(BalancerView view) {
+      return view.running() == 0
+          ? ""
+          : " %s still running.".formatted(Amounts.countIs(view.running(), "move"));
+    }
+  }
+
+  @Command(name = "pause", description = "Let no move begin. Running moves go on.")
+  static final class Pause extends Request {
+    @Override
+    BalancerView send(BalancerControl balancer) {
+      return balancer.pause();
+    }
+
+    @Override
+    String outcome(BalancerView after) {
+      return "The balancer is paused." + stillRunning(after);
+    }
+  }
+
+  @Command(name = "resume", description = "Let moves begin again, after pause or cancel.")
+  static final class Resume extends Request {
+    @Override
+    BalancerView send(BalancerControl balancer) {
+      return balancer.resume();
+    }
+
+    @Override
+    String outcome(BalancerView after) {
+      return "The balancer is resumed. balancer.mode is %s.".formatted(after.mode());
+    }
+  }
+
+  @Command(
+      name = "cancel",
+      description =
+          "Drop the queued moves, undo the running ones, and pause. A new replica that is already"
+              + " in sync stays.")
+  static final class Cancel extends Request {
+    @Override
+    BalancerView send(BalancerControl balancer) {
+      return balancer.cancel();
+    }
+
+    @Override
+    String outcome(BalancerView after) {
+      return "The moves are cancelled, and the balancer is paused.%s %s"
+          .formatted(stillRunning(after), BalancerText.sentence(BalancerText.resume()));
+    }
+  }
+
+  @Command(
+      name = "maintenance",
+      description = {
+        "Begin or end the maintenance of a broker. It hands over its leaderships, gets no replicas"
+            + " from the balancer, and keeps its own however long it is down."
+      })
+  static final class Maintenance extends Request {
+    @Parameters(index = "0", paramLabel = "NODE", description = "The node.id of the broker.")
+    private int node;
+
+    @Parameters(index = "1", paramLabel = "on|off", description = "Begin it, or end it.")
+    private String state = "";
+
+    @Override
+    BalancerView send(BalancerControl balancer) {
+      if (!List.of("on", "off").contains(state)) {
+        throw new InvalidArgumentException("Maintenance is on or off, not '%s'.".formatted(state));
+      }
+      return balancer.maintenance(node, state.equals("on"));
+    }
+
+    @Override
+    String outcome(BalancerView after) {
+      return after
+          .maintenanceOf(node)
+          .map(BalancerText::maintenance)
+          .orElse("Node %s is not in maintenance.".formatted(node));
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.barnabas.metadata.history;
+
+import io.barnabas.metadata.BalancerChange;
+import io.barnabas.metadata.BalancerImage;
+import io.barnabas.metadata.BalancerImage.Mark;
+import io.barnabas.metadata.Cause;
+import io.barnabas.metadata.MetadataRecord;
+import io.barnabas.metadata.history.ClusterEvent.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Derives the events of the balancer from the records of one entry. Moves have none here, because
+ * their partitions do. For one use by one thread.
+ */
+final class BalancerEvents {
+  private final long timeMs;
+  private final Consumer<ClusterEvent> events;
+  private final List<MetadataRecord> entry;
+  private final List<Integer> lostVoters;
+
+  BalancerEvents(
+      BalancerImage before, List<MetadataRecord> entry, long timeMs, Consumer<ClusterEvent> events) {
+    this.entry = entry;
+    this.timeMs = timeMs;
+    this.events = events;
+    lostVoters = new ArrayList<>(before.marked(Mark.Kind.VOTER_LOST));
+  }
+
+  void take(BalancerChange change) {
+    switch (change) {
+      case BalancerChange.Marked(Mark mark, boolean isSet) -> take(mark, isSet);
+      case BalancerChange.Stalled(Optional<Cause> cause) ->
+          emit(
+              cause.isPresent() ? Kind.BALANCER_STALLED : Kind.BALANCER_STALL_ENDED,
+              Cause.NO_NODE,
+              cause.orElse(Cause.of(Cause.Type.STALL_ENDED)));
+      case BalancerChange.Pinned _, BalancerChange.MoveChanged _ -> {}
+    }
+  }
+
+  private void take(Mark mark, boolean isSet) {
+    int node = mark.node();
+    switch (mark.kind()) {
+      case PAUSED ->
+          emit(
+              isSet ? Kind.BALANCER_PAUSED : Kind.BALANCER_RESUMED,
+              Cause.NO_NODE,
+              Cause.of(isSet ? whyPaused() : Cause.Type.BALANCER_RESUMED));
+      case MAINTENANCE ->
+          emit(
+              isSet ? Kind.MAINTENANCE_BEGAN : Kind.MAINTENANCE_ENDED,
+              node,
+              Cause.of(isSet ? Cause.Type.MAINTENANCE : Cause.Type.MAINTENANCE_ENDED, node));
+      case VOTER_LOST -> {
+        if (isSet) {
+          lostVoters.addFirst(node);
+        } else {
+          emit(Kind.VOTER_REPLACEMENT_ENDED, node, Cause.of(Cause.Type.VOTER_LOST, node));
+        }
+      }
+      case VOTER_CHOSEN -> {
+        if (isSet && !lostVoters.isEmpty()) {
+          Cause cause = Cause.of(Cause.Type.VOTER_LOST, lostVoters.getFirst());
+          emit(Kind.VOTER_REPLACEMENT_BEGAN, node, cause);
+        }
+      }
+      case UPGRADED, FILLING -> {}
+    }
+  }
+
+  /** Only a cancellation changes moves as it pauses. */
+  private Cause.Type whyPaused() {
+    return entry.stream().anyMatch(each -> each instanceof MetadataRecord.BalancerChanged(BalancerChange.MoveChanged _))
+        ? Cause.Type.MOVES_CANCELLED
+        : Cause.Type.BALANCER_PAUSED;
+  }
+
+  private void emit(Kind kind, int node, Cause cause) {
+    events.accept(new ClusterEvent.OfNode(timeMs, kind, node, cause));
+  }
+}
