@@ -56,7 +56,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} brokers are fenced."
-          do: Restart them. 'barnabas cluster remove-broker' removes a broker that is permanently lost.
+          do: Restart them. 'barnabas cluster status' says when the balancer replaces their replicas. 'barnabas cluster remove-broker' removes a broker that is permanently lost.
+      - alert: BarnabasHealingStalled
+        expr: |
+          barnabas_balancer_stalled{job="barnabas"} == 1
+            and on () sum(kafka_server_replicamanager_underreplicatedpartitions{job="barnabas"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Partitions are under-replicated, and the balancer holds still ({{ $labels.cause }}).
+          do: Run 'barnabas explain cluster', which says what the balancer waits for.
       - alert: BarnabasDataDirectoryFailed
         expr: kafka_log_logmanager_offlinelogdirectorycount{job="barnabas"} > 0
         labels: {severity: critical}

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.barnabas.harness.ClassPaths;
 import io.barnabas.harness.ClusterProcess;
-import io.barnabas.harness.FreePorts;
 import io.barnabas.harness.JavaProcess;
+import io.barnabas.world.simulated.fixtures.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -77,7 +77,7 @@ class BalancerCommandsTest {
         "balancer.mode", "propose",
         "balancer.check.interval.ms", "500",
         "broker.session.timeout.ms", "15000",
-        "http.listener", "127.0.0.1:" + httpPorts.get(node - 1));
+        "http.listener", "http://127.0.0.1:" + httpPorts.get(node - 1));
   }
 
   @AfterAll
@@ -246,9 +246,7 @@ class BalancerCommandsTest {
   }
 
   private CommandLine.Result run(String command) throws Exception {
-    CommandLine.Result result = CommandLine.run(directory, new byte[0], arguments(command));
-    System.out.println("$ " + command + "\n" + result.output() + result.errors()); //DEBUG
-    return result;
+    return CommandLine.run(directory, new byte[0], arguments(command));
   }
 
   private List<String> arguments(String command) {

@@ -48,7 +48,7 @@ public record BalancerControl(Reports reports) {
   }
 
   public BalancerView maintenance(int node, boolean isOn) {
-    if (node < 0) {
+    if (reports.brokers().stream().noneMatch(broker -> broker.id() == node)) {
       throw new AdminException("The cluster has no broker %s.".formatted(node));
     }
     return change(

@@ -165,6 +165,10 @@ public record BalancerView(
     long whole = move.from().stream().mapToLong(id -> sizes.getOrDefault(id, 0L)).max().orElse(0);
     long bytes = whole > 0 ? whole * added.size() : move.plannedBytes();
     long copied = Math.min(bytes, added.stream().mapToLong(id -> sizes.getOrDefault(id, 0L)).sum());
+    long rate = CopyProgress.rate(copied, nowMs - move.startedMs().orElse(nowMs));
+    if (move.throttleBytesPerSecond() > 0) {
+      rate = Math.min(rate, move.throttleBytesPerSecond());
+    }
     return new Move(
         move.topic(),
         move.partition(),
@@ -175,7 +179,7 @@ public record BalancerView(
         move.startedMs(),
         bytes,
         copied,
-        leftMs(bytes - copied, CopyProgress.rate(copied, nowMs - move.startedMs().orElse(nowMs))));
+        leftMs(bytes - copied, rate));
   }
 
   private static OptionalLong leftMs(long leftBytes, long bytesPerSecond) {

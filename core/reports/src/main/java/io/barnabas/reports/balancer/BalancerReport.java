@@ -80,6 +80,7 @@ public record BalancerReport(
    * @param isRequested whether an operator has asked for it
    * @param startedMs empty while it is queued
    * @param plannedBytes what it was expected to copy
+   * @param throttleBytesPerSecond of each broker; 0 for none
    * @param localBytes the size of this node's replica; 0 if it has none
    */
   public record Move(
@@ -91,7 +92,8 @@ public record BalancerReport(
       boolean isRequested,
       OptionalLong startedMs,
       long plannedBytes,
-      long localBytes) {}
+      long throttleBytesPerSecond,
+ long localBytes) {}
 
   /**
    * A partition that a command waits for.

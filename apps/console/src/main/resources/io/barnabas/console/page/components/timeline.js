@@ -25,6 +25,8 @@ const KINDS = {
   DISK_IMPAIRED: { tone: 'bad' },
   DISK_RECOVERED: { tone: 'ok' },
   CONTROLLER_CHANGED: { title: 'New active controller', tone: 'info', icon: 'leader' },
+  BALANCER_STALLED: { tone: 'warn' },
+  BALANCER_STALL_ENDED: { tone: 'ok' },
   GROUP_REBALANCING: { title: 'Rebalance began', tone: 'info', icon: 'restart' },
   GROUP_MEMBER_CHANGED: { title: 'Member changed', icon: 'groups' },
   GROUP_OFFSETS_CHANGED: { title: 'Offsets changed', icon: 'steady' },
